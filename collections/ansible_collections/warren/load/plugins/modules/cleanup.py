@@ -127,6 +127,9 @@ measurements:
       C(containers_skipped) counts those that global services lacked on ready nodes at the end, and
       C(containers_moved) those that moved to another node, which count as changed too.
       C(creates_lost) and C(deletes_lost) count acknowledged writes that had no effect.
+    - C(defect_signs) has counts from which a run tells whether Warren has the known defects
+      V(placement) and V(commands).
+    - C(failing.occupied) is the percentage of the time for which the C(failing.replicas) had a container.
     - C(failing) is present if some services are expected to fail. C(replacements) is per minute. C(leaked) counts the
       records that still exist C(leak_age) seconds after their container ended, and C(leak_rate) is per minute.
       C(reply_limit_in) is the time until the records of C(fullest_node) exceed 4 MiB at that rate.

@@ -31,13 +31,15 @@ class Counts(t.TypedDict):
     ``answered`` is the latency histogram of the successful calls. ``failed`` counts the failed calls by error
     message. ``refused`` counts only the failures that are Warren's fault: permanent errors, and calls that hung on
     every retry. Errors that a test phase reports itself are not included in ``refused``. ``wrong`` counts the
-    incorrect replies, keyed by a description of what was wrong.
+    incorrect replies, keyed by a description of what was wrong. ``revived`` counts the retired records that were gone
+    from one reply and back in a later one.
     """
 
     answered: dict[str, int]
     failed: dict[str, int]
     refused: dict[str, int]
     wrong: dict[str, int]
+    revived: int
 
 
 class CallTimes:
@@ -48,6 +50,7 @@ class CallTimes:
         self._failed: dict[str, Counter[str]] = defaultdict(Counter)
         self._refused: dict[str, Counter[str]] = defaultdict(Counter)
         self._wrong: dict[str, Counter[str]] = defaultdict(Counter)
+        self.revived: set[str] = set()  # the ids of container records
 
     def add(self, method: str, seconds: float, error: WarrenError | None = None) -> None:
         """Record one call. "Not found" errors and redirects to the leader count as successful responses."""
@@ -91,6 +94,7 @@ class CallTimes:
                 "failed": dict(self._failed[method]),
                 "refused": dict(self._refused[method]),
                 "wrong": dict(self._wrong[method]),
+                "revived": len(self.revived) if method == "ListContainers" else 0,
             }
             for method in sorted({*self._answered, *self._failed})
         }

@@ -12,6 +12,8 @@ from __future__ import annotations
 import typing as t
 
 IMITATED_WORKER = "v1.6.0's worker"
+# What a run records about a defect. It is absent only if this run would have shown it.
+SEEN, ABSENT, NOT_TESTED = "seen", "absent", "not tested"
 
 
 class Defect(t.NamedTuple):
@@ -22,6 +24,10 @@ class Defect(t.NamedTuple):
     """The anchor in docs/known-defects.md."""
     switch: t.Literal["simulator", "hollow", ""] = ""
     """The stand-in that imitates the defect and can do without it. warren_load_repairs takes these ids."""
+    rare: bool = False
+    """Whether it shows only now and then, so that one run cannot tell that it is absent."""
+    of_worker: bool = False
+    """Whether only real workers can show that it is absent."""
 
     @property
     def link(self) -> str:
@@ -48,22 +54,42 @@ def assuming(*defects: Defect) -> str:
 PLACEMENT = Defect("placement", "all new replicas land on one worker", "placement", "simulator")
 HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats")
 CONTAINER_SCANS = Defect("container-scans", "a lookup decodes all container records", "container-scans")
-IMAGE_PULLS = Defect("image-pulls", "a worker pulls the image once per container", "image-pulls")
-ORPHANS = Defect("orphans", "a deleted service's containers keep running", "deleted-services", "simulator")
+IMAGE_PULLS = Defect("image-pulls", "a worker pulls the image once per container", "image-pulls", of_worker=True)
+ORPHANS = Defect(
+    "orphans", "a deleted service's containers keep running", "deleted-services", "simulator", of_worker=True
+)
 RECORDS = Defect("records", "a deleted service's container records stay", "deleted-services", "simulator")
+REVIVED_RECORDS = Defect("revived-records", "a deleted container record comes back", "revived-records", rare=True)
 REMOVED_NODES = Defect("removed-nodes", "a removed node's containers are not replaced", "removed-nodes")
 BACK_OFF = Defect("back-off", "a container that exits is replaced without back-off", "failing-services")
-STOP_REPORTS = Defect("stop-reports", "a worker forgets stops before it reports them", "failing-services", "hollow")
-REPLY_SIZE = Defect("reply-size", "a worker rejects a list of containers above 4 MiB", "large-replies", "hollow")
-RECONNECT = Defect("reconnect", "a worker waits ever longer before it reconnects", "slow-reconnects", "hollow")
-FORGOTTEN_CONTAINERS = Defect(
-    "forgotten-containers", "a worker leaves containers behind in containerd", "forgotten-containers"
+STOP_REPORTS = Defect(
+    "stop-reports",
+    "a worker forgets stops before it reports them",
+    "failing-services",
+    "hollow",
+    rare=True,
+    of_worker=True,
 )
-EARLY_STOPS = Defect("early-stops", "a container that is stopped while it starts runs on", "stops-during-a-start")
+REPLY_SIZE = Defect(
+    "reply-size", "a worker rejects a list of containers above 4 MiB", "large-replies", "hollow", of_worker=True
+)
+RECONNECT = Defect(
+    "reconnect", "a worker waits ever longer before it reconnects", "slow-reconnects", "hollow", of_worker=True
+)
+FORGOTTEN_CONTAINERS = Defect(
+    "forgotten-containers", "a worker leaves containers behind in containerd", "forgotten-containers", of_worker=True
+)
+EARLY_STOPS = Defect(
+    "early-stops",
+    "a container that is stopped while it starts runs on",
+    "stops-during-a-start",
+    rare=True,
+    of_worker=True,
+)
 ROLLING_UPDATE = Defect("rolling-update", "an update does not wait for replacements", "rolling-updates", "simulator")
-COMMANDS = Defect("commands", "containers get neither command nor environment", "ignored-commands")
+COMMANDS = Defect("commands", "containers get neither command nor environment", "ignored-commands", of_worker=True)
 DATA_FOLDER = Defect("data-folder", "no container starts with a relative data folder", "relative-data-folder")
-START_PANIC = Defect("start-panic", "the first manager sometimes panics at start-up", "crashes-at-start-up")
+START_PANIC = Defect("start-panic", "the first manager sometimes panics at start-up", "crashes-at-start-up", rare=True)
 REGISTER_CRASH = Defect(
     "register-crash",
     "a registration without resources crashes the manager",
@@ -73,7 +99,7 @@ REGISTER_CRASH = Defect(
 MANAGER_JOIN = Defect("manager-join", "no manager can join a cluster with TLS", "one-manager")
 MANAGER_RESTART = Defect("manager-restart", "a manager cannot restart on its data", "one-manager")
 MANAGER_OUTAGE = Defect("manager-outage", "a manager marks all workers down after its own outage", "manager-outages")
-FAILOVER = Defect("failover", "workers do not follow a new leader", "leader-changes", "hollow")
+FAILOVER = Defect("failover", "workers do not follow a new leader", "leader-changes", "hollow", of_worker=True)
 
 DEFECTS = {one.id: one for one in list(globals().values()) if isinstance(one, Defect)}
 OF_THE_SIMULATOR = tuple(name for name, defect in DEFECTS.items() if defect.switch == "simulator")

@@ -77,6 +77,7 @@ _CAPACITY = Fields(
         **dict.fromkeys(("holds", "fails_at", "max_size", "predict"), Leaf("1")),
         **dict.fromkeys(("budget", "seconds", "duration"), Leaf("s")),
         **{name: Leaf(name) for name in ("nodes", "services", "containers")},
+        "rate": Leaf("1/s"),
         "memory_limit": Leaf("MB"),
         "evidence": Items(Leaf()),
         "sizes": Items(
@@ -86,12 +87,14 @@ _CAPACITY = Fields(
                     **{name: Leaf(name) for name in ("nodes", "services", "containers")},
                     **dict.fromkeys(("recovery", "started", "ended"), Leaf()),
                     "per_node": Leaf("containers"),
-                    "commit_rate": Leaf("1/s"),
+                    **dict.fromkeys(("rate", "commit_rate"), Leaf("1/s")),
                     **dict.fromkeys(("latency_p50", "latency_p99", "commit_time"), Leaf("ms")),
                     **dict.fromkeys(("scheduler_time", "duration"), Leaf("s")),
                     **dict.fromkeys(("cpu", "cpu_wait"), Leaf("%")),
                     "memory": Leaf("MB"),
-                    "failures": Items(Fields(dict.fromkeys(("cause", "of", "evidence"), Leaf()))),
+                    "failures": Items(Fields(dict.fromkeys(("cause", "of", "evidence", "timed_out"), Leaf()))),
+                    "signs": Items(Fields({"name": Leaf(), "used": Leaf("1"), "allowed": Leaf("1")})),
+                    "next_step": Fields({"factor": Leaf("1"), "limited_by": Leaf()}),
                 }
             )
         ),
@@ -156,6 +159,7 @@ _PROCESS = Fields(
             }
         ),
         **dict.fromkeys(("grown_files", "rewritten_files"), Each(Leaf("MB"))),
+        "seconds_syncing": Leaf("s"),
         "round_trips": Each(Leaf("ms")),
         "rises": Each(Fields({"first": Leaf("1"), "last": Leaf("1")})),
         "metrics": Each(Fields({"start": Leaf("1"), "end": Leaf("1"), "max": Leaf("1")})),
@@ -474,10 +478,13 @@ _INVARIANTS = Fields(
         "unreadable": _UNREADABLE,
     }
 )
+_DEFECT_SIGNS = Fields({**dict.fromkeys(("placement", "commands", "heartbeats"), _COUNTS), "revived": Leaf("records")})
 _FAILING = Fields(
     {
         "services": Leaf("services"),
         "ended": Leaf("containers"),
+        "replicas": Leaf("containers"),
+        "occupied": Leaf("%"),
         "fullest_node": Leaf(),
         **dict.fromkeys(("seconds", "leak_age", "reply_limit_in"), Leaf("s")),
         **dict.fromkeys(("replacements", "leak_rate"), Leaf("1/min")),
@@ -505,6 +512,12 @@ MEASUREMENTS = Fields(
     {
         "containers": _CONTAINERS,
         "invariants": _INVARIANTS,
+        "manager_starts": Fields(dict.fromkeys(("attempts", "known_panics", "failed_joins"), Leaf("1"))),
+        "start_crashes": Items(
+            Fields(
+                {"node": Leaf(), "code": Leaf(), "stack": Items(Leaf()), "last_lines": Items(Leaf()), "known": Leaf()}
+            )
+        ),
         "failed_starts": Fields(
             {
                 **dict.fromkeys(("expected", "started", "attempts"), Leaf("containers")),
@@ -517,6 +530,7 @@ MEASUREMENTS = Fields(
         "retired": Fields(
             {
                 **dict.fromkeys(("observed", "not_stopped"), Leaf("containers")),
+                "exempt": Each(_COUNTS),
                 "timeout": Leaf("s"),
                 "nodes": Each(Leaf("containers")),
                 "example": Leaf(),
@@ -524,6 +538,7 @@ MEASUREMENTS = Fields(
         ),
         "workers": Fields({"lost": Leaf("nodes"), "lost_names": Items(Leaf())}),
         "failing": _FAILING,
+        "defect_signs": _DEFECT_SIGNS,
         "rpcs": Fields({"rows": Items(_RPC), "refused": Leaf("calls")}),
         "sites": Items(_SITE),
         "capture_errors": Items(Leaf()),
@@ -542,6 +557,7 @@ MEASUREMENTS = Fields(
                 "services_left": Leaf("services"),
                 "invariants": _INVARIANTS,
                 "failing": _FAILING,
+                "defect_signs": _DEFECT_SIGNS,
                 "replies": _REPLIES,
                 "records_left": Leaf("records"),
                 "orphans": Leaf("records"),
@@ -768,6 +784,7 @@ MEASUREMENTS = Fields(
                 "containers_discarded": Leaf("records"),
                 "invariants": _INVARIANTS,
                 "failing": _FAILING,
+                "defect_signs": _DEFECT_SIGNS,
                 "replies": _REPLIES,
                 "orphans_found": Leaf("records"),
                 "forced": Leaf("records"),

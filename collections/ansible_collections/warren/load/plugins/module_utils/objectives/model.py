@@ -37,6 +37,7 @@ class Judgement(t.TypedDict):
     marks: list[str]
     note: str
     advice: list[str]
+    defect: t.NotRequired[str]  # the id of a known defect, if this judges one that is listed as fixed
     required: t.NotRequired[bool]  # whether this objective must be judged for the run to succeed
     incomplete: t.NotRequired[bool]  # whether gaps in the data prevent the objective from passing
     advisory: t.NotRequired[str]  # the verdict that a report-only objective would get if it were enforced

@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS
 from ansible_collections.warren.load.plugins.module_utils.phases import lost_writes
 from ansible_collections.warren.load.plugins.module_utils.phases.final_checks import FinalChecks
@@ -25,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks im
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, workload
 
 if t.TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterator, Sequence
+    from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
 
     from google.protobuf.message import Message
 
@@ -43,6 +44,7 @@ WARM_UP_CALLS = 20
 TIMED_WRITES = 50  # the most creates and deletes that are timed; a large round creates its other services first
 FILL_DEADLINE = 120.0  # seconds for creating those other services
 AWAIT_DEADLINE = 60.0  # seconds after which the round ends even if containers do not run
+UNCHANGED_REPORTS = 40  # the most containers in the heartbeat whose commits are counted
 POLL_INTERVAL = 0.5  # seconds between the ListContainers replies that are decoded
 
 
@@ -59,6 +61,7 @@ class Load:
         self._heartbeats: dict[str, bytes] = {}
         # The other reads get only a few calls, because a comparison has many rounds and little time.
         self._checks = {side.name: FinalChecks(side.cluster, side.reporter, 0) for side in self._sides}
+        self._commits: dict[str, Tree] = {}
         self._times: dict[str, call_times.CallTimes] = {}
 
     @contextlib.contextmanager
@@ -135,10 +138,7 @@ class Load:
             nodes = {node.id: node.resources for node in decode_reply("ListNodes", listed_nodes).nodes}
         running = list(filter(is_running, self.containers(side)))[:1]
         node = running[0].node_id if running else next((name for name in nodes if name.startswith("worker-")), "")
-        statuses = [
-            {"container_id": one.id, "actual_state": "running", "runtime_container_id": one.runtime_container_id}
-            for one in running
-        ]
+        statuses = list(map(_status, running))
         fields = {"node_id": node, "available_resources": nodes.get(node), "container_statuses": statuses}
         return _encoded(message("HeartbeatRequest")(**fields))
 
@@ -173,6 +173,27 @@ class Load:
 
         return encode
 
+    @contextlib.asynccontextmanager
+    async def counting_commits(self, side: Side, read: Callable[[], Awaitable[float | None]]) -> AsyncIterator[None]:
+        """Report a node's containers unchanged, and count the commits until the end of the block, which must not write.
+
+        The workers' own heartbeats are too far apart to show the known defect `heartbeats` in a short round.
+        """
+        request = message("HeartbeatRequest").FromString(self._heartbeats.get(side.name, b""))
+        own = [one for one in self.containers(side) if is_running(one) and one.node_id == request.node_id]
+        began, before = time.monotonic(), await read() if own else None
+        if before:
+            for one in own[:UNCHANGED_REPORTS]:
+                if one.id != request.container_statuses[0].container_id:
+                    request.container_statuses.add(**_status(one))
+            await side.cluster.write("Heartbeat", request, AWAIT_DEADLINE)
+        yield
+        if before and (after := await read()):
+            reports = len(request.container_statuses)
+            others = 1 + math.ceil(self._spec["workers"] * (time.monotonic() - began) / HEARTBEAT)
+            counts = {"commits": int(after - before), "others": others, "others_most": others + 1}
+            self._commits[side.name] = {"containers": reports, "reports": reports, **counts}
+
     async def check_containers(self, side: Side) -> None:
         """Journal what the polls saw, and run the checks that precede the deletes. Raises WarrenError."""
         changes, observer = Changes(side.reporter), Observer(side.cluster)
@@ -202,8 +223,10 @@ class Load:
         for method in set(side.methods):
             calls = side.recording.only({at for at, one in enumerate(side.methods) if one == method}.__contains__)
             times.add_many(method, calls.answered().service_time(), calls.call_errors())
+        checked: Tree = self._checks[side.name].measurements()
+        checked["defect_signs"]["heartbeats"] = self._commits.get(side.name, {})
         return {
-            "measurements": self._checks[side.name].measurements() | {"timed": {"replies": replies.summary()}},
+            "measurements": checked | {"timed": {"replies": replies.summary()}},
             "rpcs": times.counts(),
             "problems": side.reporter.problems,
         }
@@ -228,6 +251,10 @@ def blaming(side: Side) -> Iterator[None]:
         yield
     except WarrenError as error:
         raise side.break_off(str(error)) from error
+
+
+def _status(running: ContainerRecord) -> dict[str, str]:
+    return {"container_id": running.id, "actual_state": "running", "runtime_container_id": running.runtime_container_id}
 
 
 def delete_request(service: ServiceRecord) -> bytes:

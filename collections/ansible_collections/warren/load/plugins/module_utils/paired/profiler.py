@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read a manager's profiles and its allocation counter during a round."""
+"""Read a manager's profiles and its counters during a round."""
 
 from __future__ import annotations
 
@@ -23,7 +23,6 @@ if t.TYPE_CHECKING:
     from .spec import Tree
 
 MAX_CPU_SECONDS = 3600
-_ALLOCATED = re.compile(rb"^go_memstats_alloc_bytes_total (\S+)$", re.MULTILINE)
 _ERRORS = (OSError, http.client.HTTPException, download.CaptureError)
 
 
@@ -37,7 +36,14 @@ class Profiler:
 
     async def allocated(self) -> float | None:
         """Return the bytes that the manager has allocated since its start, or None if its metrics do not say."""
-        found = _ALLOCATED.search(await self.page("/metrics"))
+        return await self._metric(b"go_memstats_alloc_bytes_total")
+
+    async def commits(self) -> float | None:
+        """Return the manager's Raft commits since its start, or None if its metrics do not say."""
+        return await self._metric(b"warren_raft_commit_duration_seconds_count")
+
+    async def _metric(self, name: bytes) -> float | None:
+        found = re.search(rb"^%s (\d[\d.e+]*)$" % name, await self.page("/metrics"), re.MULTILINE)
         return float(found[1]) if found else None
 
     async def page(self, path: str) -> bytes:

@@ -83,7 +83,7 @@ class Round:
             await load.call_until(end)
             peaks = [side.peak_memory() for side in sides]
             await each(profiled, lambda side: profilers[side.name].heap("load", "heap"))
-            await each(sides, load.check_containers)
+            await each(sides, lambda side: self._check(load, side))
             self._say("settle")
             await load.delete()
             seconds, cpu_after = time.monotonic() - began, [side.cpu_seconds() for side in sides]
@@ -99,6 +99,10 @@ class Round:
                 allocated=after - before if before and after else None,
                 peak_memory=peaks[at],
             )
+
+    async def _check(self, load: Load, side: Side) -> None:
+        async with load.counting_commits(side, self._profilers[side.name].commits):
+            await load.check_containers(side)
 
     async def _result(self, side: Side, sampled: dict[str, t.Any]) -> SideResult:
         usage, profiler, found = self._usage.get(side.name), self._profilers[side.name], {}
@@ -118,6 +122,7 @@ class Round:
             "records": found,
             "cost": usage.cost() if usage else {},
             "sampler": sampled,
+            "start_up": side.start_up(sampled),
             "profiles": profiles if usage and self._spec["profile"] else {},
             "files": {name: base64.b64encode(content).decode() for name, content in side.files.items()},
         }

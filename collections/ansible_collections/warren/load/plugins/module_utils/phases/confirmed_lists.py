@@ -12,6 +12,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
+
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
@@ -25,9 +27,15 @@ MAX_READS = 4
 def must_stay(item: object) -> bool:
     """Return whether a list is wrong if it omits this item between two lists that have it.
 
-    A retired container is exempt: a heartbeat can restore its record just after the reconciler has deleted it.
+    A retired container is exempt: a heartbeat can restore its record just after the reconciler has deleted it. That
+    is the known defect `revived-records`, and the caller counts it as such.
     """
     return getattr(item, "desired_state", "") != "shutdown"
+
+
+def is_revivable(item: object) -> bool:
+    """Return whether an item's return would count as `revived-records`. Our own purge can restore a record too."""
+    return not must_stay(item) and getattr(item, "runtime_container_id", "") != PURGE_MARK
 
 
 class ConfirmedList:
@@ -43,6 +51,8 @@ class ConfirmedList:
         self._ids: set[str] | None = None
         self._staying: set[str] = set()
         self.omitted: set[str] = set()  # ids that one reply omitted, although an earlier and a later reply listed them
+        self.revived: set[str] = set()  # the same for retired items
+        self._retired_and_gone: set[str] = set()
 
     async def read(self, fetch: Callable[[], Awaitable[list[_Item]]]) -> list[_Item]:
         """Fetch the list. If it may be incomplete, refetch it until two non-empty replies agree.
@@ -52,6 +62,7 @@ class ConfirmedList:
         items = await fetch()
         ids = {item.id for item in items}
         absent = self._staying - ids
+        gone = self._retired_and_gone | ((self._ids or set()) - self._staying - ids)
         if self._needs_confirming(ids):
             found = {item.id: item for item in items}
             for _read in range(MAX_READS - 1):
@@ -63,6 +74,8 @@ class ConfirmedList:
             items, ids = list(found.values()), set(found)
         self._ids, self._staying = ids, {item.id for item in items if must_stay(item)}
         self.omitted = absent & self._staying
+        self.revived = {item.id for item in items if item.id in gone and is_revivable(item)}
+        self._retired_and_gone = gone - ids
         return items
 
     def _needs_confirming(self, ids: set[str]) -> bool:

@@ -43,8 +43,9 @@ class Service:
     """A service whose creation Warren acknowledged.
 
     ``fields`` holds the service's expected field values according to the journal. It has only the names of
-    environment variables, and omits ``command``, which Warren accepts but does not store. ``resent`` is true if the
-    create request was sent more than once, in which case a duplicate service may not be a bug in Warren.
+    environment variables. It omits the command, whose loss is the known defect `commands` (see defect_signs.py).
+    ``resent`` is true if the create request was sent more than once, in which case a duplicate service may not be a bug
+    in Warren.
     """
 
     name: str
@@ -54,6 +55,7 @@ class Service:
     resent: bool = False
     delete_sent: float = math.inf
     deleted: float = math.inf
+    has_command: bool = False
 
 
 class ExpectedServices:
@@ -93,7 +95,9 @@ class ExpectedServices:
             self._requested_fields[event["service"]] = self._fields(event)
         elif kind in ("created", "found", "probed") and event["id"]:
             name, resent = event["service"], event.get("attempts") != 1
-            self.services[event["id"]] = Service(name, event["id"], self._requested_fields.pop(name, {}), when, resent)
+            fields = self._requested_fields.pop(name, {})
+            has_command = bool(fields.pop("command", None))
+            self.services[event["id"]] = Service(name, event["id"], fields, when, resent, has_command=has_command)
         elif kind == BEGINS and phase == USER_TASKS_PHASE:
             self._running_tasks[event.get("step", "")] = when
         elif kind == ENDED and phase == USER_TASKS_PHASE:
@@ -118,7 +122,13 @@ class ExpectedServices:
         for numbers, work in reversed(self._workloads.get(event["phase"], [])):
             if number and (numbers is None or number in numbers):
                 kind = work.of(number)
-                return {"image": kind.image, "mode": kind.mode, "env": sorted(kind.env), **fields}
+                return {
+                    "image": kind.image,
+                    "mode": kind.mode,
+                    "env": sorted(kind.env),
+                    "command": kind.command,
+                    **fields,
+                }
         return fields
 
 

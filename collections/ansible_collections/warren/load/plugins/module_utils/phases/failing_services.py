@@ -33,6 +33,8 @@ class Failing(t.TypedDict):
     seconds: float
     ended: int
     replacements: Number
+    replicas: int
+    occupied: float | None
     records: int
     leak_age: float
     leaked: int | None
@@ -60,12 +62,16 @@ def measure(events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRe
     minutes = (at - age - began) / 60  # the time in which the containers that are due ended
     per_minute = 1 / minutes if due and minutes > 0 else None
     node, seconds = _reply_limit(records, leaked, minutes) if per_minute and leaked else (None, None)
+    replicas = sum(one.replicas for one in services)
+    lived = sum(ended.get(one.id, at) - one.came for one in seen)
     ours = {service.id for service in services}
     return {
         "services": len(services),
         "seconds": round(at - began, 1),
         "ended": len(ended),
         "replacements": number(60 * replaced / (at - began) if at > began else None, "1/min", replaced),
+        "replicas": replicas,
+        "occupied": round(100 * lived / replicas / (at - began), 1) if replicas and at > began else None,
         "records": sum(one.service_id in ours for one in records),
         "leak_age": round(age, 1),
         "leaked": len(leaked) if due else None,

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import renewing
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import failing_services, invariants, lost_writes, read_checks, retirements
+from . import defect_signs, failing_services, invariants, lost_writes, read_checks, retirements
 from .excuses import History
 from .observing import ELECTION_SECONDS, Observer, is_active, nanoseconds, ready_workers
 from .placement import Spread
@@ -56,6 +56,7 @@ class FinalChecks:
         self._wanted: Counter[str] = Counter()
         self._replies: ReplySummary | None = None
         self._records: list[ContainerRecord] = []
+        self._services: list[ServiceRecord] = []
         self._ready: list[str] | None = None
         self.spread: Spread | None = None
         self.polled_at = 0.0
@@ -63,7 +64,7 @@ class FinalChecks:
     async def before_deletes(self, services: Iterable[ServiceRecord], containers: Iterable[ContainerRecord]) -> None:
         """Record the containers' state in the journal, detect lost writes, and check each read RPC."""
         self.polled_at, services = time.time(), list(services)
-        listed_at = self.polled_at
+        listed_at, self._services = self.polled_at, services
         self._records = [
             one for one in containers if run_id_of(one.service_name) or run_id_of_failing(one.service_name)
         ]
@@ -129,7 +130,11 @@ class FinalChecks:
         found = invariants.check(events, self._wanted, self.polled_at, self.spread)
         failing = failing_services.measure(events, self._records, self.polled_at)
         others = {"workers_ready": self._ready, "unreadable": damaged.rows()}
-        checked = {"invariants": {**found, **others}, "replies": self._replies}
+        signs = {
+            "placement": defect_signs.first_placement(events),
+            "commands": defect_signs.commands(events, self._services, self._records),
+        }
+        checked = {"invariants": {**found, **others}, "replies": self._replies, "defect_signs": signs}
         return {**checked, "failing": failing} if failing else dict(checked)
 
 

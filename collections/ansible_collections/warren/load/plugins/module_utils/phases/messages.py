@@ -50,6 +50,7 @@ class ServiceRecord(t.Protocol):
     replicas: int
     mode: str
     env: Mapping[str, str]
+    command: t.Sequence[str]
     stop_timeout: int
     created_at: Timestamp
     updated_at: Timestamp
@@ -66,6 +67,7 @@ class ContainerRecord(t.Protocol):
     desired_state: str
     actual_state: str
     image: str
+    command: t.Sequence[str]
     error: str
     created_at: Timestamp
 

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id, owning_run
 
-from .confirmed_lists import ConfirmedList, must_stay
+from .confirmed_lists import ConfirmedList, is_revivable, must_stay
 
 if t.TYPE_CHECKING:
     from collections import Counter
@@ -126,8 +126,10 @@ class Observer:
 
         items = await self._lists[field].read(fetch)
         # Missing items count as a wrong reply only if all replies came from one manager, since a follower may lag.
-        if self._lists[field].omitted and len(self._answered_by) == 1:
-            call_times.current().add_wrong(method, f"{method} lacked {field} that it listed before and after")
+        if len(self._answered_by) == 1:
+            call_times.current().revived |= self._lists[field].revived
+            if self._lists[field].omitted:
+                call_times.current().add_wrong(method, f"{method} lacked {field} that it listed before and after")
         return items
 
     async def reply(self, method: str) -> bytes:
@@ -139,8 +141,8 @@ class Observer:
         before, reply = self._replies.get(method, b""), await self._fetch(method)
         if len(reply) < len(before) and len(after := await self._fetch(method)) >= len(reply):
             comparable = method == "ListContainers" and len(self._answered_by) == 1 and len(after) > len(reply)
-            if comparable and _lacks_a_container(before, reply, after):
-                call_times.current().add_wrong(method, f"{method} lacked containers that it listed before and after")
+            if comparable:
+                _count_omissions(before, reply, after)
             reply = after
         self._replies[method] = reply
         return reply
@@ -181,11 +183,15 @@ class Observer:
         return max(MIN_READ_TIMEOUT, min(seconds, self._time_left()))
 
 
-def _lacks_a_container(*replies: bytes) -> bool:
-    """Given three consecutive ListContainers replies, return whether the middle one wrongly omits a container."""
+def _count_omissions(*replies: bytes) -> None:
+    """Given three consecutive ListContainers replies, count what only the middle one omits."""
     before, between, after = (decode_reply("ListContainers", reply).containers for reply in replies)
-    first, last = ({one.id for one in records if must_stay(one)} for records in (before, after))
-    return bool((first & last) - {one.id for one in between})
+    listed, times = {one.id for one in between}, call_times.current()
+    gone = {one.id: one for one in before if one.id not in listed}
+    back = [one for one in after if one.id in gone]
+    times.revived |= {one.id for one in back if is_revivable(one)}
+    if any(must_stay(one) and must_stay(gone[one.id]) for one in back):
+        times.add_wrong("ListContainers", "ListContainers lacked containers that it listed before and after")
 
 
 def ready_workers(nodes: list[NodeRecord]) -> list[str]:

@@ -7,7 +7,8 @@ Warren has no call that deletes a container record, and in v1.6.0 DeleteService 
 reconciler, however, marks a failed record for shutdown, and deletes a record that is marked for shutdown and complete.
 A purge therefore takes two reconciler passes: report every record as failed, then report it as complete as soon as it
 is marked for shutdown. One pass before the purge shows whether it is needed (see leftovers.py). A cluster that is about
-to be discarded needs no purge.
+to be discarded needs no purge. The objective `no-leftover` judges what the purge leaves. What Warren left before it is
+counted as the known defects `records` and `orphans`.
 
 Each heartbeat of a real worker sets its records back to "running", so a report counts only if the reconciler's next
 pass begins before the next heartbeat. The reconciler then commits its changes one at a time, behind all other writes.

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 
 from . import node_states
-from .confirmed_lists import must_stay
+from .confirmed_lists import is_revivable, must_stay
 from .observing import is_running
 from .reply_checks import MAX_EXAMPLES, ReplySummary
 
@@ -155,6 +155,10 @@ async def _repeat(leader: Client, read: _Read, calls: int, end: float, turn: asy
         staying = [{getattr(one, "id", "") for one in reply if must_stay(one)} for reply in replies]
         gaps = (before & after - now for before, now, after in zip(staying, ids[1:], staying[2:], strict=False))
         defects += [f"lacks {min(gap)}, which it listed before and after" for gap in gaps if gap]
+        for before, now, after in zip(ids, ids[1:], replies[2:], strict=False):
+            call_times.current().revived |= {
+                getattr(one, "id", "") for one in after if is_revivable(one)
+            } & before - now
     return len(replies), [f"{read.method} {one}" for one in defects]
 
 

@@ -19,6 +19,7 @@ import math
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
@@ -27,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import WR
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
-from .confirmed_lists import must_stay
+from .confirmed_lists import is_revivable, must_stay
 from .expected_services import EDITABLE, ExpectedServices, Service
 from .fault_marks import read_episodes
 
@@ -88,6 +89,7 @@ class Defect(t.NamedTuple):
     detail: str
     after: float = -math.inf
     before: float = math.inf
+    revived: str = ""  # the id of a retired record that came back, which does not make the reply wrong
 
 
 class ReplyTally:
@@ -111,7 +113,8 @@ class ReplyTally:
             for row in times.rows(reply) if defects else ():
                 sent, done = times.of(row)
                 found = [one for one in defects if one.after < sent and done < one.before]
-                if found:
+                call_times.current().revived.update(one.revived for one in found if one.revived)
+                if found := [one for one in found if not one.revived]:
                     kind = f"{reply.method} {found[0].kind}"
                     wrong[row] = f"{WRONG_REPLY_PREFIX}: {kind}"
                     self._kinds[kind] += 1
@@ -206,6 +209,7 @@ def _find_defects(
     """Check the replies, and yield each with its list of defects."""
     lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
     retired: set[str] = set()
+    purged: set[str] = set()
     keys: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
     for reply in replies:
         try:
@@ -217,7 +221,8 @@ def _find_defects(
             items = getattr(content, f"{LISTS[reply.method]}s")
             defects = list(_list_defects(reply.method, items, expected, lag + CLOCK_SLACK))
             listed = {keys.setdefault(key, key) for key in (_key(reply.method, item) for item in items)}
-            retired.update(_key(reply.method, item) for item in items if not must_stay(item))
+            for item in (one for one in items if not must_stay(one)):
+                (retired if is_revivable(item) else purged).add(_key(reply.method, item))
             lists.setdefault((reply.method, reply.request), []).append((reply, defects, listed))
         elif reply.method in ("GetService", "UpdateService"):
             yield reply, list(_single_defects(reply, content.service, expected, lag + CLOCK_SLACK))
@@ -227,7 +232,7 @@ def _find_defects(
             everywhere = set.intersection(*(listed for _reply, _found, listed in versions))
             for reply, _found, listed in versions:
                 first, last = times.span(reply)
-                for key in listed - everywhere - retired:
+                for key in listed - everywhere - purged:
                     since, until = spans.get(key, (first, last))
                     spans[key] = min(since, first), max(until, last)
         noun = LISTS[method]
@@ -235,9 +240,8 @@ def _find_defects(
             for key, (since, until) in spans.items():
                 if since < until and key not in listed:
                     detail = f"returned {many(len(listed), noun)} without {key.partition(' ')[0]}"
-                    defects.append(
-                        Defect(f"lacks a {noun}", f"{detail}, which it listed before and after", since, until)
-                    )
+                    detail += ", which it listed before and after"
+                    defects.append(Defect(f"lacks a {noun}", detail, since, until, key if key in retired else ""))
             yield reply, defects
 
 

@@ -14,11 +14,12 @@ from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
-from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage, failed_starts
+from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage, defects, failed_starts
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     require,
     rows_at,
+    texts_at,
     tree_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
@@ -89,7 +90,11 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     run["phases"] = list(options["phases"])
     measurements = dict(options["measurements"])
     judged = options["judgement"] or {}
-    judgements = judged.get("judgements", [])
+    measurements["defects"] = known_defects = defects.observe(measurements, options["environment"], options["marks"])
+    judgements, listed = judged.get("judgements", []), defects.judge(known_defects, texts_at(run, "fixed"))
+    # An absent defect must not pass a run whose objectives were never judged.
+    if judgements or any(one["failing"] for one in listed):
+        judgements = [*judgements, *listed]
     broken = {
         str(phase.get("name")): str(phase.get("error"))
         for phase in options["phases"]

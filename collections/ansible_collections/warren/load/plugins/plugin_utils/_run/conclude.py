@@ -28,12 +28,12 @@ class Verdict(t.TypedDict):
 
 
 def conclude(run: Run, host: Host) -> None:
-    """Judge the run and write its results. If the run failed preflight, only junit.xml is written.
+    """Judge the run and write its results. If preflight refused the run, only junit.xml is written.
 
     If the caller sets load_summary_at_end, finish() prints the summary, because an error may yet change the verdict.
     """
     state = run.state
-    if run.check_mode or not (state.plan or (run.errors and "preflight" not in run.broken)):
+    if run.check_mode or not (state.plan or state.start_crashes or (run.errors and "preflight" not in run.broken)):
         return
     if run.settings["profile"]:
         state.profiles = host.call("profile_report", _profile_arguments(run))
@@ -95,6 +95,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
             "finished": datetime.datetime.now(datetime.UTC).isoformat(),
             "fail_at": settings["fail_at"],
             "seed": outcome.measurements.get("latency", {}).get("seed", settings["seed"]),
+            "fixed": settings["judged_fixed"],
             "keep": settings["keep"],
             "profiling": settings["profile"],
             **({"settings": checked["settings"], "digests": checked["digests"]} if checked else {}),

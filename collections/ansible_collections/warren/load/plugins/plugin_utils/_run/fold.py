@@ -23,8 +23,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     cost,
     cpu_shortage,
     cpu_waits,
+    defects,
     failed_starts,
     fault_proof,
+    heartbeat_commits,
     invariants,
     process_figures,
     published_targets,
@@ -134,9 +136,11 @@ def fold(
         observations.samplers, observations.containers, measurements, real_workers=real_workers
     ):
         measurements["failed_starts"] = starts
+    if signs := _defect_signs(folding):
+        measurements["defect_signs"] = signs
     # Faults and searches overload the cluster on purpose, and the simulator's cost says nothing about Warren.
     if not (observations.simulated or observations.fault_target or "capacity" in results) and (
-        wasted := waste.find_waste(observations.resources, measurements, observations.clocks)
+        wasted := waste.find_waste(observations.resources, measurements, observations.clocks, observations.fixed)
     ):
         measurements["cost"] = tree_at(measurements, "cost") | {"waste": wasted}
     problems = [text for result in results.values() for text in result.get("problems") or []]
@@ -182,6 +186,14 @@ def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dic
         measured = [result for result in own if "measurements" in result]
         results[name] = merge_rounds(measured) if merge and measured else (measured or own or [{}])[-1]
     return results | {"cleanup": records.get("cleanup", {})}
+
+
+def _defect_signs(run: FoldInput) -> Measurements:
+    # Steps that run side by side, as with every fault, make commits that the other step's record does not count.
+    steps = () if any(step.get("beside") for step in run.steps) else run.steps
+    in_order = ((step["phase"], run.records.get(step["key"], {})) for step in steps)
+    commits = heartbeat_commits.while_steady(in_order, run.measurements, run.seen.resources, run.seen.clocks)
+    return ({"heartbeats": commits} if commits else {}) | defects.signs(run.records.values())
 
 
 def _cost(run: FoldInput) -> Measurements:

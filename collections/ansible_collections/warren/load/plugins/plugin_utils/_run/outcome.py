@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, model, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
-from . import builds, faults, fold, notes
+from . import builds, faults, fold, node_starts, notes
 from .cleanup import retired_containers
 from .run import Run
 from .state import Result
@@ -136,13 +136,16 @@ class Outcome:
             has_both_kinds=run.workers.mixed,
             required_workers=self._required_workers(),
             fault_target=run.fault["role"] if run.fault else "",
+            fixed=run.settings["judged_fixed"],
             foreign=not run.settings["ours"],
             managers=len(run.settings["managers"]),
             capture_errors=list(state.capture_errors.values()),
             simulated="simulator" in run.marks,
             profiles_dir=str(run.profiles_dir),
         )
-        return fold.fold(run.scenario["steps"], self.records, run.failures, seen)
+        folded = fold.fold(run.scenario["steps"], self.records, run.failures, seen)
+        folded["measurements"] |= node_starts.measurements(run)
+        return folded
 
     @overridable("load_measurements")
     def measurements(self) -> Result:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import read, rows_at, tree_at, value_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import seconds_syncing
 
 Row = Measurements
 BEGINS = {name: phase.begins for name, phase in PHASES.items() if phase.begins} | {
@@ -38,7 +39,8 @@ def annotate_peaks(resources: Measurements, measurements: Measurements) -> Measu
 
 def _without_series(row: Row) -> Row:
     """Return a process's row without its time series, which are too long for results.json."""
-    return {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
+    kept = {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
+    return kept | ({"seconds_syncing": round(busy, 1)} if (busy := seconds_syncing(row)) else {})
 
 
 def _peaks(row: Row, measurements: Measurements) -> dict[str, Row]:

@@ -9,11 +9,9 @@ import json
 import re
 import shlex
 from collections.abc import Iterator
-from itertools import pairwise
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import WORKER_CAUSES, bracketing_rows
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import COST
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
@@ -30,7 +28,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from .evidence import Evidence, Finding
 
 SLOW_SYNC = 10.0  # the longest acceptable disk sync in ms; the limit is from etcd, which also uses Raft and bbolt
-SYNCS_PER_COMMIT = 4  # at most: two for the Raft log, and two for the database
 SLOW_APPLY = 30.0  # the longest acceptable time in ms to apply a Raft entry, which takes two disk syncs
 # The longest acceptable round trip between managers, in ms; each Raft commit needs one, and commits are serial.
 SLOW_ROUND_TRIP = 10.0
@@ -61,7 +58,8 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             raft_times.histogram_mean_ms(row, raft_times.APPLY),
         )
         share = value_at(syncing.get(str(name)), "share") or 0.0
-        limit = raft_times.sync_limit_ms(containers, nodes, fullest) if _was_busy_syncing(row) else SLOW_SYNC
+        busy = (value_at(row, "seconds_syncing") or 0.0) >= 2 * HEARTBEAT
+        limit = raft_times.sync_limit_ms(containers, nodes, fullest) if busy else SLOW_SYNC
         if sync and sync > min(SLOW_SYNC, limit):
             why = f"for {many(containers, 'container')} and {many(nodes, 'worker')}, " * (limit < SLOW_SYNC)
             why += f"limit {quantity(min(SLOW_SYNC, limit), 'ms')}"
@@ -79,14 +77,6 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             yield Finding("disk-full", "warning", sentence, "Free space in the manager's data directory.")
     if slow:
         yield Finding("slow-disk", "warning", max(slow)[1], "Put the managers' data on a faster disk.")
-
-
-def _was_busy_syncing(manager: Measurements) -> bool:
-    """Return whether the syncs of the counted commits could fill half of the time, for two heartbeats or more."""
-    each = SYNCS_PER_COMMIT * (value_at(manager, "disk.sync_p50") or 0.0) / 1e3
-    steps = (pair for part in counters.decode(text_at(manager, "counters.commits")) for pair in pairwise(part))
-    busy = sum(end - start for (start, before), (end, after) in steps if 2 * each * (after - before) >= end - start)
-    return busy >= 2 * HEARTBEAT
 
 
 def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:

@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
-from . import nodes
+from . import known_defects, nodes
 from .wording import audit_text, build_text, objective_caveats, seconds_text
 
 if t.TYPE_CHECKING:
@@ -67,6 +67,7 @@ def sections(document: Results) -> tuple[Section, ...]:
         sources = {"configuration": _configuration, "results": _results, "nodes": nodes.section, "steps": _steps}
         sources |= {name: source for phase in PHASES.values() for name, source in phase.sections.items()}
         sources |= {"cost": _costs, "memory": _memory, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
+    sources["defects"] = known_defects.section
     return tuple(
         Section(
             name,

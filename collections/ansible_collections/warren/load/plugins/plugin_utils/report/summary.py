@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 )
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
+from . import known_defects
 from .problems import DISTURBANCE_EVIDENCE, SLOW_HARDWARE
 from .wording import FINDING_SIGNS
 
@@ -47,13 +48,18 @@ _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
     "faults": ("Fault", "New Leader", "Workers", "Containers"),
     "cost": ("",),
+    "defects": known_defects.MAIN_FACTS,
     "memory": ("Manager", "Worker"),
     **{section: ("",) for phase in PHASES.values() if phase.standalone for section in phase.sections},
 }
 _ALL_FACTS = _REQUIRED_FACTS | {"profiles": ("Flame Graphs",)}
 _ALL_FACTS |= {section: prefixes for phase in PHASES.values() for section, prefixes in phase.main_facts.items()}
 # In a fault test, the guide's lines give way before the faults do.
-_FAULT_FACTS = {"configuration": ("Scenario", "Build", "Scale"), "faults": _REQUIRED_FACTS["faults"]}
+_FAULT_FACTS = {
+    "configuration": ("Scenario", "Build", "Scale"),
+    "faults": _REQUIRED_FACTS["faults"],
+    "defects": known_defects.MAIN_FACTS,
+}
 _WITH_NODES = _ALL_FACTS | {"nodes": ("Spread", "Slowest")}
 
 

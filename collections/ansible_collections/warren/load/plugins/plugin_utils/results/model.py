@@ -98,6 +98,7 @@ class RunInfo(t.TypedDict):
     image: t.NotRequired[str]
     dialect: t.NotRequired[str]
     fail_at: t.NotRequired[str]
+    fixed: t.NotRequired[list[str]]  # the known defects that fail the run if it sees them
     profiling: t.NotRequired[bool]
     incomplete: t.NotRequired[str]  # the point at which the run was killed, if it was
     method: t.NotRequired[int]  # the version of the measuring method; 1 if absent
@@ -178,6 +179,15 @@ class AnatomyRow(t.TypedDict):
     low: float | None
     high: float | None
     timer: float | None  # the period of the timer that the stage waits for
+
+
+class DefectRow(t.TypedDict):
+    """What a run saw of a known defect, in ``measurements.defects``. It showed in ``count`` of ``of`` chances."""
+
+    state: str  # seen, absent or not tested
+    count: t.NotRequired[int]
+    of: t.NotRequired[int]
+    note: str
 
 
 class FindingRow(t.TypedDict):

@@ -6,14 +6,24 @@
 from __future__ import annotations
 
 import math
+from itertools import pairwise
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 
-from .measurement import tree_at, value_at
+from .measurement import text_at, tree_at, value_at
 from .model import Measurements
 
 COMMIT = "warren_raft_commit_duration_seconds"  # time from starting a write to applying it, with queueing
 APPLY = "warren_raft_apply_duration_seconds"  # the time to write one entry to the database
+SYNCS_PER_COMMIT = 4  # at most: two for the Raft log, and two for the database
+
+
+def seconds_syncing(manager: Measurements) -> float:
+    """Return for how long the syncs of a manager's commits could fill half of the time. It must have its counters."""
+    each = SYNCS_PER_COMMIT * (value_at(manager, "disk.sync_p50") or 0.0) / 1e3
+    steps = (pair for part in counters.decode(text_at(manager, "counters.commits")) for pair in pairwise(part))
+    return sum(end - start for (start, before), (end, after) in steps if 2 * each * (after - before) >= end - start)
 
 
 def histogram_mean_ms(manager: Measurements, histogram: str) -> float | None:

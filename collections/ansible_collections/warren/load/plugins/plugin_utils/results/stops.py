@@ -13,6 +13,8 @@ import typing as t
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import EARLY_STOPS, FORGOTTEN_CONTAINERS
+
 from .container_records import Watch
 from .measurement import require, text_at, tree_at, value_at
 from .model import Measurements
@@ -29,24 +31,27 @@ def retired_metrics(
 
     ``retired`` is from module_utils/phases/retirements.py. ``clocks`` has each host's clock offset and uncertainty.
     """
-    # A worker that is started again does not know its earlier containers.
     killed = {text_at(row, "host") for row in worker_rows(resources) if row["ended"] or row["restarts"]}
     seen, late = 0, []
+    exempt: dict[str, list[bool]] = {}  # by the known defect that exempts them, whether each container ran too long
     for result in samplers:
         host = text_at(result, "item.host")
         ahead, within = clocks.get(host, (0.0, 0.0))
-        for name, start, end in _lives(result, real=host not in killed):
+        for name, start, end in _lives(result):
             if not (one := tree_at(retired.get(name))):
                 continue
-            # The worker of v1.6.0 cannot stop a container that it is still starting: docs/known-defects.md.
-            if start is not None and start - ahead + within > require(one, "wanted_until"):
-                continue
-            seen += 1
-            if end is None or end - ahead - within > require(one, "due"):
-                late.append((text_at(one, "node"), text_at(one, "service"), name, one))
-    if not seen:
-        return {}
-    found: Measurements = {"observed": seen, "not_stopped": len(late)}
+            ran_on = end is None or end - ahead - within > require(one, "due")
+            if host in killed and name not in tree_at(result, "_stops"):
+                exempt.setdefault(FORGOTTEN_CONTAINERS.id, []).append(ran_on)
+            elif start is not None and start - ahead + within > require(one, "wanted_until"):
+                # A slow start leaves less time for the stop, so only a container that never ended counts.
+                exempt.setdefault(EARLY_STOPS.id, []).append(end is None)
+            else:
+                seen += 1
+                late += [(text_at(one, "node"), text_at(one, "service"), name, one)] if ran_on else []
+    found: Measurements = {"observed": seen, "not_stopped": len(late)} if seen else {}
+    if exempt:
+        found["exempt"] = {name: {"observed": len(own), "not_stopped": sum(own)} for name, own in exempt.items()}
     if late:
         node, service, name, one = min(late, key=lambda each: each[:3])
         found["nodes"] = dict(Counter(each[0] for each in late).most_common())
@@ -55,10 +60,10 @@ def retired_metrics(
     return found
 
 
-def _lives(result: Measurements, *, real: bool) -> Iterator[tuple[str, float | None, float | None]]:
+def _lives(result: Measurements) -> Iterator[tuple[str, float | None, float | None]]:
     """Yield the containers that ran on a sampler's host, each with its start if known, and its end if it ended."""
     yield from ((name, None, value_at(at)) for name, at in tree_at(result, "_stops").items())
-    if real and result.get("containerd"):
+    if result.get("containerd"):
         watch = t.cast(Watch, result["containerd"])
         # After a gap in the events, a missing or late stop says nothing.
         if watch["until"] is None and not (watch["silent"] or watch.get("unreadable")):

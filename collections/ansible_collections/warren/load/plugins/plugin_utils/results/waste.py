@@ -14,15 +14,17 @@ import itertools
 import statistics
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import HEARTBEATS
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
+from .heartbeat_commits import COMMITS_PER_CONTAINER
 from .measurement import count_at, rows_at, text_at, tree_at, value_at
 from .model import Measurements
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Collection, Iterator, Mapping
 
 Series = list[tuple[float, float]]
 KB, MB = 1 << 10, 1 << 20
@@ -66,7 +68,10 @@ def costs(resources: Measurements) -> Measurements:
 
 
 def find_waste(
-    resources: Measurements, measurements: Measurements, clocks: Mapping[str, tuple[float, float]]
+    resources: Measurements,
+    measurements: Measurements,
+    clocks: Mapping[str, tuple[float, float]],
+    fixed: Collection[str] = (),
 ) -> list[Measurements]:
     """Return a row for each cost of a process that exceeds its allowance. ``resources`` must have its counters."""
     began = value_at(measurements, "create.first_sent")
@@ -74,7 +79,7 @@ def find_waste(
     for row in (*rows_at(resources, "managers"), *rows_at(resources, "workers")) if began else ():
         cpu, start = _series(row, "cpu"), (began or 0.0) + clocks.get(text_at(row, "host"), (0.0, 0.0))[0]
         if cpu and not row["restarts"]:
-            work = _work(row, measurements, max(0.0, cpu[-1][0] - start))
+            work = _work(row, measurements, max(0.0, cpu[-1][0] - start), fixed)
             for what, used, allowed, unit in (*_cpu(row, cpu, start, work), *_disk_and_log(row, start, work)):
                 if used > allowed:
                     amounts = {"used": number(used, unit), "allowed": number(allowed, unit)}
@@ -87,7 +92,7 @@ def _series(row: Measurements, name: str) -> Series:
     return next(iter(counters.decode(text_at(row, f"counters.{name}"))), [])
 
 
-def _work(row: Measurements, measurements: Measurements, seconds: float) -> _Work:
+def _work(row: Measurements, measurements: Measurements, seconds: float, fixed: Collection[str]) -> _Work:
     services = count_at(measurements, "create.created") or 0
     containers = max(
         count_at(measurements, "await.expected") or 0, count_at(measurements, "cleanup.containers_found") or 0
@@ -100,9 +105,21 @@ def _work(row: Measurements, measurements: Measurements, seconds: float) -> _Wor
     sizes = {"ListServices": services, "ListContainers": containers}
     listed = sum(count * sizes.get(str(method), 0) for (_caller, method), count in calls.items())
     commits = _series(row, "commits")
-    # Without that metric, assume a commit for each container in each heartbeat.
-    committed = commits[-1][1] - commits[0][1] if commits[1:] else containers * seconds / HEARTBEAT
+    # The known defect `heartbeats` adds a commit for each container in each heartbeat. Those count unless it is fixed.
+    if commits[1:]:
+        needless = _needless_commits(measurements) if HEARTBEATS.id in fixed else 0
+        committed = max(0.0, commits[-1][1] - commits[0][1] - needless)
+    elif HEARTBEATS.id in fixed:
+        nodes = count_at(measurements, "await.nodes_ready") or 0
+        committed = sum(calls.values()) + COMMITS_PER_CONTAINER * containers + nodes * seconds / HEARTBEAT
+    else:
+        committed = containers * seconds / HEARTBEAT
     return _Work(sum(calls.values()), listed, committed, services + containers)
+
+
+def _needless_commits(measurements: Measurements) -> int:
+    counted = tree_at(measurements, "defect_signs.heartbeats")
+    return max(0, (count_at(counted, "commits") or 0) - (count_at(counted, "others_most") or 0))
 
 
 def _cpu(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:

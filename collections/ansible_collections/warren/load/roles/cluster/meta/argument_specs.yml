@@ -42,8 +42,8 @@ argument_specs:
       warren_load_fixed:
         description: >-
           The ids of the known defects that the tested build no longer has, such as V(placement). The plan then stops
-          assuming them, and hollow workers stop imitating them. It never changes a simulated manager.
-          List, or separated by commas.
+          assuming them, and hollow workers stop imitating them. A run that sees one of them fails.
+          It never changes a simulated manager. List, or separated by commas.
         type: raw
       warren_load_worker_kind:
         description: >-

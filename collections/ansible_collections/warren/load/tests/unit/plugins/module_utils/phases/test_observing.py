@@ -44,6 +44,7 @@ def test_a_raw_reply_that_lacks_a_container_is_wrong(cluster, lists, desired, wr
     with call_times.recording() as calls:
         for _poll in range(2):
             asyncio.run(observer.reply("ListContainers"))
+    assert calls.counts()["ListContainers"]["revived"] == (desired == "shutdown")
     assert sum(calls.counts()["ListContainers"]["wrong"].values()) == wrong
 
 
@@ -58,3 +59,4 @@ def test_a_retired_record_that_a_heartbeat_restores_is_no_wrong_reply(cluster, d
         for _poll in range(2):
             assert len(asyncio.run(observer.containers())) == 2
     assert sum(calls.counts()["ListContainers"]["wrong"].values()) == wrong
+    assert calls.counts()["ListContainers"]["revived"] == 1 - wrong

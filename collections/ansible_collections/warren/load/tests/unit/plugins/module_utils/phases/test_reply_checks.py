@@ -13,7 +13,9 @@ import types
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
 from ansible_collections.warren.load.plugins.module_utils.engine import loop, replies
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
@@ -106,9 +108,12 @@ def test_what_is_listed_before_and_after_must_be_listed_between(method, noun):
     assert checked(method, answers) == ["", "", f"lacks a {noun}", "", "", ""]
 
 
-def test_a_heartbeat_may_restore_a_retired_record():
-    listed = {"containers": [{"id": "a", "desired_state": "shutdown"}]}
-    assert checked("ListContainers", {1: listed, 2: {}, 3: listed}) == ["", "", ""]
+@pytest.mark.parametrize(("runtime_id", "revived"), [("a", {"a"}), (PURGE_MARK, set())])
+def test_a_restored_record_is_no_wrong_reply_and_counts_as_revived_unless_we_purged_it(runtime_id, revived):
+    listed = {"containers": [{"id": "a", "desired_state": "shutdown", "runtime_container_id": runtime_id}]}
+    with call_times.recording() as calls:
+        assert checked("ListContainers", {1: listed, 2: {}, 3: listed}) == ["", "", ""]
+    assert calls.revived == revived
 
 
 def test_a_node_may_register_again():

@@ -10,6 +10,7 @@ import shlex
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils._run.peaks import annotate_peaks
 from ansible_collections.warren.load.plugins.plugin_utils.findings import cause_rules
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
@@ -244,13 +245,13 @@ def test_the_cause_of_the_first_miss_precedes_that_of_a_consequence(small):
 def test_a_disk_of_middling_speed_is_named_if_heartbeats_were_late(small, sync, late, named):
     small["measurements"]["await"]["placement"] = {"worker-1": 600}
     small["measurements"]["hollow"]["missed_deadlines"] = late
-    found = report(small, disk={"sync_p50": sync}, counters={"commits": "0:0 60:6000"}).findings
+    found = report(small, disk={"sync_p50": sync}, seconds_syncing=60).findings
     assert any("The disk of manager-1 is slow" in one.sentence for one in found) == named
 
 
 def slow_disks(measurements, sync, commits="0:0 60:6000"):
     manager = {"name": "manager-1", "disk": {"sync_p50": sync}, "counters": {"commits": commits}}
-    measurements.setdefault("resources", {})["managers"] = [manager]
+    measurements.setdefault("resources", {})["managers"] = annotate_peaks({"managers": [manager]}, {})["managers"]
     return [one.sentence for one in cause_rules.disk(Evidence({"measurements": measurements}))]
 
 

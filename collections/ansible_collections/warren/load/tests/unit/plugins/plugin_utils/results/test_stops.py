@@ -38,17 +38,29 @@ def test_a_container_must_have_stopped_when_it_is_due(host, end, ahead, late):
     [
         ([], {}),
         ([{"item": {"host": "edge"}}], {}),
-        ([real(None, start=95.0)], {}),
         ([real(None, until=110.0)], {}),
         ([real(None, silent=[[105.0, 120.0, "it hangs"]])], {}),
         ([real(None, unreadable=[{"count": 1}])], {}),
-        ([real(None)], {"restarts": 1}),
-        ([real(None)], {"ended": True}),
     ],
 )
-def test_nothing_is_said_without_observation_or_of_what_v1_6_0_is_known_to_do(samplers, worker):
+def test_nothing_is_said_without_observation(samplers, worker):
     resources = {"workers": [{"host": "edge", "ended": False, "restarts": 0, **worker}]}
     assert retired_metrics(RETIRED, samplers, resources, {}) == {}
+
+
+@pytest.mark.parametrize(("end", "late"), [(None, 1), (113, 0)])
+@pytest.mark.parametrize(
+    ("start", "worker", "defect"),
+    [
+        (95.0, {}, "early-stops"),
+        (50.0, {"restarts": 1}, "forgotten-containers"),
+        (50.0, {"ended": True}, "forgotten-containers"),
+    ],
+)
+def test_an_exempt_container_counts_for_its_known_defect(start, worker, defect, end, late):
+    resources = {"workers": [{"host": "edge", "ended": False, "restarts": 0, **worker}]}
+    found = retired_metrics(RETIRED, [real(end, start)], resources, {})
+    assert found == {"exempt": {defect: {"observed": 1, "not_stopped": late}}}
 
 
 @pytest.mark.parametrize(

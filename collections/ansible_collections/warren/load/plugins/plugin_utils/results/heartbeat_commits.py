@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Count the Raft commits while workers report containers that do not change. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import bisect
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+
+from .measurement import count_at, counts_at, lookup, rows_at, text_at, tree_at, value_at
+from .process_figures import worker_rows
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+    from .model import Measurements, Record
+
+STEADY_PHASES = ("latency", "hold")
+COMMITS_PER_CONTAINER = 6  # at most: its creation, its states, the mark for shutdown, and its removal
+SCRAPE_JITTER = 0.5  # seconds
+
+
+def while_steady(
+    steps: Iterable[tuple[str, Record]],
+    measurements: Measurements,
+    resources: Measurements,
+    clocks: Mapping[str, tuple[float, float]],
+) -> Measurements:
+    """Return the counts for the first step that held the load steady for a heartbeat or more, or {}.
+
+    ``steps`` has each step's phase and record, in order. ``resources`` must have its counters.
+
+    ``reports`` is how often a container was reported unchanged, and ``commits`` what the leader committed meanwhile.
+    Our writes and the nodes' own records explain about ``others`` of those, and at most ``others_most``.
+    """
+    awaited: Measurements = {}
+    for phase, record in steps:
+        if phase not in STEADY_PHASES:
+            awaited = tree_at(record, "measurements") if phase == "await" else {}
+        elif awaited.get("settled") and (counted := _leader_commits(record, resources, clocks)):
+            commits, seconds = counted
+            periods = seconds * (value_at(measurements, "hollow.clock_factor") or 1.0) / HEARTBEAT
+            containers, nodes = (count_at(awaited, name) or 0 for name in ("running", "nodes_ready"))
+            if reports := containers * math.floor(periods + SCRAPE_JITTER / HEARTBEAT):
+                others = _writes(record) + round(nodes * periods)
+                return {
+                    "containers": containers,
+                    "reports": reports,
+                    "commits": commits,
+                    "others": others,
+                    "others_most": others + nodes + COMMITS_PER_CONTAINER * _new_containers(record, measurements),
+                }
+    return {}
+
+
+def failed_heartbeats(measurements: Measurements) -> int:
+    real = (count_at(row, "log.heartbeats_failed") or 0 for row in worker_rows(tree_at(measurements, "resources")))
+    return sum(real) + (count_at(measurements, "hollow.heartbeats.failed") or 0)
+
+
+def _leader_commits(
+    record: Record, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
+) -> tuple[int, float] | None:
+    """Return the commits and the seconds between the first and the last scrape of the leader during a step."""
+    began, ended = (value_at(record, f"measurements.{name}") or 0.0 for name in ("started", "ended"))
+    for row in rows_at(resources, "managers"):
+        # The commits are recorded only when they change, but the allocations at every scrape.
+        commits, scrapes = (counters.decode(text_at(row, f"counters.{name}")) for name in ("commits", "allocated"))
+        if len(commits) != 1 or len(commits[0]) < 2 or lookup(row, "metrics.warren_raft_is_leader.end") == 0:
+            continue
+        ahead = clocks.get(text_at(row, "host"), (0.0, 0.0))[0]
+        times = [at for series in (*commits, *scrapes) for at, _value in series if began <= at - ahead <= ended]
+        if times:
+            first, last = (
+                commits[0][max(0, bisect.bisect(commits[0], (at + SCRAPE_JITTER, 0.0)) - 1)][1]
+                for at in (min(times), max(times))
+            )
+            return int(last - first), max(times) - min(times)
+    return None
+
+
+def _writes(record: Record) -> int:
+    return sum(_calls(record, name) for name, method in METHODS.items() if method.write)
+
+
+def _calls(record: Record, method: str) -> int:
+    return sum(sum(counts_at(record, f"rpcs.{method}.{key}").values()) for key in ("answered", "failed"))
+
+
+def _new_containers(record: Record, measurements: Measurements) -> int:
+    """Return about how many containers came during a step: of probes, of churned services, and replacements."""
+    probes = count_at(record, "measurements.probes.sent") or 0
+    churned = max(0, _calls(record, "CreateService") - probes)
+    each = math.ceil((count_at(measurements, "await.expected") or 0) / (count_at(measurements, "create.services") or 1))
+    return probes + churned * each + (count_at(measurements, "failing.ended", "invariants.containers_changed") or 0)

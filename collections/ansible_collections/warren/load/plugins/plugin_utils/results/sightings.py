@@ -1,0 +1,261 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""For each known defect that a run can show, what its measurements say. PRIVATE to the collection.
+
+A rule returns a Sighting with a count if the defect showed, one without if the run would have shown it, and None if
+the measurements cannot tell. docs/known-defects.md states the same rules for users.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
+from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_WITHIN, RECONCILER_TICK
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+
+from . import fault_episodes
+from .heartbeat_commits import failed_heartbeats
+from .measurement import count_at, lookup, rows_at, text_at, tree_at, value_at
+from .process_figures import worker_rows
+from .record_fates import Fates, record_fates
+from .rollouts import rollouts
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterator
+
+    from .model import Measurements
+
+MIN_PLACED = 6  # fewer containers can share a node by chance
+MIN_REPORTS = 10
+# v1.6.0 replaces a container that exits at once every 15 to 20 s. Any back-off shows within this many replacements.
+PROMPT_CYCLE, SLOW_CYCLE, MIN_REPLACEMENTS = 25.0, 35.0, 8
+_TOO_LARGE = "received message larger than max"  # gRPC's words
+_RELATIVE_PATH = re.compile(r"shim task: mkdir [\w.]")  # containerd's words
+
+
+class Sighting(t.NamedTuple):
+    """The defect showed ``times`` in ``chances``. ``note`` says that in words."""
+
+    times: int
+    chances: int
+    note: str
+
+
+class Run(t.NamedTuple):
+    measurements: Measurements
+    environment: Measurements
+    marks: Collection[str]
+
+    def total(self, *paths: str) -> int:
+        return count_at(self.measurements, *paths) or 0
+
+    @property
+    def real_workers(self) -> bool:
+        """Whether all workers run the tested build."""
+        return "hollow" not in self.marks
+
+    @property
+    def undisturbed(self) -> bool:
+        """Whether Warren could keep its usual pace: no fault was injected, no process ended, no heartbeat failed."""
+        return not (self.total("faults.count", "resources.ended") or failed_heartbeats(self.measurements))
+
+
+def _share(times: int, chances: int, noun: str, what: str) -> Sighting | None:
+    return Sighting(times, chances, f"{times} of {many(chances, noun)} {what}") if chances else None
+
+
+def _only_seen(times: int, noun: str, what: str) -> Sighting | None:
+    return Sighting(times, times, f"{many(times, noun)} {what}") if times else None
+
+
+def _placement(run: Run) -> Sighting | None:
+    services, spread, placed, nodes = (
+        run.total(f"defect_signs.placement.{name}") for name in ("services", "spread", "containers", "nodes")
+    )
+    ready = count_at(run.environment, "workers_ready") or 0
+    if placed < MIN_PLACED or ready < 2:
+        return None
+    if nodes == 1 and value_at(run.measurements, "await.nodes_ready") not in (0, 1):
+        return _share(placed, placed, "container", f"on one of {ready} nodes")
+    return Sighting(0, placed, f"{placed} containers on {nodes} nodes") if 3 * spread >= services else None
+
+
+def _heartbeats(run: Run) -> Sighting | None:
+    containers, reports, commits, others, most = (
+        run.total(f"defect_signs.heartbeats.{name}")
+        for name in ("containers", "reports", "commits", "others", "others_most")
+    )
+    if reports < MIN_REPORTS:
+        return None
+    if commits - most >= reports / 2:
+        return _share(min(commits - others, reports), reports, "unchanged report", "made a commit")
+    reported = run.real_workers or text_at(run.measurements, "hollow.mode") == "full"
+    # The second limit holds for a worker that reports less often, too.
+    few = commits - others < reports / 4 and commits - most < containers / 2
+    if few and reported and run.undisturbed and others <= 2 * reports:
+        return Sighting(0, reports, f"{many(commits, 'commit')} in all, beside {reports} unchanged reports")
+    return None
+
+
+def _fates(run: Run) -> Fates:
+    phases = (record_fates(run.measurements, "cleanup"), record_fates(run.measurements, "settle"))
+    return Fates(*map(sum, zip(*phases, record_fates(run.measurements, "hold.churn"), strict=True)))
+
+
+def _records(run: Run) -> Sighting | None:
+    fates = _fates(run)
+    # A marked record waits for its worker's report, which a fault or an overload can hold up.
+    stayed = fates.untouched + (fates.marked if run.undisturbed else 0)
+    return _share(stayed, sum(fates), "record", "stayed") if stayed or fates.removed == sum(fates) else None
+
+
+def _orphans(run: Run) -> Sighting | None:
+    fates = _fates(run)
+    if fates.untouched:
+        return _share(fates.untouched, sum(fates), "container", "had no order to stop")
+    running = count_at(run.measurements, "containers.left_running")
+    if running is None or fates.undecided or not run.undisturbed:
+        return None
+    # A probe service is deleted while its container starts, so if that runs on, it is an early stop.
+    ran_on = running - run.total(
+        "latency.probes.created", "await.probes.created", "retired.exempt.early-stops.not_stopped"
+    )
+    return _share(min(max(0, ran_on), sum(fates)), sum(fates), "container", "ran on")
+
+
+def _back_off(run: Run) -> Sighting | None:
+    replaced, replicas = run.total("failing.replacements.n"), run.total("failing.replicas")
+    if not (replaced and replicas):
+        return None
+    cycle = (value_at(run.measurements, "failing.seconds") or 0.0) / (1 + replaced / replicas)
+    scaled = cycle * (value_at(run.environment, "clock_factor") or 1.0)
+    note = f"{many(replaced, 'replacement')}, of each replica every {number(cycle)} s"
+    if scaled <= PROMPT_CYCLE and replaced >= MIN_REPLACEMENTS * replicas:
+        return Sighting(replaced, replaced, note)
+    # Containers that live long before they exit also make the cycle long, but leave no gaps.
+    held_back = scaled >= SLOW_CYCLE and (value_at(run.measurements, "failing.occupied") or 100.0) < 50
+    return Sighting(0, replaced, note) if held_back and run.undisturbed else None
+
+
+def _stop_reports(run: Run) -> Sighting | None:
+    if not (run.real_workers and run.undisturbed):
+        return None
+    stopped = run.total("retired.observed") and not run.total("retired.not_stopped")
+    done = [one for one in rollouts(run.measurements).values() if stopped and not one["unconverged"]]
+    unreported, retired = (sum(count_at(one, name) or 0 for one in done) for name in ("not_stopped", "retired"))
+    return _share(
+        unreported + run.total("failing.leaked"), retired + run.total("failing.leak_rate.n"), "stop", "went unreported"
+    )
+
+
+def _reply_size(run: Run) -> Sighting | None:
+    logs = [tree_at(row, "log") for row in worker_rows(tree_at(run.measurements, "resources")) if run.real_workers]
+    rejecting = sum(any(_TOO_LARGE in text_at(log, key) for key in ("first_error", "first_refused")) for log in logs)
+    return _only_seen(rejecting, "worker", "rejected a reply")
+
+
+def _exempt_stops(run: Run, defect: known.Defect) -> tuple[int, int]:
+    return run.total(f"retired.exempt.{defect.id}.not_stopped"), run.total(f"retired.exempt.{defect.id}.observed")
+
+
+def _forgotten_containers(run: Run) -> Sighting | None:
+    left, chances = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)
+    stopped = count_at(run.measurements, "containers.left_stopped")
+    # Our purge can leave a container too, and so can a worker that we killed. Only exits give evidence.
+    if stopped is not None and run.undisturbed and (exits := run.total("containers.died", "failing.ended")):
+        left, chances = left + min(stopped, exits), chances + exits
+    return _share(left, chances, "container", "stayed in containerd")
+
+
+def _rolling_update(run: Run) -> Sighting | None:
+    # An update that replaces one replica at a time may take a service's only replica down.
+    updates = [
+        one
+        for one in rollouts(run.measurements).values()
+        if "images" in one and one["retired"] and (count_at(one, "before") or 0) >= 2 * (count_at(one, "services") or 0)
+    ]
+    down, services = (sum(count_at(one, name) or 0 for one in updates) for name in ("services_down", "services"))
+    certain = not any(one["unconverged"] or value_at(one, "services_down.high") for one in updates)
+    return _share(down, services, "service", "lost all replicas at once") if down or certain else None
+
+
+def _data_folder(run: Run) -> Sighting | None:
+    reasons = rows_at(run.measurements, "failed_starts.reasons")
+    failed = sum(count_at(one, "count") or 0 for one in reasons if _RELATIVE_PATH.search(text_at(one, "text")))
+    return _only_seen(failed, "start", "failed on a relative path")
+
+
+def _manager_join(run: Run) -> Sighting | None:
+    if failed := run.total("manager_starts.failed_joins"):
+        return _only_seen(failed, "manager", "could not join")
+    managers = rows_at(run.environment, "managers")
+    voters = sum(bool(one.get("tls") and one.get("reachable") and len(tree_at(one, "voters")) > 1) for one in managers)
+    return Sighting(0, voters - 1, f"{voters} managers formed a cluster with TLS") if voters > 1 else None
+
+
+def _manager_faults(run: Run) -> Iterator[tuple[Run, str, float]]:
+    """Yield the run as of each fault that silenced a manager, with the fault's kind and the seconds that it held."""
+    for own in fault_episodes.each(run.measurements):
+        for fault in rows_at(own, "faults.faults")[-1:] if own.get("loss") else ():
+            kind = text_at(fault, "kind")
+            hit = fault["target"] == lookup(own, "failover.was") and not lookup(fault, "evidence.miss")
+            if hit and kind in UNRESPONSIVE_KINDS:
+                end = value_at(fault, "end") or value_at(own, "recovery.ended") or 0.0
+                yield run._replace(measurements=own), kind, end - (value_at(fault, "start") or end)
+
+
+def _manager_outage(run: Run) -> Sighting | None:
+    down = workers = 0
+    for own, kind, held in _manager_faults(run):
+        marked = own.total("loss.down")
+        # A worker that is marked down later was slow to return. After a pause, heartbeats race the reconciler.
+        promptly = (value_at(own.measurements, "loss.detection.low") or 0.0) <= held + RECONCILER_TICK
+        conclusive = promptly if marked else kind == "cut" and held >= NODE_DOWN_WITHIN
+        if (
+            conclusive
+            and lookup(own.measurements, "failover.imposed")
+            and lookup(own.measurements, "failover.recovered")
+        ):
+            down, workers = down + marked, workers + own.total("loss.workers")
+    return _share(down, workers, "worker", "went down")
+
+
+def _failover(run: Run) -> Sighting | None:
+    lost = workers = 0
+    for own, kind, _held in _manager_faults(run) if run.real_workers else ():
+        gone, back = own.total("loss.workers") - own.total("loss.ready_end"), tree_at(own.measurements, "recovery.back")
+        # A hybrid manager takes its own worker along. One that returns may forward the workers' calls.
+        gone -= text_at(own.measurements, "failover.was") in back and gone > 0
+        followed = kind in FATAL and back and all(back.values())
+        if lookup(own.measurements, "failover.leader") and (gone or followed):
+            lost, workers = lost + gone, workers + own.total("loss.workers")
+    return _share(lost, workers, "worker", "did not follow the leader")
+
+
+RULES: dict[known.Defect, Callable[[Run], Sighting | None]] = {
+    known.PLACEMENT: _placement,
+    known.HEARTBEATS: _heartbeats,
+    known.ORPHANS: _orphans,
+    known.RECORDS: _records,
+    known.REVIVED_RECORDS: lambda run: _only_seen(run.total("defect_signs.revived"), "record", "came back"),
+    known.REMOVED_NODES: lambda run: _only_seen(run.total("cleanup.stuck"), "record", "stayed on a removed node"),
+    known.BACK_OFF: _back_off,
+    known.STOP_REPORTS: _stop_reports,
+    known.REPLY_SIZE: _reply_size,
+    known.FORGOTTEN_CONTAINERS: _forgotten_containers,
+    known.EARLY_STOPS: lambda run: _share(*_exempt_stops(run, known.EARLY_STOPS), "container", "ran on"),
+    known.ROLLING_UPDATE: _rolling_update,
+    # No run looks inside a container, so a command that Warren returns proves nothing.
+    known.COMMANDS: lambda run: _only_seen(run.total("defect_signs.commands.dropped"), "service", "lost the command"),
+    known.DATA_FOLDER: _data_folder,
+    known.START_PANIC: lambda run: _share(
+        run.total("manager_starts.known_panics"), run.total("manager_starts.attempts"), "start", "panicked"
+    ),
+    known.MANAGER_JOIN: _manager_join,
+    known.MANAGER_OUTAGE: _manager_outage,
+    known.FAILOVER: _failover,
+}
