@@ -85,6 +85,7 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
 
 
 RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
+    start_rules.crashed_nodes,
     start_rules.failed_starts,
     phases_failed,
     fault_rules.not_as_planned,

@@ -28,6 +28,7 @@ from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
@@ -211,6 +212,9 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
                 message if state != "passed" else "",
             )
         )
+    if crashes := start_crashes.distinct(document["measurements"]):
+        stacks = "\n\n".join(map(start_crashes.text, crashes))
+        cases.insert(0, Case(PHASES, "start-up", "error", 0.0, "crash", start_crashes.title(crashes[0]), stacks))
     objectives = [objective_case(entry) for entry in judgement["objectives"]]
     judge = Case(PHASES, "judge")
     red = any(case.state in RED for case in (*cases, *objectives))

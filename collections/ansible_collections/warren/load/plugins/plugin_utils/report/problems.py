@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.validity im
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import LAST_PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.findings.start_rules import HEADLINE, REASON
+from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
@@ -86,6 +87,7 @@ def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem,
     """Return the problems of a run, most important first. A run that passed has none."""
     late = [one for one in findings if one.id in _LEFTOVER_FAILURE_IDS]
     found = _problems(document, [one for one in findings if one not in late])
+    found = _with_start_crashes(document, findings, found)
     # The number of recommendations is limited, so give each problem one before any problem gets a second.
     steps = sorted((place, index) for index, one in enumerate(found) for place in range(len(one.next_steps)))
     kept = Counter(index for _place, index in steps[:MAX_NEXT_STEPS])
@@ -99,6 +101,21 @@ def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem,
         dataclasses.replace(one, next_steps=tuple(step.replace(_CLEANUP, cleanup) for step in one.next_steps))
         for one in limited
     )
+
+
+def _with_start_crashes(
+    document: Results, findings: t.Sequence[Finding], found: tuple[Problem, ...]
+) -> tuple[Problem, ...]:
+    """Put the crashes at start-up first, in place of the phases that failed because of them."""
+    own = [one for one in findings if one.id == start_crashes.FINDING]
+    if not own or tree_at(document, "audit.test_bed"):
+        return found
+    effects = [one for one in findings if one.id in {f"phase-failed-{name}" for name in start_crashes.PHASES}]
+    crashes = (
+        Problem(one.sentence, "error", (), tuple(start_crashes.evidence(crash)), (), findings=(one, *effects))
+        for one, crash in zip(own, start_crashes.distinct(document["measurements"]), strict=False)
+    )
+    return (*crashes, *(one for one in found if one.objectives or set(one.findings).isdisjoint(effects)))
 
 
 def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
