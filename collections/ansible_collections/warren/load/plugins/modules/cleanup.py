@@ -130,6 +130,7 @@ measurements:
     - C(defect_signs) has counts from which a run tells whether Warren has the known defects
       V(placement) and V(commands).
     - C(failing.occupied) is the percentage of the time for which the C(failing.replicas) had a container.
+      C(failing.unreported) counts the leaked records whose stop no worker has reported.
     - C(failing) is present if some services are expected to fail. C(replacements) is per minute. C(leaked) counts the
       records that still exist C(leak_age) seconds after their container ended, and C(leak_rate) is per minute.
       C(reply_limit_in) is the time until the records of C(fullest_node) exceed 4 MiB at that rate.

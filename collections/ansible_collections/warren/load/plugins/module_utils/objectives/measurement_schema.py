@@ -458,6 +458,7 @@ _DEATH = {
 }
 _CONTAINERS = Fields(
     {
+        **dict.fromkeys(("exited", "never_ended", "probes"), Leaf("containers")),
         **{name: Items(Leaf()) for name in ("hosts", "cold", "warm")},
         **{name: Leaf("containers") for name in ("running", "died", "came", "unnoticed")},
         **{name: Leaf("containers") for name in ("left_running", "left_stopped", "left")},
@@ -488,7 +489,7 @@ _FAILING = Fields(
         "fullest_node": Leaf(),
         **dict.fromkeys(("seconds", "leak_age", "reply_limit_in"), Leaf("s")),
         **dict.fromkeys(("replacements", "leak_rate"), Leaf("1/min")),
-        **dict.fromkeys(("records", "leaked"), Leaf("records")),
+        **dict.fromkeys(("records", "leaked", "unreported"), Leaf("records")),
     }
 )
 _RPC = Fields(

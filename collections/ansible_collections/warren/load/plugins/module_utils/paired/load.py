@@ -192,7 +192,7 @@ class Load:
             reports = len(request.container_statuses)
             others = 1 + math.ceil(self._spec["workers"] * (time.monotonic() - began) / HEARTBEAT)
             counts = {"commits": int(after - before), "others": others, "others_most": others + 1}
-            self._commits[side.name] = {"containers": reports, "reports": reports, **counts}
+            self._commits[side.name] = {"containers": reports, "reports": reports, "acknowledged": reports, **counts}
 
     async def check_containers(self, side: Side) -> None:
         """Journal what the polls saw, and run the checks that precede the deletes. Raises WarrenError."""

@@ -38,6 +38,7 @@ class Failing(t.TypedDict):
     records: int
     leak_age: float
     leaked: int | None
+    unreported: int
     leak_rate: Number
     fullest_node: str | None
     reply_limit_in: Number
@@ -75,6 +76,7 @@ def measure(events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRe
         "records": sum(one.service_id in ours for one in records),
         "leak_age": round(age, 1),
         "leaked": len(leaked) if due else None,
+        "unreported": sum(one.desired_state == "shutdown" and one.actual_state != "complete" for one in leaked),
         "leak_rate": number(per_minute and per_minute * len(leaked), "1/min", len(due)),
         "fullest_node": node,
         "reply_limit_in": number(seconds, "s", len(leaked)),

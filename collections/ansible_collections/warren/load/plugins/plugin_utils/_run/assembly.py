@@ -92,9 +92,9 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     judged = options["judgement"] or {}
     measurements["defects"] = known_defects = defects.observe(measurements, options["environment"], options["marks"])
     judgements, listed = judged.get("judgements", []), defects.judge(known_defects, texts_at(run, "fixed"))
-    # An absent defect must not pass a run whose objectives were never judged.
-    if judgements or any(one["failing"] for one in listed):
-        judgements = [*judgements, *listed]
+    # An absent defect must not pass a run in which no objective passed.
+    proven = any(one["verdict"] == "pass" for one in judgements)
+    deciding = [*judgements, *(one for one in listed if proven or one["failing"])]
     broken = {
         str(phase.get("name")): str(phase.get("error"))
         for phase in options["phases"]
@@ -105,7 +105,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     starved = {name: why for name, why in cpu_shortage.shortages_by_phase(measurements).items() if why in notes}
     broken = {name: error for name, error in broken.items() if name not in starved}
     leading = failed_starts.leading_objective(measurements)
-    concluded = conclude(judgements, options["audit"], broken=broken, unjudged=_why_not_judged(judged), leading=leading)
+    concluded = conclude(deciding, options["audit"], broken=broken, unjudged=_why_not_judged(judged), leading=leading)
     if starved:
         concluded["summary"] += f"; {next(iter(starved.values()))}"
     steps = anatomy(measurements, run, options["environment"])
@@ -120,7 +120,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         **_timeline(measurements, started),
         **({"anatomy": steps} if steps else {}),
         "findings": [],
-        "judgement": {**concluded, "objectives": judgements},
+        "judgement": {**concluded, "objectives": [*judgements, *listed]},
         "files": list(options.get("files") or []),
     }
     secrets = _secrets_in(secrets, [raw, options["findings"]])

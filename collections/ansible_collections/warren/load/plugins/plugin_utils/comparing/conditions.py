@@ -94,7 +94,7 @@ def differences(base: Results, new: Results) -> list[str]:
 
 def changed_settings_error(documents: t.Sequence[Results]) -> str:
     """Return an error message if the runs of a series differ in their settings or input files, else ""."""
-    if any(any(_setting_differences(documents[0], other, ())) for other in documents[1:]):
+    if any(any(_setting_differences(documents[0], other, {_MANAGERS})) for other in documents[1:]):
         return "A setting or an input file changed between the runs: start a new series."
     return ""
 

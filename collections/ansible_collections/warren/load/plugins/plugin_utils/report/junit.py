@@ -218,7 +218,7 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
     objectives = [objective_case(entry) for entry in judgement["objectives"]]
     judge = Case(PHASES, "judge")
     red = any(case.state in RED for case in (*cases, *objectives))
-    if not objectives or not (red or judgement["green"]):
+    if all("defect" in one for one in judgement["objectives"]) or not (red or judgement["green"]):
         # Add an error case, so that CI never shows only passing tests for a run that exits with code 2.
         judge = Case(PHASES, "judge", "error", 0.0, judgement["verdict"], judgement["summary"])
     return [*cases, judge, Case(PHASES, "report", output=report_output(document, folder)), *objectives]

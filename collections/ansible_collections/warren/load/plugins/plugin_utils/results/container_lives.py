@@ -105,6 +105,8 @@ def container_metrics(
     if not run or (hollow and not mixed and not hosts):
         return {}
     known = t.cast("RunContainers", dict(run))
+    probes = sum(len(row["ids"]) for row in known["services"] if row.get("probe"))
+    failing = {one for row in known["services"] if row.get("failing") for one in row["ids"]}
     known["services"] = [row for row in known["services"] if not (row.get("probe") or row.get("failing"))]
     services = known["services"]
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
@@ -170,6 +172,9 @@ def container_metrics(
         "running": _annotated_count(running, missed),
         "died": _annotated_count(len(deaths) + len(recorded & unseen), missed),
         "deaths": _deaths(deaths, _replacement_delays(lives, services), ended),
+        "exited": len(deaths) + _count_exits(hosts, failing),
+        "never_ended": None if missed else sum(life.end is None for life in lives),
+        "probes": probes,
         "unnoticed": _count_unnoticed_deaths(lives, deaths, known),
         "silent": silent,
         "silent_hosts": _annotated_count(len({row["host"] for row in silent}), unwatched, "nodes"),
@@ -193,6 +198,10 @@ def container_metrics(
     )
     report["unreadable"] = unreadable + lists + journal
     return report
+
+
+def _count_exits(hosts: dict[str, Watch], ids: set[str]) -> int:
+    return sum(one in ids and end is not None for watch in hosts.values() for one, _start, end, *_how in watch["lives"])
 
 
 def _unreadable_on(hosts: set[str]) -> list[str]:

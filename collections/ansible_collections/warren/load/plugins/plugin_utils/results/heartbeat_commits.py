@@ -43,6 +43,8 @@ def while_steady(
     for phase, record in steps:
         if phase not in STEADY_PHASES:
             awaited = tree_at(record, "measurements") if phase == "await" else {}
+        elif lookup(record, "measurements.churn"):
+            continue  # its purges make commits, and keep hollow workers from reporting
         elif awaited.get("settled") and (counted := _leader_commits(record, resources, clocks)):
             commits, seconds = counted
             periods = seconds * (value_at(measurements, "hollow.clock_factor") or 1.0) / HEARTBEAT
@@ -94,8 +96,7 @@ def _calls(record: Record, method: str) -> int:
 
 
 def _new_containers(record: Record, measurements: Measurements) -> int:
-    """Return about how many containers came during a step: of probes, of churned services, and replacements."""
-    probes = count_at(record, "measurements.probes.sent") or 0
-    churned = max(0, _calls(record, "CreateService") - probes)
-    each = math.ceil((count_at(measurements, "await.expected") or 0) / (count_at(measurements, "create.services") or 1))
-    return probes + churned * each + (count_at(measurements, "failing.ended", "invariants.containers_changed") or 0)
+    """Return how many containers can have come during a step: those of probe services, and replacements."""
+    return _calls(record, "CreateService") + (
+        count_at(measurements, "failing.ended", "invariants.containers_changed") or 0
+    )

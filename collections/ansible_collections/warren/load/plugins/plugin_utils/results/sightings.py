@@ -32,7 +32,7 @@ if t.TYPE_CHECKING:
 MIN_PLACED = 6  # fewer containers can share a node by chance
 MIN_REPORTS = 10
 # v1.6.0 replaces a container that exits at once every 15 to 20 s. Any back-off shows within this many replacements.
-PROMPT_CYCLE, SLOW_CYCLE, MIN_REPLACEMENTS = 25.0, 35.0, 8
+PROMPT_CYCLE, SLOW_CYCLE, MIN_REPLACEMENTS = 25.0, 35.0, 10
 _TOO_LARGE = "received message larger than max"  # gRPC's words
 _RELATIVE_PATH = re.compile(r"shim task: mkdir [\w.]")  # containerd's words
 
@@ -52,6 +52,10 @@ class Run(t.NamedTuple):
 
     def total(self, *paths: str) -> int:
         return count_at(self.measurements, *paths) or 0
+
+    @property
+    def clock_factor(self) -> float:
+        return value_at(self.environment, "clock_factor") or 1.0
 
     @property
     def real_workers(self) -> bool:
@@ -93,24 +97,32 @@ def _heartbeats(run: Run) -> Sighting | None:
         return None
     if commits - most >= reports / 2:
         return _share(min(commits - others, reports), reports, "unchanged report", "made a commit")
-    reported = run.real_workers or text_at(run.measurements, "hollow.mode") == "full"
+    in_full = run.real_workers or text_at(run.measurements, "hollow.mode") == "full"
+    reported = run.total("defect_signs.heartbeats.acknowledged") or (in_full and run.undisturbed)
     # The second limit holds for a worker that reports less often, too.
     few = commits - others < reports / 4 and commits - most < containers / 2
-    if few and reported and run.undisturbed and others <= 2 * reports:
+    if few and reported and others <= 2 * reports:
         return Sighting(0, reports, f"{many(commits, 'commit')} in all, beside {reports} unchanged reports")
     return None
 
 
 def _fates(run: Run) -> Fates:
-    phases = (record_fates(run.measurements, "cleanup"), record_fates(run.measurements, "settle"))
-    return Fates(*map(sum, zip(*phases, record_fates(run.measurements, "hold.churn"), strict=True)))
+    settle = record_fates(run.measurements, "settle")
+    # Unlike a purge, a settle step does not wait for the reconciler, which may not have seen the last round's deletes.
+    if (value_at(run.measurements, "settle.seconds") or 0.0) * run.clock_factor < 2 * RECONCILER_TICK:
+        rounds = len(rows_at(run.measurements, "settle.round_times"))
+        recent = min(settle.untouched, run.total("await.expected") // rounds) if rounds > 1 else settle.untouched
+        settle = settle._replace(untouched=settle.untouched - recent, undecided=settle.undecided + recent)
+    purges = record_fates(run.measurements, "cleanup"), record_fates(run.measurements, "hold.churn")
+    return Fates(*map(sum, zip(settle, *purges, strict=True)))
 
 
 def _records(run: Run) -> Sighting | None:
     fates = _fates(run)
     # A marked record waits for its worker's report, which a fault or an overload can hold up.
     stayed = fates.untouched + (fates.marked if run.undisturbed else 0)
-    return _share(stayed, sum(fates), "record", "stayed") if stayed or fates.removed == sum(fates) else None
+    what = "stayed" if fates.untouched or not stayed else "stayed, although marked for shutdown"
+    return _share(stayed, sum(fates), "record", what) if stayed or fates.removed == sum(fates) else None
 
 
 def _orphans(run: Run) -> Sighting | None:
@@ -120,11 +132,17 @@ def _orphans(run: Run) -> Sighting | None:
     running = count_at(run.measurements, "containers.left_running")
     if running is None or fates.undecided or not run.undisturbed:
         return None
+    if 0 in (running, count_at(run.measurements, "containers.never_ended")):
+        return _share(0, sum(fates), "container", "ran on")
     # A probe service is deleted while its container starts, so if that runs on, it is an early stop.
-    ran_on = running - run.total(
-        "latency.probes.created", "await.probes.created", "retired.exempt.early-stops.not_stopped"
-    )
-    return _share(min(max(0, ran_on), sum(fates)), sum(fates), "container", "ran on")
+    ran_on = running - run.total("containers.probes", "retired.exempt.early-stops.not_stopped")
+    return _share(min(ran_on, sum(fates)), sum(fates), "container", "ran on") if ran_on > 0 else None
+
+
+def _revived_records(run: Run) -> Sighting | None:
+    back = run.total("defect_signs.revived")
+    retired = run.total("retired.observed", "failing.ended") + _fates(run).removed
+    return _share(back, max(back, retired), "retired record", "came back")
 
 
 def _back_off(run: Run) -> Sighting | None:
@@ -132,7 +150,7 @@ def _back_off(run: Run) -> Sighting | None:
     if not (replaced and replicas):
         return None
     cycle = (value_at(run.measurements, "failing.seconds") or 0.0) / (1 + replaced / replicas)
-    scaled = cycle * (value_at(run.environment, "clock_factor") or 1.0)
+    scaled = cycle * run.clock_factor
     note = f"{many(replaced, 'replacement')}, of each replica every {number(cycle)} s"
     if scaled <= PROMPT_CYCLE and replaced >= MIN_REPLACEMENTS * replicas:
         return Sighting(replaced, replaced, note)
@@ -148,7 +166,10 @@ def _stop_reports(run: Run) -> Sighting | None:
     done = [one for one in rollouts(run.measurements).values() if stopped and not one["unconverged"]]
     unreported, retired = (sum(count_at(one, name) or 0 for one in done) for name in ("not_stopped", "retired"))
     return _share(
-        unreported + run.total("failing.leaked"), retired + run.total("failing.leak_rate.n"), "stop", "went unreported"
+        unreported + run.total("failing.unreported"),
+        retired + run.total("failing.leak_rate.n"),
+        "stop",
+        "went unreported",
     )
 
 
@@ -163,10 +184,10 @@ def _exempt_stops(run: Run, defect: known.Defect) -> tuple[int, int]:
 
 
 def _forgotten_containers(run: Run) -> Sighting | None:
-    left, chances = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)
+    left = chances = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)[0]
     stopped = count_at(run.measurements, "containers.left_stopped")
     # Our purge can leave a container too, and so can a worker that we killed. Only exits give evidence.
-    if stopped is not None and run.undisturbed and (exits := run.total("containers.died", "failing.ended")):
+    if stopped is not None and run.undisturbed and (exits := run.total("containers.exited")):
         left, chances = left + min(stopped, exits), chances + exits
     return _share(left, chances, "container", "stayed in containerd")
 
@@ -241,7 +262,7 @@ RULES: dict[known.Defect, Callable[[Run], Sighting | None]] = {
     known.HEARTBEATS: _heartbeats,
     known.ORPHANS: _orphans,
     known.RECORDS: _records,
-    known.REVIVED_RECORDS: lambda run: _only_seen(run.total("defect_signs.revived"), "record", "came back"),
+    known.REVIVED_RECORDS: _revived_records,
     known.REMOVED_NODES: lambda run: _only_seen(run.total("cleanup.stuck"), "record", "stayed on a removed node"),
     known.BACK_OFF: _back_off,
     known.STOP_REPORTS: _stop_reports,

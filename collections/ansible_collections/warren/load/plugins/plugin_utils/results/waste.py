@@ -106,20 +106,13 @@ def _work(row: Measurements, measurements: Measurements, seconds: float, fixed: 
     listed = sum(count * sizes.get(str(method), 0) for (_caller, method), count in calls.items())
     commits = _series(row, "commits")
     # The known defect `heartbeats` adds a commit for each container in each heartbeat. Those count unless it is fixed.
-    if commits[1:]:
-        needless = _needless_commits(measurements) if HEARTBEATS.id in fixed else 0
-        committed = max(0.0, commits[-1][1] - commits[0][1] - needless)
-    elif HEARTBEATS.id in fixed:
-        nodes = count_at(measurements, "await.nodes_ready") or 0
-        committed = sum(calls.values()) + COMMITS_PER_CONTAINER * containers + nodes * seconds / HEARTBEAT
-    else:
-        committed = containers * seconds / HEARTBEAT
+    committed = commits[-1][1] - commits[0][1] if commits[1:] else containers * seconds / HEARTBEAT
+    if HEARTBEATS.id in fixed:
+        beats = (count_at(measurements, "await.nodes_ready") or 0) * seconds / HEARTBEAT
+        replaced = count_at(measurements, "failing.ended", "retired.observed") or 0
+        needed = sum(calls.values()) + beats + COMMITS_PER_CONTAINER * (containers + replaced)
+        committed = min(committed, needed) if commits[1:] else needed
     return _Work(sum(calls.values()), listed, committed, services + containers)
-
-
-def _needless_commits(measurements: Measurements) -> int:
-    counted = tree_at(measurements, "defect_signs.heartbeats")
-    return max(0, (count_at(counted, "commits") or 0) - (count_at(counted, "others_most") or 0))
 
 
 def _cpu(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:

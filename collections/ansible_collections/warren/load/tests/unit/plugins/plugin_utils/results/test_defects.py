@@ -28,6 +28,11 @@ def deleted(left_running=0, **fates):
     return {"cleanup": {"fates": fates}, "containers": {"left_running": left_running}}
 
 
+def settled(seconds, untouched, rounds=1):
+    settle = {"seconds": seconds, "fates": {"untouched": untouched}, "round_times": [{}] * rounds}
+    return {"settle": settle, "await": {"expected": 150}}
+
+
 def failing(replaced, seconds, occupied):
     return {"failing": {"replicas": 10, "replacements": {"n": replaced}, "seconds": seconds, "occupied": occupied}}
 
@@ -68,6 +73,19 @@ def test_without_measurements_nothing_is_tested():
         ("orphans", deleted(removed=150), ABSENT, NOT_TESTED),
         ("orphans", deleted(150, removed=150), SEEN, SEEN),
         ("orphans", deleted(None, removed=150), NOT_TESTED, NOT_TESTED),
+        ("orphans", deleted(9, removed=9) | {"containers": {"left_running": 9, "probes": 20}}, NOT_TESTED, NOT_TESTED),
+        (
+            "orphans",
+            deleted(removed=9) | {"containers": {"left_running": 2, "probes": 20, "never_ended": 0}},
+            ABSENT,
+            NOT_TESTED,
+        ),
+        ("records", settled(1, 150), NOT_TESTED, NOT_TESTED),
+        ("records", settled(30, 150), SEEN, SEEN),
+        ("records", settled(5, 150, rounds=3), SEEN, SEEN),
+        ("records", settled(5, 50, rounds=3), NOT_TESTED, NOT_TESTED),
+        ("stop-reports", {"failing": {"leaked": 9, "unreported": 0, "leak_rate": {"n": 9}}}, NOT_TESTED, NOT_TESTED),
+        ("forgotten-containers", {"containers": {"left_stopped": 0}, "failing": {"ended": 9}}, NOT_TESTED, NOT_TESTED),
         ("revived-records", {"defect_signs": {"revived": 1}}, SEEN, SEEN),
         ("removed-nodes", {"cleanup": {"stuck": 1}}, SEEN, SEEN),
         ("back-off", failing(190, 300, 70), SEEN, SEEN),
@@ -76,9 +94,9 @@ def test_without_measurements_nothing_is_tested():
         ("back-off", failing(50, 300, 90), NOT_TESTED, NOT_TESTED),
         ("stop-reports", updated(0, 0, not_stopped=9) | {"retired": {"observed": 15}}, SEEN, NOT_TESTED),
         ("stop-reports", updated(0, 0) | {"retired": {"observed": 15}}, NOT_TESTED, NOT_TESTED),
-        ("forgotten-containers", {"containers": {"died": 4, "left_stopped": 4}}, SEEN, SEEN),
-        ("forgotten-containers", {"containers": {"died": 4, "left_stopped": 0}}, ABSENT, NOT_TESTED),
-        ("forgotten-containers", {"containers": {"died": 0, "left_stopped": 1}}, NOT_TESTED, NOT_TESTED),
+        ("forgotten-containers", {"containers": {"exited": 4, "left_stopped": 4}}, SEEN, SEEN),
+        ("forgotten-containers", {"containers": {"exited": 4, "left_stopped": 0}}, ABSENT, NOT_TESTED),
+        ("forgotten-containers", {"containers": {"exited": 0, "left_stopped": 1}}, NOT_TESTED, NOT_TESTED),
         ("early-stops", {"retired": {"exempt": {"early-stops": {"observed": 9, "not_stopped": 1}}}}, SEEN, SEEN),
         ("rolling-update", updated(5, 5), SEEN, SEEN),
         ("rolling-update", updated(0, 0), ABSENT, ABSENT),
@@ -165,8 +183,15 @@ def test_each_listed_defect_is_a_junit_case_and_fails_the_run_if_seen(small, mea
     assert [one.state for one in junit.document_cases(document) if one.name.startswith("fixed-")] == cases
 
 
-def test_an_absent_defect_does_not_pass_a_run_that_was_not_judged(small):
-    assert not results(small | {"judgement": None}, placed(2, 50), "placement")["judgement"]["green"]
+@pytest.mark.parametrize("objectives", [0, 1])
+def test_an_absent_defect_does_not_pass_a_run_that_was_not_judged(small, objectives):
+    rows = [one | {"verdict": "not judged", "required": False} for one in small["judgement"]["judgements"][:objectives]]
+    judgement = results(small | {"judgement": {"judgements": rows}}, placed(2, 50), "placement")["judgement"]
+    assert (judgement["green"], judgement["objectives"][-1]["id"]) == (False, "fixed-placement")
+
+
+def test_a_rare_defect_that_had_its_chance_is_a_trial_for_comparisons():
+    assert observe({"retired": {"observed": 9}}, {}, ())["revived-records"]["of"] == 9
 
 
 def test_the_setting_that_keeps_a_defect_out_keeps_what_is_listed(small):
