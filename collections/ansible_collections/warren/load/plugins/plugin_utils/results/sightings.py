@@ -95,7 +95,7 @@ def _heartbeats(run: Run) -> Sighting | None:
     )
     if reports < MIN_REPORTS:
         return None
-    if commits - most >= reports / 2:
+    if commits - most >= reports / 4:
         return _share(min(commits - others, reports), reports, "unchanged report", "made a commit")
     in_full = run.real_workers or text_at(run.measurements, "hollow.mode") == "full"
     reported = run.total("defect_signs.heartbeats.acknowledged") or (in_full and run.undisturbed)

@@ -163,6 +163,11 @@ def test_the_commits_of_heartbeats(per_period, conditions, expected):
     assert heartbeats(per_period, **conditions) == expected
 
 
+def test_a_short_run_on_v1_6_0_shows_the_commits_beside_its_probes():
+    counts = {"containers": 30, "reports": 90, "commits": 120, "others": 26, "others_most": 82}
+    assert state("heartbeats", {"defect_signs": {"heartbeats": counts}}) == SEEN
+
+
 def results(small, measurements, *fixed):
     small["measurements"] |= measurements
     small["environment"]["workers_ready"] = 2
