@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import datetime
+import os
 import time
 from collections.abc import Mapping
 from pathlib import Path
@@ -51,14 +53,21 @@ def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode
         if not check_mode:
             raise StageError(too_long)
         data["notes"].append(f"A run would be refused now: {too_long}")
+    tell_supervisor(identity["run_id"])
     facts, title = plan.facts(data), f"Plan of run {identity['run_id']}, scale {identity['scale']}"
     data["facts"] = [{"label": label, "text": text} for label, text in facts]
     marks = [mark for mark in plan.schedule.run["marks"] if mark != "hollow" or not plan.real_workers]
     lines = plan_lines(facts, data["notes"], marks, title)
-    show(
-        lines if check_mode or verbose() else short_plan(facts, plan.warnings, title) + overflow_warnings(plan.warnings)
-    )
+    short = short_plan(plan.lines(data), plan.warnings, title) + overflow_warnings(plan.warnings)
+    show(lines if check_mode or verbose() else short)
     return data, lines
+
+
+def tell_supervisor(run_id: str) -> None:
+    """In a series, tell series/supervisor.py which run to clean up after an interruption."""
+    if path := os.environ.get("_WARREN_LOAD_RUN_ID_FILE"):
+        with contextlib.suppress(OSError), open(path, "w", encoding="utf-8") as file:
+            file.write(run_id)
 
 
 def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str, object], variables: Variables) -> None:

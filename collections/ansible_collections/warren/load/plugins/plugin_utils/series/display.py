@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import re
 import time
 import typing as t
 
@@ -22,7 +21,7 @@ if t.TYPE_CHECKING:
     from .driver import Progress
 
 PROGRESS_INTERVAL = 120  # seconds without output before a progress line is printed, when the output is not a terminal
-_STEP = re.compile(rf"(?:{'|'.join([*PHASES, 'cleanup'])})\S* +\S.*")
+_STEPS = (*PHASES, "cleanup")  # a run's progress lines have one of these in their first column
 
 
 class SeriesDisplay:
@@ -35,10 +34,10 @@ class SeriesDisplay:
     def __init__(self, name: str) -> None:
         self._name, self._display = name, Display()
         self._last_output = time.monotonic()
-        self._step = ""
+        self._step = self._printed_step = ""
 
     def say(self, text: str) -> None:
-        self._last_output, self._step = time.monotonic(), ""
+        self._last_output, self._step, self._printed_step = time.monotonic(), "", ""
         self._display.display(f"{self._name:<{NAME_WIDTH}} {clean(text)}")
 
     def on_output(self, progress: Progress, line: str) -> None:
@@ -47,21 +46,21 @@ class SeriesDisplay:
         Raises playbook_process.Ended if the parent playbook was killed.
         """
         playbook_pid()
-        if _STEP.fullmatch(line):
-            self._step = re.sub(r", [\d:]+ left$", "", " ".join(clean(line).split()))
+        if line.startswith(_STEPS):
+            self._step = " ".join(clean(line).split())
         if line and self._display.verbosity:
             self._display.display(clean(line))
         now = time.monotonic()
-        text = f"{progress.name()}: {self._step or 'starting'}"
         if Board.active:
+            text = f"{progress.name()}: {self._step or 'starting'}"
             percent = 100 * (progress.number - 1) // progress.total
             left = progress.format_time_left() or f"{clock(now - progress.begun)} so far"
             self._display.display(Row(self._name, text, percent, left).encode(), screen_only=True)
         elif now - self._last_output > PROGRESS_INTERVAL:
-            self._last_output = now
-            self._display.display(
-                f"{self._name:<{NAME_WIDTH}} " + ", ".join(filter(None, (text, progress.format_time_left())))
-            )
+            news = self._step if self._step != self._printed_step else "still running"
+            self._last_output, self._printed_step = now, self._step
+            when = f"{progress.name()}, after {clock(now - progress.begun)}"
+            self._display.display(f"{self._name:<{NAME_WIDTH}} {when}: {news}")
 
     def close(self) -> None:
         if Board.active:

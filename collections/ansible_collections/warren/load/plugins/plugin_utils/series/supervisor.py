@@ -15,17 +15,17 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-import re
 import select
 import signal
 import subprocess
 import sys
 import typing as t
+from pathlib import Path
 
 CLEANUP = "warren.load.cleanup"
 _NORMAL_EXIT_CODES = (0, 2)  # exit codes of a load test that reached its own cleanup
 _POLL_SECONDS = 0.2
-_PLAN = re.compile(r"Plan of run ([\w-]+)")
+RUN_ID_FILE = "_WARREN_LOAD_RUN_ID_FILE"  # the environment variable that _run/planning.py reads
 
 
 class Job(t.TypedDict):
@@ -40,18 +40,20 @@ class Job(t.TypedDict):
 
 def main() -> int:
     job: Job = json.loads(sys.stdin.readline())
-    run_id = ""  # parsed from the run's output, where it appears before the run creates anything
+    id_file = Path(job["log"]).absolute().with_suffix(".run")  # a run writes its id here before it creates anything
+    os.environ[RUN_ID_FILE] = str(id_file)
     with open(job["log"], "a", encoding="utf-8", buffering=1) as log:
 
         def relay(line: str) -> None:
-            nonlocal run_id
-            if not run_id and (plan := _PLAN.match(line)):
-                run_id = plan[1]
             for descriptor in (log.fileno(), sys.stdout.fileno()):
                 with contextlib.suppress(OSError):  # continue even if the disk is full or the controller has died
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
         code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
+        run_id = ""
+        with contextlib.suppress(OSError):
+            run_id = id_file.read_text(encoding="utf-8")
+            id_file.unlink()
         if code not in _NORMAL_EXIT_CODES and (run_id or job["own_cluster"]):
             _play(CLEANUP, job | {"arguments": [*job["arguments"], f"-eload_only_run={run_id}"]}, relay, lambda: False)
     return code

@@ -4,6 +4,7 @@
 
 """The process that supervises each run of a series."""
 
+import io
 import json
 import os
 import signal
@@ -14,6 +15,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._run import planning
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, supervisor
 
 PLAYBOOK = """
@@ -56,6 +58,24 @@ def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, temporary, monk
         assert "received 19 and 12 characters" in output
         assert "the last line" in output
         assert "failed=1" in output
+
+
+def test_only_the_run_that_was_killed_is_cleaned_up(tmp_path, monkeypatch):
+    played = {}
+
+    def play(playbook, job, *_unused):
+        played[playbook] = job["arguments"]
+        if playbook == "load":
+            planning.tell_supervisor("run-1")
+        return 128 + signal.SIGKILL
+
+    job = {"playbook": "load", "arguments": [], "log": str(tmp_path / "run.log"), "own_cluster": False}
+    monkeypatch.setenv(supervisor.RUN_ID_FILE, "")
+    monkeypatch.setattr(sys, "stdin", io.StringIO(json.dumps(job)))
+    monkeypatch.setattr(supervisor, "_play", play)
+    supervisor.main()
+    assert played[supervisor.CLEANUP] == ["-eload_only_run=run-1"]
+    assert [path.name for path in tmp_path.iterdir()] == ["run.log"]
 
 
 def test_a_run_is_killed_when_the_controller_closes_stdin(tmp_path):
