@@ -39,7 +39,7 @@ class Runs:
     """The runs in a results folder.
 
     ``records``: the finished runs, oldest first.
-    ``folders``: the folder of each run, by run id.
+    ``folders``: the folder of each finished run, by run id.
     ``unfinished``: the names of the runs that ended with an error, were killed or are still running.
     ``skipped``: a message for each unusable file.
     ``broken``: the unfinished runs that wrote results.
@@ -78,7 +78,7 @@ def read_runs(home: Path) -> Runs:
         try:
             _read(folder, found)
         except ResultsError as error:
-            found.skipped.append(str(error).rpartition(": ")[0])  # drop the error's advice, which is for single runs
+            found.skipped.append(error.problem.rstrip("."))  # its remedy is for single runs
         except RecursionError:
             found.skipped.append(f"{folder / 'results.json'} is nested too deeply")
     found.records = list(merge_equivalent_hosts(sorted(found.records, key=lambda one: (one.started, one.id))))
@@ -124,7 +124,7 @@ def _read(folder: Path, found: Runs) -> None:
             found.unfinished.append(folder.name)
         return
     if os.path.lexists(path) and not os.path.isfile(path):  # reading a named pipe would block forever
-        raise ResultsError(f"{path} is not a file: remove it.")
+        raise ResultsError(f"{path} is not a file")
     document = load(path, masked=False)
     with reporting_damaged_results(path):
         one = record(document)

@@ -13,6 +13,10 @@ from pathlib import Path
 class ResultsError(Exception):
     """Results cannot be read or written. The message is one sentence that includes the remedy."""
 
+    def __init__(self, problem: str = "", remedy: str = "") -> None:
+        super().__init__(f"{problem}: {remedy}." if remedy else problem)
+        self.problem = problem
+
 
 @contextlib.contextmanager
 def reporting_damaged_results(*paths: Path) -> t.Iterator[None]:
@@ -21,7 +25,7 @@ def reporting_damaged_results(*paths: Path) -> t.Iterator[None]:
         yield
     except (KeyError, TypeError, ValueError, AttributeError, IndexError, ArithmeticError) as error:
         names = " or ".join(str(path) for path in paths)
-        raise ResultsError(f"{names} is damaged ({type(error).__name__}: {error}): name another run.") from error
+        raise ResultsError(f"{names} is damaged ({type(error).__name__}: {error})", "name another run") from error
 
 
 # Deprecated aliases

@@ -11,7 +11,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.objectives.validity import are_all_timeouts
+from ansible_collections.warren.load.plugins.module_utils.api.errors import is_stored_timeout
 
 from .errors import ResultsError
 from .masking import plain
@@ -32,22 +32,22 @@ def load(path: Path, *, masked: bool = True) -> Results:
         if masked:
             document = plain(untrusted.clean(document, untrusted.sanitise_text))
     except OSError as error:
-        raise ResultsError(f"{path} cannot be read ({error.strerror}): name another run.") from error
+        raise ResultsError(f"{path} cannot be read ({error.strerror})", "name another run") from error
     except untrusted.TooLarge as error:
         raise ResultsError(str(error)) from error
     except ValueError as error:
-        raise ResultsError(f"{path} is not JSON ({error}): name another run.") from error
+        raise ResultsError(f"{path} is not JSON ({error})", "name another run") from error
     if not isinstance(document, dict) or not isinstance(document.get("schema"), int):
-        raise ResultsError(f"{path} is not a results document: name a run's results.json, or its folder.")
+        raise ResultsError(f"{path} is not a results document", "name a run's results.json, or its folder")
     if document["schema"] != SCHEMA:
         raise ResultsError(
-            f"{path} has schema {document['schema']}, and this version of warren.load reads schema {SCHEMA}: use the "
-            "version that wrote it."
+            f"{path} has schema {document['schema']}, and this version of warren.load reads schema {SCHEMA}",
+            "use the version that wrote it",
         )
     kinds = {"run": dict, "environment": dict, "measurements": dict, "findings": list, "judgement": dict}
     missing = [name for name, kind in kinds.items() if not isinstance(document.get(name), kind)]
     if missing or not isinstance(document["judgement"].get("objectives"), list):
-        raise ResultsError(f"{path} lacks {', '.join(missing or ['objectives'])}: name a complete results.json.")
+        raise ResultsError(f"{path} lacks {', '.join(missing or ['objectives'])}", "name a complete results.json")
     return _with_defaults(t.cast("Results", document))
 
 
@@ -68,7 +68,7 @@ def _with_defaults(stored: Results) -> Results:
         for failure in rows_at(size, "failures"):
             if failure.get("cause") == "creates":  # earlier releases stored the error only as part of a sentence
                 error = text_at(failure, "evidence").partition(" creates failed: ")[2]
-                failure.setdefault("timed_out", are_all_timeouts({error: 1}))
+                failure.setdefault("timed_out", is_stored_timeout(error))
     return stored
 
 
