@@ -59,7 +59,7 @@
         endings: >-
           {%- set told = {} -%}
           {%- for run in verdict_flips_short.results + verdict_flips_ended.results -%}
-          {%- set said = run.stdout.partition('localhost: Check the verdict')[2].partition('PLAY RECAP')[0] -%}
+          {%- set said = run.stdout.partition('Verdict:')[2].partition('PLAY RECAP')[0].split() | join(' ') -%}
           {%- set _ = told.update({(run.item if run.item is defined else run.run.item).defect: {'rc': run.rc, 'said': said}}) -%}
           {%- endfor -%}
           {{ told }}

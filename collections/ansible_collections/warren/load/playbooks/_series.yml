@@ -87,6 +87,7 @@
       when: not ansible_check_mode
 
     - name: Check the verdict
-      ansible.builtin.fail:
+      warren.load._fail:
         msg: "{{ series_made.verdict }}: {{ series_made.summary }}"
+        _summarised: true
       when: not series_made.green

@@ -28,6 +28,7 @@
       changed_when: false
 
     - name: Check the verdict on two sets of runs
-      ansible.builtin.fail:
+      warren.load._fail:
         msg: "{{ compare_made.verdict }}: {{ compare_made.summary }}"
+        _summarised: true
       when: not compare_made.green | default(true)

@@ -32,6 +32,7 @@
       changed_when: false
 
     - name: Check the verdict
-      ansible.builtin.fail:
+      warren.load._fail:
         msg: "{{ report_made.summary }}"
+        _summarised: true
       when: not report_made.green

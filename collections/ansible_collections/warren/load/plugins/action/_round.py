@@ -34,6 +34,6 @@ class ActionModule(ProgressAction):
     def _progress(self) -> StepProgress:
         return _Hidden(self.phase)
 
-    def _failure(self, reason: str) -> dict[str, object]:
+    def _failure(self, reason: str, *consequences: str) -> dict[str, object]:
         """A round has no journal, and leaves nothing for cleanup.yml."""
-        return {"failed": True, "msg": reason.partition("; the load engine")[0]}
+        return {"failed": True, "msg": reason}

@@ -16,10 +16,10 @@ description:
   - Hides Ansible's routine output, so that the plan, progress lines and summary of a load test stand out. That output
     comes from action plugins, not from this callback.
   - On a terminal, each running step has one line that updates in place. If E(NO_COLOR), E(CI) or C(TERM=dumb) is set,
-    each step prints a plain line every 15 s instead. The same applies if ansible-runner runs the playbook, or if the
-    output is a pipe.
+    each step prints a plain line when it has news, at most every 15 s. The same applies if ansible-runner runs the
+    playbook, or if the output is a pipe.
   - The output does not grow with the number of hosts. Hosts on which a task changed something, or failed for the same
-    reason, share a line. So do hosts with equal counts in a long recap.
+    reason, share a line. So do hosts with equal counts in a long recap. The recap omits hosts that took no part.
   - Once enabled, the callback needs no further configuration. The callback hides skipped tasks and the warning about a
     discovered Python interpreter. All retries of a task share one line.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.
@@ -91,6 +91,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.folded_output 
 )
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import Board
 from ansible_collections.warren.load.plugins.plugin_utils.actions.lost_output import discarding_on_error
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_display import next_sign_of_life
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import SecretCollector, masked_verdict
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
@@ -121,9 +122,7 @@ SILENT_STAGES = (
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Matches the warning that Ansible prints for every host unless `interpreter_python = auto_silent` is set.
 INTERPRETER_WARNING = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
-# A "still running" line is printed this many seconds after a task starts, and once a minute after that.
-STILL_RUNNING_TIMES = (3.0, 10.0, 30.0)
-STILL_RUNNING_TIMES_FOR_MANY = (15.0,)  # the same for a task on more than MAX_LISTED_HOSTS hosts
+FIRST_REMINDER = 10.0  # seconds after which a task that is still running is named
 MAX_REASONS = 5  # different failures of a task that are shown in full
 # Result keys to hide when a task fails: Ansible's bookkeeping, and data that our tasks pass to each other.
 HIDDEN_RESULT_KEYS = (
@@ -141,11 +140,6 @@ HIDDEN_RESULT_KEYS = (
 )
 
 
-def next_reminder_time(age: float, times: Sequence[float] = STILL_RUNNING_TIMES) -> float:
-    """Return the task age, in seconds, at which the next "still running" line is due."""
-    return next((sign for sign in times if sign > age), 60.0 * (max(age, 0.0) // 60 + 1))
-
-
 @dataclasses.dataclass
 class _RunningTask:
     task: Any
@@ -153,10 +147,11 @@ class _RunningTask:
     hosts: list[str] = dataclasses.field(default_factory=list)  # those that are running it now
     done: int = 0  # hosts on which it did not fail
     total: int = 0  # hosts of the play, once it has started on many
+    shown: str = ""  # the progress in its last reminder
 
     def next_reminder(self, after: float) -> float:
-        times = STILL_RUNNING_TIMES_FOR_MANY if self.total else STILL_RUNNING_TIMES
-        return self.began + next_reminder_time(after - self.began, times)
+        age = after - self.began
+        return self.began + (FIRST_REMINDER if age < FIRST_REMINDER else next_sign_of_life(age))
 
     def progress(self) -> str:
         if not self.total:
@@ -237,7 +232,14 @@ class CallbackModule(Default):
         now = time.monotonic()
         running = [one for one in self._running_tasks.values() if one.hosts]
         for one in (one for one in running if now >= one.next_reminder(self._last_alarm)):
-            line = self._format_task_line(f"{now - one.began:.0f} s", one.progress(), one.task)
+            age, progress = f"{now - one.began:.0f} s", one.progress()
+            if progress != one.shown:
+                line = self._format_task_line(age, progress, one.task)
+            elif len(running) > 1:
+                line = self._format_task_line(age, "still running", one.task)
+            else:
+                line = f"{age:<9} still running"
+            one.shown = progress
             # Bypass stdout's buffer, because the signal may have interrupted a write to that buffer.
             above_rows = Board.active.print_above("\n") if Board.active else contextlib.nullcontext()
             with above_rows, discarding_on_error(sys.stdout):
@@ -257,9 +259,10 @@ class CallbackModule(Default):
         return len(variables.get("ansible_play_hosts", ()))
 
     def _report(self, word: str, host: str, task: Any, details: Sequence[str] = ()) -> None:
-        """Print a change or a failure, or, if the play has many hosts, keep it until the task has ended on all."""
+        """Print a change or a failure, or keep it until the task has ended on all hosts that may share its line."""
+        at_once = MAX_LISTED_HOSTS if details or word == "retrying" else 1  # trouble should not wait for a slow host
         # The play loses each host that fails, so only the task's first report can tell.
-        many = bool(self._groups) or self._count_play_hosts() > MAX_LISTED_HOSTS
+        many = bool(self._groups) or self._count_play_hosts() > at_once
         self._groups.add(word, host, task, details)
         if not many:
             self._print_groups()
@@ -269,9 +272,8 @@ class CallbackModule(Default):
         groups = self._groups.take()
         failures = sorted((one for one in groups if one.details), key=lambda one: -len(one.hosts))
         for group in (one for one in groups if not one.details):
-            many = len(group.hosts) > MAX_LISTED_HOSTS
-            for hosts in [f"{len(group.hosts)} hosts"] if many else group.hosts:
-                self._print_task_line(group.word, hosts, group.task, C.COLOR_CHANGED)
+            hosts = f"{len(group.hosts)} hosts" if len(group.hosts) > MAX_LISTED_HOSTS else folded(group.hosts)
+            self._print_task_line(group.word, hosts, group.task, C.COLOR_CHANGED)
         for group in failures[:MAX_REASONS]:
             self._print_task_line(group.word, folded(group.hosts), group.task, C.COLOR_ERROR)
             message, *others = group.details
@@ -353,8 +355,8 @@ class CallbackModule(Default):
             running.hosts.append(host.name)
             if not running.total and running.done + len(running.hosts) > MAX_LISTED_HOSTS:
                 running.total = self._count_play_hosts()
-            if not 0 < signal.getitimer(signal.ITIMER_REAL)[0] < STILL_RUNNING_TIMES[0]:
-                signal.setitimer(signal.ITIMER_REAL, STILL_RUNNING_TIMES[0])
+            if not 0 < signal.getitimer(signal.ITIMER_REAL)[0] < FIRST_REMINDER:
+                signal.setitimer(signal.ITIMER_REAL, FIRST_REMINDER)
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         self._mark_finished(result)
@@ -423,6 +425,9 @@ class CallbackModule(Default):
             super().v2_runner_on_failed(result, ignore_errors)
             return
         if ignore_errors:
+            return
+        if result.result.get("_summarised"):
+            self._print_task_line("FAILED", self.host_label(result), result.task, C.COLOR_ERROR)
             return
         details = [_indented(result.result.get("msg", ""))]
         extra = {

@@ -26,6 +26,11 @@ options:
   msg:
     description: The error message. In a C(rescue) section it defaults to the message of the failed task.
     type: str
+  _summarised:
+    description: Whether a summary has already given the reason. The callback C(quiet) then omits the message.
+    type: bool
+    default: false
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""

@@ -28,7 +28,7 @@ PLAYBOOK = """
       ansible.builtin.command: sleep 9
       when: false
     - name: Slow
-      ansible.builtin.command: sleep 4
+      ansible.builtin.command: sleep 11
     - name: Break
       block:
         - name: First
@@ -182,7 +182,7 @@ def test_quiet_output(tmp_path: Path) -> None:
     signs = [line for line in lines if re.match(r"\d+ s +localhost: ", line)]
     # On a busy machine another task may take as long.
     assert any(line.endswith("localhost: Slow") for line in signs)
-    assert all(int(line.partition(" ")[0]) >= 3 for line in signs)
+    assert all(int(line.partition(" ")[0]) >= 10 for line in signs)
     assert [line for line in lines if line not in signs] == [
         "changed   localhost: Slow",
         "retrying  localhost: First",

@@ -54,8 +54,11 @@ class Status:
         self._capture = {"number": self._captures, "reason": reason, "seconds": seconds}
         self.update(*self._progress, now=True)
 
-    def update(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
-        """Write the phase's progress, at most twice a second unless ``now`` is set. Write errors are ignored."""
+    def update(self, done: int, total: int, unit: str, text: str, *, now: bool = False, brief: str = "") -> None:
+        """Write the phase's progress, at most twice a second unless ``now`` is set. Write errors are ignored.
+
+        ``brief`` replaces the text on a terminal that is too narrow for it.
+        """
         time_now, self._progress = self._clock(), (done, total, unit, text)
         if not now and 0.0 <= time_now - self._written < STATUS_PERIOD:
             return
@@ -70,6 +73,7 @@ class Status:
             "text": masked(untrusted.sanitise_line(text)),
             "started": self._started,
             "updated": time_now,
+            **({"brief": brief} if brief else {}),
             **({"asks": self.asks} if self.asks else {}),
             **({"capture": self._capture} if self._capture else {}),
         }

@@ -141,20 +141,25 @@ def is_hung(address: str) -> bool:
         return not any(select.select([connection], [], [], CTR_TIMEOUT / 10)[0] for _step in range(10))
 
 
-def describe_progress(address: str) -> str:
-    """Describe the progress of Warren's containers, such as ``1 download, 150 being unpacked, 12 created``.
-
-    Raises ContainerdError.
-    """
+def progress(address: str) -> dict[str, int]:
+    """Count the downloads, the layers being unpacked, and Warren's containers. Raises ContainerdError."""
     pulls = _active_pulls(address)
     unpacked = sum(pull.startswith(UNPACKING_PREFIX) for pull in pulls)
-    downloads = len(pulls) - unpacked
     states = list(container_states(address).values())
+    downloads, running = len(pulls) - unpacked, states.count(RUNNING)
+    return {"downloads": downloads, "unpacking": unpacked, "created": len(states), "running": running}
+
+
+def describe_progress(*parts: dict[str, int]) -> str:
+    """Describe the sum of results of progress(), such as ``1 download, 150 being unpacked, 12 created``."""
+    downloads, unpacking, created, running = (
+        sum(part[name] for part in parts) for name in ("downloads", "unpacking", "created", "running")
+    )
     counts = {
         "download" if downloads == 1 else "downloads": downloads,
-        "being unpacked": unpacked,
-        "created": len(states),
-        "running": states.count(RUNNING),
+        "being unpacked": unpacking,
+        "created": created,
+        "running": running,
     }
     return ", ".join(f"{count} {what}" for what, count in counts.items() if count) or "nothing yet"
 

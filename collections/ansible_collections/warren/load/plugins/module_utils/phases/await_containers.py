@@ -338,7 +338,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             if not (settled or give_up_reason):
                 give_up_reason = pace.reason_to_give_up(running, sightings.placed, sightings.pulling_count)
             text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
-            reporter.progress(running, expected, "containers", text, now=settled or give_up_reason is not None)
+            brief, last = f"{running}/{expected} running, {sightings.placed} placed", give_up_reason is not None
+            reporter.progress(running, expected, "containers", text, now=settled or last, brief=brief + workers.text)
             if settled:
                 break
             if reporter.stopped() or give_up_reason:
@@ -414,6 +415,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     probes = ProbeServices(cluster, options, reporter)
     found["probes"] = probed = await probes.finish() if settled and not lost else None
     await profile_probes_if_slow(probes, probed, reporter)
+    reporter.progress(running, expected, "containers", text, now=True)  # the last line is not about the probes
     return found | _clock_caveats(found, times.impossible)
 
 

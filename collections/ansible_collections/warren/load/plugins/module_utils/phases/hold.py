@@ -21,7 +21,6 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, suppress_container_reports
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
-from ansible_collections.warren.load.plugins.module_utils.units import clock
 
 from .fault_marks import read_episodes
 from .leftovers import MARKED, REMOVED, UNDECIDED, UNTOUCHED, count_fates, removal_time
@@ -274,8 +273,7 @@ class _Hold:
     def say(self, text: str) -> None:
         done = min(self.elapsed, self._options.seconds)
         churned = f", {self.deleted} services replaced" if self._options.churn else ""
-        line = f"{clock(done)} of {clock(self._options.seconds)}, {text}{churned}"
-        self._reporter.progress(int(done), int(self._options.seconds), "s", line, now=self.over())
+        self._reporter.progress(int(done), int(self._options.seconds), "s", text + churned, now=self.over())
 
     # --- churn --------------------------------------------------------------------------------------------------------
 

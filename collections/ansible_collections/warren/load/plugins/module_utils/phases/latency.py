@@ -198,7 +198,9 @@ async def _send(
     keep = figures.update_callback(keep)
 
     def progress(done: int) -> None:
-        reporter.progress(done, count, "calls", f"{done} of {count} calls{figures.progress_text()}", now=done == count)
+        times = figures.progress_text()
+        text, brief = f"{done} of {count} calls{times}", f"{done}/{count}{times}"
+        reporter.progress(done, count, "calls", text, now=done == count, brief=brief)
 
     if options.concurrency:
         return await closed_loop(

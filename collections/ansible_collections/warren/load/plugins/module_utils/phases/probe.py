@@ -226,7 +226,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             # The total number of polls is unknown (0), because a concurrent step decides when polling stops.
             # The progress text says "refused or failed" because followers may refuse writes, which is not an error.
             text = f"{done} polls of {many(len(managers), 'manager')}{figures.percentiles()}"
-            reporter.progress(done, 0, "polls", f"{text}, {figures.errors} refused or failed")
+            brief = f"{figures.errors} refused or failed{figures.percentiles()}"
+            reporter.progress(done, 0, "polls", f"{text}, {figures.errors} refused or failed", brief=brief)
 
         # Stagger the streams evenly, so that no two polls are sent at the same time.
         offsets = [index / (options.rate * width) for index in range(rounds * width)]

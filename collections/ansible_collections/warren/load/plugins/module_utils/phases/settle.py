@@ -15,7 +15,6 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup
-from ansible_collections.warren.load.plugins.module_utils.units import clock
 
 from .final_checks import FinalChecks
 from .leftovers import MARKED, UNTOUCHED, count_fates
@@ -72,9 +71,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     end = time.monotonic() + options.seconds
     cleanup.leftovers.patience = math.inf  # no purge follows
     while ((left := end - time.monotonic()) > 0 or cleanup.leftovers.being_removed) and not reporter.stopped():
-        text = f"{len(cleanup.services_left)} services and {len(cleanup.containers_left)} container records left"
+        text = f"{len(cleanup.services_left)} services and {len(cleanup.containers_left)} container records remain"
         done = options.seconds - max(0.0, left)
-        reporter.progress(int(done), int(options.seconds), "s", f"{clock(done)} of {clock(options.seconds)}, {text}")
+        reporter.progress(int(done), int(options.seconds), "s", text)
         await reporter.pause(min(options.interval, max(0.05, left) if left > 0 else RETRY_PAUSE))
         try:
             await cleanup.look()

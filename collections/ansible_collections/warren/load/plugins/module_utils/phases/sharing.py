@@ -240,7 +240,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                         ended=reporter.stopped,
                         hopeless=give_up_predicate(count) if options.give_up else None,
                         progress=lambda done: reporter.progress(
-                            done, count, "calls", f"{done} of {count} calls{figures.progress_text()}"
+                            done,
+                            count,
+                            "calls",
+                            f"{done} of {count} calls{figures.progress_text()}",
+                            brief=f"{done}/{count}{figures.progress_text()}",
                         ),
                         keep=figures.update_callback(keep),
                         describe=describe,

@@ -472,8 +472,9 @@ class _ThroughputTest:
         def report(done: int) -> None:
             self._reported = max(self._reported, self._done + done)
             total = max(self._reported, self._total)
-            text = f"{self._reported} of {total} calls, {label}{self._figures.progress_text()}"
-            self._reporter.progress(self._reported, total, unit, text, now=self._reported == total)
+            times = self._figures.progress_text()
+            text, brief = f"{self._reported} of {total} calls, {label}{times}", f"{self._reported}/{total}{times}"
+            self._reporter.progress(self._reported, total, unit, text, now=self._reported == total, brief=brief)
 
         return report
 

@@ -94,7 +94,10 @@ def ask(stage: str, hosts: list[str], then: str = "run/start_step.yml") -> Reque
 
 def job_of(result: Result, before: Job | None) -> Job:
     """Return a background module's job id and latest profiling request, so that a later task can resume polling it."""
-    return {"job": result["job"], "capture": result.get("capture") or (before["capture"] if before else None)}
+    job = Job(job=result["job"], capture=result.get("capture") or (before["capture"] if before else None))
+    if "_shown" in result:
+        job["_shown"] = result["_shown"]
+    return job
 
 
 def first_workers(run: Run) -> list[str]:

@@ -25,6 +25,7 @@ class Verdict(t.TypedDict):
     stats: dict[str, object]  # the statistics to pass to ansible-runner and AWX
     fails: bool
     reason: str
+    summarised: bool  # whether the printed summary covers the reason
 
 
 def conclude(run: Run, host: Host) -> None:
@@ -191,7 +192,9 @@ def _with_item_error(run: Run, host: str, error: str) -> str:
 
 def verdict(run: Run) -> Verdict:
     report, judgement = run.state.report, run.state.judgement
-    green = bool(report.get("green"))
+    green, written = bool(report.get("green")), run.state.written
+    # The results record only errors that belong to a phase.
+    recorded = written and written["failures"] == run.failures and all(error["phase"] for error in run.errors)
     return {
         "stats": {
             "verdict": report.get("verdict", "error"),
@@ -200,6 +203,7 @@ def verdict(run: Run) -> Verdict:
             "results": report.get("results_path", ""),
         },
         "fails": bool(run.errors) if run.check_mode else not green,
+        "summarised": bool(written and written["printed"] and recorded),
         "reason": run.first_error
         or report.get("summary")
         or judgement.get("msg")

@@ -117,6 +117,7 @@ class Job(t.TypedDict):
 
     job: str
     capture: Result | None
+    _shown: t.NotRequired[Result]  # the progress that has been printed
 
 
 class Written(t.TypedDict):
@@ -256,6 +257,8 @@ class State:
         self.jobs = FileMapping[Job](load / "jobs")  # background jobs of the modules that are still running
         self.records = FileMapping[Result](load / "records")
 
+        self.worker_answers = FileMapping[dict[str, Result]](load / "worker-answers")  # by step, then by host
+        self.worker_lines = FileMapping[list[str]](load / "worker-lines")  # what a step last printed of those
         self.faults = FileMapping[Fault](load / "faults")
         self.errors = FileMapping[Error](load / "errors")
         self.capture_errors = FileMapping[str](load / "capture-errors")  # errors from forwarding profiling requests

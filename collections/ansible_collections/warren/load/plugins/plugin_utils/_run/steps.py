@@ -10,6 +10,7 @@ companion. The sequence of steps on one host is called a lane.
 from __future__ import annotations
 
 import contextlib
+import itertools
 import json
 import math
 import re
@@ -20,8 +21,10 @@ from collections.abc import Callable
 from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
+from ansible_collections.warren.load.plugins.module_utils.node.containerd import describe_progress
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
@@ -100,6 +103,7 @@ def start(run: Run, host: Host, step: Step) -> Result:
         _write_journal_event(run, host, step, event=BEGINS)
         _look_for_edits(run, host, step, ended=False)
         return {"next": "run/task_file.yml"}
+    _show_worker_answers(run, host, step)
     with run.phase(step["id"]):
         result = _follow(run, host, step, {**arguments(run, step), **(job or {})})
         if "job" in result:
@@ -158,9 +162,26 @@ def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Resul
 
 
 def ask_worker(run: Run, host: Host, name: str) -> None:
-    """Print what containerd is doing on the worker host ``name``, while a step waits for containers to start."""
-    if doing := host.call("containers", {"doing": True, "_sockets": sockets_on(run, name)}).get("doing"):
-        host.say(f"{run.variables.get('load_step')['id']:<10} on {name}: {doing}")
+    """Record what containerd is doing on the worker host ``name``, while a step waits for containers to start."""
+    answers, key = run.state.worker_answers, run.variables.get("load_step")["key"]
+    answer = host.call("containers", {"doing": True, "_sockets": sockets_on(run, name)})
+    answers[key] = answers.get(key, {}) | {name: answer}
+
+
+def _show_worker_answers(run: Run, host: Host, step: Step) -> None:
+    """Print the sum of what ask_worker() has recorded, unless it is the same as last time."""
+    if not (answers := run.state.worker_answers.pop(step["key"], {})):
+        return
+    lines, total = [], len(run.settings["container_hosts"])
+    if counts := {name: one["_progress"] for name, one in answers.items() if "_progress" in one}:
+        where = folded(counts) if len(counts) == total else f"a sample of {len(counts)} of {total} hosts"
+        lines.append(f"containerd on {where}: {describe_progress(*itertools.chain(*counts.values()))}")
+    if silent := {name: one["silent"] for name, one in answers.items() if one.get("silent")}:
+        lines.append(f"containerd on {folded(silent)} does not answer ({next(iter(silent.values()))})")
+    for line in lines:
+        if line not in run.state.worker_lines.get(step["key"], []):
+            host.say(f"{step['id']:<10} {line}")
+    run.state.worker_lines[step["key"]] = lines
 
 
 def finish_task_file(run: Run, host: Host, step: Step) -> None:

@@ -12,7 +12,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import AggregateStats
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 
-MAX_LISTED_HOSTS = 3  # hosts that get a line each; more share one
+MAX_LISTED_HOSTS = 3  # hosts that a line names; more are counted
 MAX_RECAP_LINES = 10  # with more hosts, those with equal counts share a line
 COUNTERS = ("ok", "failures", "dark", "changed", "skipped", "rescued", "ignored")
 # What differs between hosts that failed for the same reason: IPv4 addresses, times, process ids and ports.
@@ -54,14 +54,16 @@ class Groups:
 
 
 def folded_stats(stats: AggregateStats) -> AggregateStats:
-    """Return the recap's statistics in which, if there are many hosts, those with equal counts share an entry."""
+    """Return the recap's statistics without hosts that skipped every task. Many hosts share entries if they can."""
     alike: dict[tuple[int, ...], list[str]] = {}
-    for host in stats.processed:
+    acted = [getattr(stats, name) for name in COUNTERS if name != "skipped"]
+    active = [host for host in stats.processed if any(counter.get(host) for counter in acted)]
+    for host in active:
         alike.setdefault(tuple(getattr(stats, name).get(host, 0) for name in COUNTERS), []).append(host)
     result = AggregateStats()
     result.custom = stats.custom
     for counts, hosts in alike.items():
-        for label in [folded(hosts, MAX_LISTED_HOSTS)] if len(stats.processed) > MAX_RECAP_LINES else hosts:
+        for label in [folded(hosts, MAX_LISTED_HOSTS)] if len(active) > MAX_RECAP_LINES else hosts:
             result.processed[label] = 1
             for name, count in zip(COUNTERS, counts, strict=True):
                 getattr(result, name)[label] = count

@@ -13,7 +13,6 @@ from __future__ import annotations
 import atexit
 import contextlib
 import os
-import re
 import threading
 import typing as t
 
@@ -36,26 +35,21 @@ class Row(t.NamedTuple):
     text: str = ""
     percent: int | None = None
     time: str = ""
+    brief: str = ""  # replaces the text if that does not fit
 
     def encode(self) -> str:
-        return MARK + "\0".join((self.step, self.text, "" if self.percent is None else str(self.percent), self.time))
+        return MARK + "\0".join("" if field is None else str(field) for field in self)
 
     def render(self, columns: int, blocks: str = "█░") -> str:
-        """Render the row in at most ``columns`` columns. If the text must be shortened, the latencies are cut last."""
+        """Render the row in at most ``columns`` columns."""
         head = f"{self.step:<{NAME_WIDTH}} "
         room = columns - width(head) - len(self.time) - 2
         gauge = ""
-        if self.percent is not None and room >= 6 * BAR_WIDTH_RANGE[0]:
+        if self.percent is not None and room >= max(6 * BAR_WIDTH_RANGE[0], width(self.brief) + BAR_WIDTH_RANGE[0] + 1):
             size = max(BAR_WIDTH_RANGE[0], min(BAR_WIDTH_RANGE[1], room - TEXT_WIDTH))
             full = size * self.percent // 100
             gauge = f"{blocks[0] * full}{blocks[1] * (size - full)} "
-        text, room = self.text, room - len(gauge)
-        if width(text) > room:
-            text = re.sub(r"(?<=\d) of (?=\d)", "/", text)
-        if width(text) > room and ", p50 " in text:
-            text = re.sub(r"^([\d/]+) [^,]*", r"\1", text)  # drop the unit after the count
-        while width(text) > room and ", p50 " in text:
-            text = text.partition(", ")[2]
+        text = self.brief if self.brief and width(self.text) > room - len(gauge) else self.text
         return clip(f"{head}{gauge}{self.time}  {text}", columns)
 
 
@@ -101,10 +95,10 @@ class Board:
         fields = message.rstrip("\n").removeprefix(MARK).split("\0")
         if not message.startswith(MARK) or len(fields) != len(Row._fields):
             return False
-        step, text, percent, time = map(clean, fields)
+        step, text, percent, time, brief = map(clean, fields)
         with self._lock:
             if text:
-                self._rows[step] = Row(step, text, min(100, int(percent)) if percent.isdecimal() else None, time)
+                self._rows[step] = Row(step, text, min(100, int(percent)) if percent.isdecimal() else None, time, brief)
             else:
                 self._rows.pop(step, None)
             self._draw()

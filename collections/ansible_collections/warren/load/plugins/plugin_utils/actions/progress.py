@@ -129,7 +129,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         """Handle the engine's status after each poll of a running module. Subclasses may override this hook."""
 
     def _progress(self) -> StepProgress:
-        return StepProgress(self.phase)
+        return StepProgress(self.phase, self._arguments.get("_shown"))
 
     def _follow(self, work_dir: str, task_vars: dict[str, object]) -> dict[str, object]:
         limit = _deadline_seconds(self._arguments.get("deadline")) + GRACE
@@ -175,7 +175,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         with contextlib.closing(self._progress()) as progress:
             result = self._wait(work_dir, results_file, limit, playbook, progress)
         if "job" in result:
-            return result
+            return result | {"_shown": progress.shown}
         self._discard(results_file)
         for internal in ("ansible_job_id", "started", "finished", "results_file"):
             result.pop(internal, None)
@@ -203,8 +203,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             if poll is None:
                 if now - answered > UNRESPONSIVE_TIMEOUT:
                     return self._failure(
-                        f"the host has not answered for {UNRESPONSIVE_TIMEOUT:.0f} s; "
-                        "the load engine on that host stops by itself within 30 s"
+                        f"the host has not answered for {UNRESPONSIVE_TIMEOUT:.0f} s",
+                        "the load engine on that host stops by itself within 30 s",
                     )
                 continue
             answered = now
@@ -275,9 +275,10 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return self._failure(f"it was killed {GRACE:.0f} s after its deadline")
         return ansible_compat.module_result(self, poll.raw, found)
 
-    def _failure(self, reason: str) -> dict[str, object]:
+    def _failure(self, reason: str, *consequences: str) -> dict[str, object]:
         """Return a failed result whose message gives the reason, the journal's path and the remedy."""
         journal = f"{self._arguments.get('run_dir') or self._arguments['work_dir']}/journal.jsonl"
+        reason = "; ".join((reason, *consequences))
         return {
             "failed": True,
             "changed": True,

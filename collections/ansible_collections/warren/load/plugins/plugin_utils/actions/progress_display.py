@@ -11,6 +11,7 @@ import typing as t
 
 from ansible.utils.display import Display
 
+from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME_WIDTH, Board, Row
 
 if t.TYPE_CHECKING:
@@ -21,6 +22,23 @@ FIRST_LINE_DELAY = 1.0  # seconds before the first progress line, so that a quic
 STEADY_UNITS = ("s", "calls")  # units that advance at a steady pace, so that the time left can be estimated
 LOG_INTERVAL = 15.0  # seconds between a step's first progress lines in a log; later, half of the step's age
 MAX_LOG_INTERVAL = 60.0
+MAX_SILENCE = 240.0  # seconds; some CI systems end a job after 10 minutes without output
+
+
+def next_sign_of_life(age: float) -> float:
+    """Return when to mention a standstill of ``age`` seconds next: after 1, 2 and 4 minutes, and then every 4."""
+    early = (one for one in (MAX_SILENCE / 4, MAX_SILENCE / 2) if one > age)
+    return next(early, MAX_SILENCE * (age // MAX_SILENCE + 1))
+
+
+class Shown(t.TypedDict):
+    """What a step has printed, for the task that continues to follow its module. Times are monotonic."""
+
+    begun: float
+    text: str  # the latest progress
+    changed_at: float
+    printed: str  # the latest progress that was printed
+    printed_at: float  # when any line was last printed
 
 
 class Lines:
@@ -30,43 +48,41 @@ class Lines:
         self._phase = phase
         self._show = show
         self._clock = clock
-        self._text = ""
-        self._shown = ""
-        self._begun = self._changed_at = clock()
-        self._shown_at = self._changed_at + FIRST_LINE_DELAY - LOG_INTERVAL
+        now = clock()
+        self.shown = Shown(
+            begun=now, text="", changed_at=now, printed="", printed_at=now + FIRST_LINE_DELAY - LOG_INTERVAL
+        )
 
     def update(self, text: str, *, last: bool = False, left: str = "") -> None:
-        """Print ``text`` and the remaining time (``left``), unless a line was printed too recently.
+        """Print ``text`` and the remaining time (``left``), if it is news and no line was printed too recently.
 
         Set ``last`` for the step's final line, which bypasses the rate limit.
         """
-        now = self._clock()
-        if text != self._text:
-            self._text, self._changed_at = text, now
-        if not text:
-            return
-        if last:
-            line = text
-        elif now - self._shown_at < min(max(LOG_INTERVAL, (self._shown_at - self._begun) / 2), MAX_LOG_INTERVAL):
-            return
-        elif now - self._changed_at >= LOG_INTERVAL:
-            line = f"{text} (unchanged for {now - self._changed_at:.0f} s)"
+        now, shown = self._clock(), self.shown
+        if text != shown["text"]:
+            shown["text"], shown["changed_at"] = text, now
+        if text != shown["printed"]:
+            interval = min(max(LOG_INTERVAL, (shown["printed_at"] - shown["begun"]) / 2), MAX_LOG_INTERVAL)
+            line, due = text, bool(text) and (last or now - shown["printed_at"] >= interval)
         else:
-            line = f"{text}, {left}" if left else text
-        if not (last and line == self._shown):
-            self._shown, self._shown_at = line, now
-            self._show(f"{self._phase:<{NAME_WIDTH}} {line}")
+            still = now - shown["changed_at"]
+            line = f"{'no change' if text else 'starting'} for {_format_duration(int(still))}"
+            due = not last and still >= next_sign_of_life(shown["printed_at"] + LOG_INTERVAL - shown["changed_at"])
+        if due:
+            shown["printed"], shown["printed_at"] = text, now
+            self._show(f"{self._phase:<{NAME_WIDTH}} {line}{f', {left}' if left and not last else ''}")
 
 
 class StepProgress:
     """Shows the progress of one step: as a line that updates in place on a terminal, or else as plain log lines."""
 
-    def __init__(self, step: str) -> None:
+    def __init__(self, step: str, shown: Shown | None = None) -> None:
         self._step = step
         self._display = Display()
         self._live = Board.active is not None
         self._lines = Lines(step, self._print, time.monotonic)
-        self._begun = time.monotonic()
+        self.shown = self._lines.shown = (shown or self._lines.shown).copy()
+        self._begun = self.shown["begun"]
         self._counted_work: tuple[object, int] | None = None
         self._start = (self._begun, 0)  # the time and count from which the rate is estimated
 
@@ -78,9 +94,9 @@ class StepProgress:
         if self._live:
             percent = max(0, 100 * done // total) if total > 0 else None
             elapsed = f"{_format_duration(time.monotonic() - self._begun)} so far"
-            self._display.display(
-                Row(self._step, text or "starting", percent, left or elapsed).encode(), screen_only=True
-            )
+            brief = untrusted.sanitise_line(str(status.get("brief") or ""))
+            row = Row(self._step, text or "starting", percent, left or elapsed, brief)
+            self._display.display(row.encode(), screen_only=True)
 
     def close(self, text: str = "") -> None:
         """Remove the row, and print ``text`` as the step's last line."""
@@ -89,7 +105,8 @@ class StepProgress:
             self._display.display(Row(self._step).encode(), screen_only=True)
             # Reset the line printer, because its earlier lines went only to the log file and not to the screen.
             self._lines = Lines(self._step, self._print, time.monotonic)
-        self._lines.update(text, last=True)
+        if text:
+            self._lines.update(text, last=True)
 
     def _print(self, line: str) -> None:
         if self._live:

@@ -45,4 +45,5 @@
     - name: Check the verdict
       warren.load._fail:
         msg: "{{ load_verdict.reason }}"
+        _summarised: "{{ load_verdict.summarised }}"
       when: load_verdict.fails

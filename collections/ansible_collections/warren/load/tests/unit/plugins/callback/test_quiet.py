@@ -21,6 +21,8 @@ from ansible.utils.display import Display
 from ansible_collections.warren.load.plugins.callback import quiet
 from ansible_collections.warren.load.plugins.callback.quiet import ACTIONS_WITH_PROGRESS
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import AggregateStats
+from ansible_collections.warren.load.plugins.plugin_utils.actions.folded_output import folded_stats
 
 ACTIONS = Path(__file__).resolve().parents[4] / "plugins/action"
 
@@ -94,19 +96,15 @@ def test_a_waiting_task_is_named_less_and_less_often(
         clock.now = until
 
     begin("Install")
-    wait(1040)
+    wait(1070)
     begin("Copy")
     wait(1185)
     assert [" ".join(line.split()) for line in capfd.readouterr().out.splitlines()] == [
-        *(f"{age} s node: Install" for age in (3, 10, 30)),
-        "3 s node: Copy",
+        "10 s node: Install",
+        "60 s still running",
         "10 s node: Copy",
-        "60 s node: Install",
-        "30 s node: Copy",
-        "60 s node: Copy",
-        "120 s node: Install",
-        "120 s node: Copy",
-        "180 s node: Install",
+        "120 s still running: Install",
+        "60 s still running: Copy",
     ]
 
 
@@ -129,3 +127,34 @@ def test_a_line_reaches_a_log_at_once(tmp_path: Path) -> None:
         quiet.CallbackModule()
         Display().display("await      1 of 2")
         assert (tmp_path / "log").read_text() == "await      1 of 2\n"
+
+
+@pytest.fixture
+def callback():
+    shown = quiet.CallbackModule()
+    shown.host_label = lambda result: result.label
+    shown._collect_secrets = shown._handle_warnings_and_exception = Mock()
+    return shown
+
+
+def test_two_hosts_share_the_line_of_a_change(callback, capfd):
+    callback._count_play_hosts = lambda: 2
+    task = Mock(action="ansible.builtin.copy", check_mode=False, get_name=lambda: "Install")
+    for host in "ba":
+        callback.v2_runner_on_ok(Mock(task=task, label=host, result={"changed": True}))
+    callback.v2_playbook_on_play_start(None)
+    assert capfd.readouterr().out == "changed   a, b: Install\n"
+
+
+@pytest.mark.parametrize(("summarised", "reason"), [(True, ""), (False, "  too slow\n")])
+def test_the_reason_is_not_repeated_after_a_summary(callback, capfd, summarised, reason):
+    task = Mock(loop=None, get_name=lambda: "Check")
+    callback.v2_runner_on_failed(Mock(task=task, label="a", result={"msg": "too slow", "_summarised": summarised}))
+    assert capfd.readouterr().out == f"FAILED    a: Check\n{reason}"
+
+
+def test_the_recap_omits_hosts_that_took_no_part():
+    stats = AggregateStats()
+    for counter in ("ok", "dark", "failures", "skipped"):
+        stats.increment(counter, counter)
+    assert list(folded_stats(stats).processed) == ["ok", "dark", "failures"]

@@ -58,7 +58,7 @@ def test_a_container_whose_image_is_still_pulled_comes_later(monkeypatch):
 def test_what_containerd_does_is_shown_without_zeros(monkeypatch, there, pulls, told):
     monkeypatch.setattr(containerd, "_active_pulls", lambda _address: ["layer-sha256:1 2.1 MB"] * pulls)
     monkeypatch.setattr(containerd, "container_states", lambda _address, _timeout=0.0: there)
-    assert containerd.describe_progress("") == told
+    assert containerd.describe_progress(containerd.progress("")) == told
 
 
 def test_a_pull_that_somebody_gave_up_is_not_waited_for(monkeypatch):

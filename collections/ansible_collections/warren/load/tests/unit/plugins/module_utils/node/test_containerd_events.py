@@ -81,7 +81,7 @@ def test_lists(ctr, monkeypatch):
     bad: list[str] = []
     assert containerd.container_states("", 1.0, bad.append) == STATES
     assert bad == []
-    assert containerd.describe_progress("") == "1 download, 6 created, 2 running"
+    assert containerd.describe_progress(containerd.progress("")) == "1 download, 6 created, 2 running"
     assert containerd.missing_images("", ["127.0.0.1:5000/archived:latest", "other"]) == ["other"]
     monkeypatch.setattr(containerd, "SOCKETS", ("/",))
     monkeypatch.setattr(commands, "output", lambda _argv: ctr["containers list"])

@@ -96,7 +96,7 @@ def test_a_load_that_stays(run_phase, cluster):
     assert held["ticks"][0] == {"t": 0.0, "services": 10, "running": 20, "records": 20}
     assert cluster.writes == []
     assert ran.reporter.ended_early is None
-    assert ran.status["text"].startswith("0:00 of 0:00")
+    assert ran.status["text"] == "20 containers running"
 
 
 def test_a_container_that_is_gone_is_seen(run_phase, cluster):

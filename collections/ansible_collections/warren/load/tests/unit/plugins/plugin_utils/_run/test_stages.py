@@ -258,13 +258,17 @@ def test_the_workers_are_asked_while_no_container_runs(run):
     tasks = Tasks(run(MODULES, {"cluster": {"container_hosts": ["d", "c", "b", "a"]}}))
     step = tasks.run().schedule.step("await")
     tasks.host.answers |= {
-        "await_containers": lambda given: {"measurements": {}} if "job" in given else {"job": "7"},
-        "containers": {"doing": "pulling"},
+        "await_containers": {"job": "7"},
+        "containers": {"_progress": [{"downloads": 0, "unpacking": 0, "created": 2, "running": 1}]},
     }
     request = tasks("start_step", load_step=step)
     assert (request["next"], request["stage"], request["hosts"]) == ("run/ask_hosts.yml", "ask_worker", ["a", "b", "c"])
-    tasks("ask_worker", "a", load_step=step)
-    assert tasks.host.said == ["await      on a: pulling"]
+    for _again in range(3):
+        for name in request["hosts"]:
+            tasks("ask_worker", name, load_step=step)
+        tasks("start_step", load_step=step)
+    assert tasks.host.said == ["await      containerd on a sample of 3 of 4 hosts: 6 created, 3 running"]
+    tasks.host.answers["await_containers"] = lambda given: {"measurements": {}} if "job" in given else {"job": "8"}
     assert "next" not in tasks("start_step", load_step=step)
     assert "await" in tasks.run().state.records
 
@@ -325,3 +329,13 @@ def test_the_problems_of_the_check_of_kept_services_are_reported(run):
     tasks = Tasks(run(MODULES, keep=True))
     tasks.host.answers["cleanup"] = {"measurements": {}, "problems": ["not checked"]}
     assert "not checked" in Outcome(tasks.load_test()).findings
+
+
+@pytest.mark.parametrize(("late", "summarised"), [((), True), (("report",), False), (("",), False)])
+def test_only_an_error_that_the_summary_lacks_is_printed_after_it(run, late, summarised):
+    tasks = Tasks(run(MODULES))
+    assert not conclude.verdict(tasks.run())["summarised"]
+    tasks.run().state.written = {"failures": {}, "file_notes": [], "summary": [], "printed": True}
+    for phase in late:
+        tasks.run().fail(phase, "It broke.")
+    assert conclude.verdict(tasks.run())["summarised"] is summarised

@@ -14,7 +14,8 @@ import pytest
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import ERASE, Board, Row, is_interactive
 
-CALLS = Row("latency", "612 of 1000 calls, p50 1.8 ms, p99 7.1 ms, 0 errors", 61, "0:23 left")
+FIGURES = "p50 1.8 ms, p99 7.1 ms, 0 errors"
+CALLS = Row("latency", f"612 of 1000 calls, {FIGURES}", 61, "0:23 left", f"612/1000, {FIGURES}")
 
 
 @pytest.fixture
@@ -40,7 +41,7 @@ def test_a_row_fits_any_width_and_keeps_its_figures():
     for columns in range(2, 200):
         line = CALLS.render(columns)
         assert width(line) <= columns
-        assert columns < 56 or line.endswith("p50 1.8 ms, p99 7.1 ms, 0 errors")
+        assert columns < 66 or line.endswith(FIGURES)
     assert CALLS.render(79).startswith("latency    ████░░░░ 0:23 left")
     assert "  612/1000, p50" in CALLS.render(75)
 

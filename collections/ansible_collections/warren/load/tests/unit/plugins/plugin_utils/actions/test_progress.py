@@ -10,6 +10,7 @@ import re
 import shlex
 import signal
 import subprocess
+from types import SimpleNamespace
 
 import pytest
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -58,11 +59,25 @@ def test_a_standstill_is_reported():
     clock = Clock()
     lines = Lines("await", shown.append, clock)
     lines.update("")
-    for second in range(100):
+    for second in range(800):
         clock.now = float(second)
         lines.update("120 of 150 containers run")
     line = "await      120 of 150 containers run"
-    assert shown == [line, *(f"{line} (unchanged for {age} s)" for age in (16, 31, 47, 71))]
+    lines.update("120 of 150 containers run", last=True)
+    assert shown == [line, *(f"await      no change for {minutes}:00" for minutes in (1, 2, 4, 8, 12))]
+
+
+def test_a_step_that_many_tasks_follow_repeats_nothing(monkeypatch, capfd):
+    clock, shown = Clock(), None
+    monkeypatch.setattr(progress_display, "time", SimpleNamespace(monotonic=clock))
+    for _task in range(5):
+        step = progress_display.StepProgress("await", shown)
+        for _second in range(15):
+            clock.now += 1
+            step.update("0 of 200", {})
+        step.close()
+        shown = json.loads(json.dumps(step.shown))
+    assert capfd.readouterr().out.splitlines() == ["await      0 of 200", "await      no change for 1:00"]
 
 
 def shell(command):
