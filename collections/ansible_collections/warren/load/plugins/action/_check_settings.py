@@ -78,7 +78,7 @@ class _Check:
         """
         found = [*self._mistyped(), *self._invalid_host_settings(), *self._conflicting_totals(), *self._unfit_machine()]
         if self.playbook in READ_ONLY_PLAYBOOKS:
-            found += [Problem(error) for error in self.public.errors if error.startswith("There is no variable")]
+            found += [Problem(error) for error in self.public.misspellings]
         if valid and not any(one.fatal for one in found):
             found += [*mistyped.ineffective_settings(self.typed), *map(Problem, self._unused())]
         return found

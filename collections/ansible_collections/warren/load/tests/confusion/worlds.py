@@ -17,6 +17,7 @@ import math
 import random
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.errors import TIMEOUT, ErrorText
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.engine import generator_audit, write_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
@@ -47,7 +48,7 @@ from .concurrent_reads import reads
 
 EPOCH = 1.8e9  # Unix time at the start of the window
 RUN_ID = "20260101-000000-0000"
-TIMED_OUT = "ListServices: the deadline of 10 s has passed (DEADLINE_EXCEEDED)"
+TIMED_OUT = ErrorText("ListServices: the deadline of 10 s has passed (DEADLINE_EXCEEDED)", [TIMEOUT])
 
 Document = dict[str, t.Any]
 

@@ -151,8 +151,9 @@ class Tasks:
             return stages.run_stage(stage, self.run(**variables), self.host, host)
         except StageError as error:
             result = {"failed": True, "msg": str(error), "phase": error.phase}
+            failed = error.result | result
         task = {"name": stage, "action": "warren.load._run", "no_log": False}
-        stages.record_error(self.run(**variables, ansible_failed_result=result, ansible_failed_task=task), self.host)
+        stages.record_error(self.run(**variables, ansible_failed_result=failed, ansible_failed_task=task), self.host)
         return result
 
     def load_test(self):

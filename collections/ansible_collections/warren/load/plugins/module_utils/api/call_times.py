@@ -15,7 +15,7 @@ import time
 import typing as t
 from collections import Counter, defaultdict
 
-from .errors import NotFound, NotLeader, WarrenError, from_message, is_transient
+from .errors import FROM_HANDLER, REFUSAL, NotFound, NotLeader, WarrenError, facts_of, having, is_transient, text_of
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
@@ -32,12 +32,14 @@ class Counts(t.TypedDict):
     message. ``refused`` counts only the failures that are Warren's fault: permanent errors, and calls that hung on
     every retry. Errors that a test phase reports itself are not included in ``refused``. ``wrong`` counts the
     incorrect replies, keyed by a description of what was wrong. ``revived`` counts the retired records that were gone
-    from one reply and back in a later one.
+    from one reply and back in a later one. ``from_handler`` counts the failures that are Warren's fault unless the
+    cluster was disturbed.
     """
 
     answered: dict[str, int]
     failed: dict[str, int]
     refused: dict[str, int]
+    from_handler: dict[str, int]
     wrong: dict[str, int]
     revived: int
 
@@ -60,7 +62,7 @@ class CallTimes:
             self.add_failure(method, error)
 
     def add_failure(self, method: str, error: WarrenError) -> None:
-        _count(self._failed[method], str(error), 1)
+        _count(self._failed[method], text_of(error), 1)
         if not is_transient(error):
             _count(self._refused[method], str(error), 1)
 
@@ -74,9 +76,8 @@ class CallTimes:
         self._answered[method].update(map(_bucket, times))
         for text, count in errors.items():
             _count(self._failed[method], text, count)
-            error = None if judged else from_message(text)
-            if error and not is_transient(error) and not isinstance(error, NotFound):
-                _count(self._refused[method], text, count)
+            if not judged and REFUSAL in facts_of(text):
+                _count(self._refused[method], str(text), count)
 
     def add_hung(self, method: str, errors: Mapping[str, int]) -> None:
         """Count the errors of a call that timed out or lost its connection on every retry as Warren's fault."""
@@ -91,7 +92,8 @@ class CallTimes:
         return {
             method: {
                 "answered": {str(bucket): count for bucket, count in self._answered[method].items()},
-                "failed": dict(self._failed[method]),
+                "failed": {str(text): count for text, count in self._failed[method].items()},
+                "from_handler": having(FROM_HANDLER, self._failed[method]),
                 "refused": dict(self._refused[method]),
                 "wrong": dict(self._wrong[method]),
                 "revived": len(self.revived) if method == "ListContainers" else 0,

@@ -11,11 +11,22 @@ the leadership count under every code.
 
 from __future__ import annotations
 
+import functools
 import re
 import typing as t
 import urllib.parse
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+# The facts of an ErrorText.
+TIMEOUT = "timeout"  # no reply came in time, which a busy host can cause
+REFUSAL = "refusal"  # an error that no retry cures
+FROM_HANDLER = "from-handler"  # a handler answered with a status that a broken connection has too
+ABOUT_LEADER = "about-leader"  # Warren's text mentions the leader, as every refusal of a follower does
+WRONG_REPLY = "wrong-reply"  # the call was answered, but the reply failed its check
 
 MAX_ERROR_LENGTH = 2000  # a server's error text is truncated to this many characters
 
@@ -163,7 +174,7 @@ _NEVER_SENT = (
 # Matches words that identify an UNAVAILABLE or INTERNAL error as a connection failure.
 _TRANSPORT = re.compile(
     r"connect|socket|stream|transport|channel|endpoint|http|tcp|tls|ssl|handshake|goaway|\bping|keepalive|\beof\b|pipe"
-    r"|peer|frame|recvmsg|sendmsg|closed|cancel|timed out|timeout|network|route|resol|nothing answers|no text",
+    r"|peer|frame|recvmsg|sendmsg|closed|cancel|timed out|timeout|network|route|resol|nothing answers|no text|^$",
     re.IGNORECASE,
 )
 _MESSAGE = re.compile(r"(?:\w+: )?(.*) \(([A-Z_]+)\)")
@@ -258,7 +269,7 @@ def is_already_deleted(error: WarrenError) -> bool:
 
 
 def from_message(text: str) -> WarrenError | None:
-    """Parse an error message back into a WarrenError, or return None if it contains no gRPC status.
+    """Parse a stored error message back into a WarrenError, or return None if it contains no gRPC status.
 
     The error's ``method`` attribute is not restored.
     """
@@ -267,12 +278,17 @@ def from_message(text: str) -> WarrenError | None:
 
 
 def is_from_handler(text: str) -> bool:
-    """Return whether ``text`` is an INTERNAL, UNAVAILABLE or ABORTED error with which a handler refused a call.
+    """Return is_handler_error() for a stored error message."""
+    error = from_message(text)
+    return error is not None and is_handler_error(error)
+
+
+def is_handler_error(error: WarrenError) -> bool:
+    """Return whether ``error`` is an INTERNAL, UNAVAILABLE or ABORTED error with which a handler refused a call.
 
     Return False for a broken connection or a change of leader, which produce the same status codes.
     """
-    error = from_message(text)
-    if error is None or error.code not in ("INTERNAL", "UNAVAILABLE", "ABORTED"):
+    if error.code not in ("INTERNAL", "UNAVAILABLE", "ABORTED"):
         return False
     return not (_TRANSPORT.search(error.details) or _leadership_kind(error.code, error.details.lower()))
 
@@ -295,6 +311,57 @@ def outcome_is_unknown(error: WarrenError) -> bool:
 def is_transient(error: WarrenError) -> bool:
     """Return whether retrying a read that failed with ``error`` may succeed. For writes, see outcome_is_unknown()."""
     return isinstance(error, (Unreachable, DeadlineExceeded, OutcomeUnknown, NoLeader, NotLeader))
+
+
+class ErrorText(str):
+    """A message with the facts that code decides by. JSON drops them, so write them to a field of their own."""
+
+    facts: frozenset[str]
+
+    def __new__(cls, text: str, facts: Iterable[str] = ()) -> ErrorText:
+        self = super().__new__(cls, text)
+        self.facts = frozenset(facts)
+        return self
+
+
+def facts_of(text: str) -> frozenset[str]:
+    return text.facts if isinstance(text, ErrorText) else frozenset()
+
+
+def having(fact: str, errors: Mapping[str, int]) -> dict[str, int]:
+    """Return the counts of the errors of which ``fact`` is true."""
+    return {str(text): count for text, count in errors.items() if fact in facts_of(text)}
+
+
+def text_of(error: WarrenError) -> ErrorText:
+    return ErrorText(str(error), () if isinstance(error, SecurityError) else _facts(error.code, error.details))
+
+
+@functools.lru_cache(maxsize=256)  # during an outage, thousands of calls a second fail alike
+def _facts(code: str, details: str) -> frozenset[str]:
+    error = classify(code, details)
+    known = {
+        TIMEOUT: code == "DEADLINE_EXCEEDED" or "DEADLINE_EXCEEDED" in details,
+        REFUSAL: not (is_transient(error) or isinstance(error, NotFound)),
+        FROM_HANDLER: is_handler_error(error),
+        ABOUT_LEADER: "leader" in details,
+    }
+    return frozenset(fact for fact, true in known.items() if true)
+
+
+def other_than_timeouts(measured: Mapping[str, t.Any]) -> dict[str, int]:
+    """Return the ``errors`` of a measurement that are not among its ``timeouts``."""
+    errors, timeouts = measured.get("errors"), measured.get("timeouts")
+    if not isinstance(errors, dict):
+        return {}
+    if not isinstance(timeouts, dict):
+        timeouts = set(filter(is_stored_timeout, errors))
+    return {text: count for text, count in errors.items() if text not in timeouts}
+
+
+def is_stored_timeout(text: str) -> bool:
+    """Return whether an error is a timeout, for stored results that have only its message."""
+    return "DEADLINE_EXCEEDED" in text or text.startswith("cut off")
 
 
 # Deprecated aliases

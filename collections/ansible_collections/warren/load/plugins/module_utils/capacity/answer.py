@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.validity import are_all_timeouts
+from ansible_collections.warren.load.plugins.module_utils.api.errors import TIMEOUT, facts_of
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES, Growth
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
@@ -58,9 +58,9 @@ class Failure(_FailureDetails):
 
 def failed_creates(failed: int, sent: int, errors: Mapping[str, int]) -> Failure:
     """Describe failed creates by one of their errors. A refusal comes before a timeout, which a busy host can cause."""
-    error = min(errors, key=lambda text: are_all_timeouts({text: 1}), default="no reply")
+    error = min(errors, key=lambda text: TIMEOUT in facts_of(text), default="no reply")
     evidence = f"{failed} of {sent} creates failed: {error}"
-    return Failure(cause="creates", of=WARREN, evidence=evidence, timed_out=bool(errors) and are_all_timeouts(errors))
+    return Failure(cause="creates", of=WARREN, evidence=evidence, timed_out=TIMEOUT in facts_of(error))
 
 
 def _is_lateness(failure: Failure) -> bool:

@@ -10,10 +10,13 @@ import os
 import time
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, is_transient
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    WarrenError,
+    is_transient,
+    other_than_timeouts,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, NODE_DOWN_WITHIN, SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge, limit_text
-from ansible_collections.warren.load.plugins.module_utils.objectives.validity import are_all_timeouts
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import EXCUSED
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, ready_workers
@@ -270,7 +273,7 @@ def _reply_failures(timed: Data) -> list[Failure]:
     if replies["wrong"]:
         text = f"{replies['wrong']} of {replies['checked']} replies were wrong: {replies['examples'][0]}"
         failures.append(_failure("replies", text))
-    if refused := {text: count for text, count in timed["errors"].items() if not are_all_timeouts({text: count})}:
+    if refused := other_than_timeouts(timed):
         text = f"{sum(refused.values())} of {timed['calls']} calls failed: {next(iter(refused))}"
         failures.append(_failure("refusals", text))
     return failures

@@ -11,6 +11,13 @@ import struct
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    TIMEOUT,
+    WRONG_REPLY,
+    ErrorText,
+    facts_of,
+)
+
 from .replies import Replies
 
 if t.TYPE_CHECKING:
@@ -20,8 +27,8 @@ if t.TYPE_CHECKING:
 
 BATCH = 512  # number of calls to buffer before a flush(); small enough to avoid a memory allocation per batch
 EDGE = 0.1  # assumed time in seconds for the generator to send a request or read a reply, excluding stalls
-CUT_OFF = "cut off: the phase ended before the reply came"
-WRONG_REPLY_PREFIX = "wrong reply"  # prefix of the error message for a reply that failed validation
+CUT_OFF = ErrorText("cut off: the phase ended before the reply came", [TIMEOUT])
+WRONG_REPLY_PREFIX = "wrong reply"  # marks a reply that failed validation in the stored samples
 
 
 class Recording:
@@ -135,7 +142,7 @@ class Recording:
             return self
         part = Recording()
         part.began, part.origin, part.sending, part.duration = self.began, self.origin, self.sending, self.duration
-        replied = {0, *(position for position, text in enumerate(self.texts) if text.startswith(WRONG_REPLY_PREFIX))}
+        replied = {0, *(position for position, text in enumerate(self.texts) if WRONG_REPLY in facts_of(text))}
         columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
         for index, intended, sent, done, position, ready in columns:
             if position in replied:
@@ -149,7 +156,7 @@ class Recording:
 
     def call_errors(self) -> dict[str, int]:
         """Return the number of failed calls per error message, excluding calls that got a wrong reply."""
-        return {text: times for text, times in self.errors().items() if not text.startswith(WRONG_REPLY_PREFIX)}
+        return {text: times for text, times in self.errors().items() if WRONG_REPLY not in facts_of(text)}
 
     def _latencies_from(self, starts: Sequence[float]) -> list[float]:
         rows = zip(starts, self.done, self.outcome, strict=True)

@@ -19,6 +19,7 @@ import typing as t
 import zlib
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.api.errors import ErrorText, facts_of
 
 from .calls import Recording
 from .generator_audit import Stalls
@@ -75,6 +76,7 @@ def pack(part: GeneratorResults) -> bytes:
         **{name: getattr(recording, name).tolist() for name in _COLUMNS},
         **{name: getattr(recording, name) for name in ("texts", "unanswered", "refused", "left_out", "gave_up")},
         **{name: getattr(recording, name) for name in ("began", "sending", "duration")},
+        "facts": [sorted(facts_of(text)) for text in recording.texts],
         "replies": [
             [one.method, *(base64.b64encode(data).decode() for data in (one.request, one.data)), one.calls.tolist()]
             for one in recording.replies.kept
@@ -99,7 +101,8 @@ def unpack(content: bytes, call_numbers: range) -> GeneratorResults:
 
 def _parse_part(document: Mapping[str, t.Any], numbers: range) -> GeneratorResults:
     recording = Recording()
-    texts = [untrusted.sanitise_line(text) for text in document["texts"]]
+    errors = zip(document["texts"], document["facts"], strict=True)
+    texts = [ErrorText(untrusted.sanitise_line(text), facts) for text, facts in errors]
     for index, intended, ready, sent, done, outcome in zip(*(document[name] for name in _COLUMNS), strict=True):
         recording.add(index, intended, sent, done, texts[outcome] if outcome else None, ready)
     recording.unanswered = [(int(index), float(intended)) for index, intended in document["unanswered"]]

@@ -151,24 +151,22 @@ def measurements(found: WriteAudit) -> dict[str, t.Any]:
 def sentences(found: WriteAudit) -> list[str]:
     """Return a message for each kind of actual or possible defect found. Empty if all writes were correct."""
     defects = (
-        (found.lost, "acknowledged but {is_} missing", "lost writes"),
-        (found.doubled, "present more than once", "doubled writes"),
+        (found.lost, "{was} acknowledged but {is_} missing", "lost writes"),
+        (found.doubled, "{is_} present more than once", "doubled writes"),
         (
             found.resent_doubled,
-            "present more than once, possibly because a create with an unknown outcome was retried",
+            "{is_} present more than once, possibly because a create with an unknown outcome was retried",
             "ambiguous: duplicated by Warren or by the retry",
         ),
-        (found.resurrected, "refused but {is_} present", "refused writes that happened"),
-        (found.unasked, "present but {was} never requested", "writes that nobody sent"),
+        (found.resurrected, "{was} refused but {is_} present", "refused writes that happened"),
+        (found.unasked, "{is_} present but {was} never requested", "writes that nobody sent"),
     )
     lines = []
     for names, text, what in defects:
         if names:
             one = len(names) == 1
             clause = text.format(is_="is" if one else "are", was="was" if one else "were")
-            verb = "were" if clause.startswith(("acknowledged", "refused")) else "are"
-            verb = {"were": "was", "are": "is"}[verb] if one else verb
-            lines.append(f"{many(len(names), 'service')} {verb} {clause} ({what}): {some(names, 3)}.")
+            lines.append(f"{many(len(names), 'service')} {clause} ({what}): {some(names, 3)}.")
     return lines
 
 

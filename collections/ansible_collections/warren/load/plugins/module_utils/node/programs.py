@@ -80,12 +80,12 @@ def build_instructions(host_system: str, host_architecture: str) -> str:
     return f"run `{command}` in Warren's source and set warren_load_binary to {result}"
 
 
-def check_platform(path: str, host_system: str, host_architecture: str) -> None:
+def check_platform(path: str, host_system: str, host_architecture: str, subject: str = "this host is") -> None:
     """Raise ProgramError if the file was built for another system or architecture."""
     for built, own in ((binary_system(path), host_system), (binary_architecture(path), host_architecture)):
         if ANY not in (built, own) and built != own:
             raise ProgramError(
-                f"{path} was built for {SYSTEMS.get(built, built)}, and this host is {SYSTEMS.get(own, own)}: "
+                f"{path} was built for {SYSTEMS.get(built, built)}, and {subject} {SYSTEMS.get(own, own)}: "
                 f"{build_instructions(host_system, host_architecture)}."
             )
 

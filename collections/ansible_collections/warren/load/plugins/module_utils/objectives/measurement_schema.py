@@ -209,6 +209,7 @@ _CALLS: dict[str, Shape] = {
 }
 _CLOSED_LOOP: dict[str, Shape] = {
     **_CALLS,
+    "timeouts": _COUNTS,
     "unsent": Leaf("calls"),
     "connections": Leaf("1"),
     "rate": Leaf("1/s"),
@@ -253,6 +254,7 @@ _LATENCY = Fields(
         "excused": Leaf("calls"),
         "probes": _PROBE_SERVICES,
         **_CALLS,
+        "timeouts": _COUNTS,
         "method": Leaf(),
         "mix": _COUNTS,
         "manager": Leaf(),
@@ -818,6 +820,7 @@ MEASUREMENTS = Fields(
                 "polls": _COUNTS,
                 "limits": _COUNTS,
                 "missed_deadlines": Leaf("calls"),
+                "timeouts": _COUNTS,
                 "errors": _COUNTS,
                 "rss_bytes": Leaf("B"),
                 "cpu_seconds": Leaf("s"),

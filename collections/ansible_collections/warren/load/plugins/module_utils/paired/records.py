@@ -149,7 +149,7 @@ def _latency(spec: Spec, side: Side, calls: _Calls) -> Tree:
     every: Tree = summarize_calls(recording, len(recording))
     return {
         **lists,
-        **{key: every[key] for key in ("calls", "ok", "errors", "error_count")},
+        **{key: every[key] for key in ("calls", "ok", "errors", "timeouts", "error_count")},
         "method": LIST,
         "mix": {LIST: 1},
         "methods": [{"method": LIST, "write": False, **lists}],

@@ -15,7 +15,7 @@ import random
 import time
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, text_of
 
 from .side import TIMEOUT, Side
 
@@ -71,8 +71,8 @@ class Turns:
         try:
             reply = await (call := send(request))
         except WarrenError as error:
-            failure = str(error)
-            raise side.break_off(failure) from error
+            failure = text_of(error)
+            raise side.break_off(str(error)) from error
         finally:
             recording.add(index, sent, sent, time.monotonic() - recording.began, failure)
         recording.replies.keep(index, call)

@@ -20,7 +20,13 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
-from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, is_transient
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    TIMEOUT,
+    WarrenError,
+    having,
+    is_transient,
+    text_of,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.api.timers import periods
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
@@ -131,7 +137,7 @@ async def find_manager(cluster: Cluster, name: str | None) -> tuple[str, Client]
 
 def describe(error: BaseException) -> str:
     """Return the error message to record for a failed call."""
-    return str(error if isinstance(error, WarrenError) else WarrenError(str(error), type(error).__name__))
+    return text_of(error) if isinstance(error, WarrenError) else str(WarrenError(str(error), type(error).__name__))
 
 
 async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, list[bytes]]:
@@ -423,6 +429,7 @@ def summarize_calls(
         "calls": calls,
         "ok": answered,
         "errors": most_frequent(errors),
+        "timeouts": having(TIMEOUT, most_frequent(errors)),
         "error_count": errors.total(),
         "unsent": recording.unsent,
         "withheld": withheld,

@@ -11,6 +11,7 @@ import contextlib
 import math
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.errors import ABOUT_LEADER, facts_of
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, summary
 
 from .fault_marks import read_episodes
@@ -25,7 +26,6 @@ if t.TYPE_CHECKING:
 
 POLL_INTERVAL = 0.1  # seconds between looks at the markers
 RECONNECT_TIME = 0.5  # seconds that the generator gets after a fault to see its end and open a new connection
-NOT_LEADER = "leader"  # every refusal of a follower has this word
 
 
 class Calls(t.TypedDict):
@@ -94,7 +94,7 @@ def touched(
         index
         for index, due, done, error in calls
         if any(since <= done and due <= until for since, until in periods)
-        or (len(managers) > 1 and done >= moved and NOT_LEADER in error)
+        or (len(managers) > 1 and done >= moved and ABOUT_LEADER in facts_of(error))
     }
     return found, sum(max(0.0, min(until, recording.sending) - max(since, 0.0)) for since, until in periods)
 

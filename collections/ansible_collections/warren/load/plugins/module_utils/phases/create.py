@@ -12,6 +12,7 @@ import time
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api.errors import text_of
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import service_name
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
@@ -125,7 +126,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         done = time.monotonic() - start
         slow.add(1e3 * (done - sent))
         service_id = created.service.id if created.service is not None else ""
-        error = str(created.error) if created.error is not None else ""
+        error = text_of(created.error) if created.error is not None else ""
         reporter.event(created.status, service=name, id=service_id, attempts=created.attempts, error=error)
         counts[created.status] += 1
         if created.status in ("created", "found"):
@@ -141,9 +142,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         existing = counts["created"] + counts["found"]
         bad = counts["failed"] + counts["ambiguous"]
         counted = f"{existing} of {options.services} services created, {existing / elapsed:.1f}/s, {bad} failed"
-        reporter.progress(
-            len(rows), options.services, "services", counted + figures.percentiles(), now=len(rows) == options.services
-        )
+        times, total = figures.percentiles(), options.services
+        brief = f"{existing}/{total}, {bad} failed{times}"
+        reporter.progress(len(rows), total, "services", counted + times, now=len(rows) == total, brief=brief)
 
     async def create_all() -> Recording:
         if not options.rate:

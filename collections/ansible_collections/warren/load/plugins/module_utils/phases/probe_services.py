@@ -18,7 +18,7 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, Unreachable, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, Unreachable, WarrenError, text_of
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, run_id_of_probe
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
@@ -214,7 +214,7 @@ class ProbeServices:
             probe.id, probe.created = created.service.id, nanoseconds(created.service.created_at) / 1e9
             self._pending.append(probe)
         else:
-            probe.error = str(created.error or "the reply to CreateService has no service")
+            probe.error = text_of(created.error) if created.error else "the reply to CreateService has no service"
         self._probes.append(probe)
         self._reporter.event("probed", service=name, id=probe.id, error=probe.error)
 

@@ -21,7 +21,7 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
-from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WRONG_REPLY, ErrorText, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG_REPLY_PREFIX
@@ -116,7 +116,7 @@ class ReplyTally:
                 call_times.current().revived.update(one.revived for one in found if one.revived)
                 if found := [one for one in found if not one.revived]:
                     kind = f"{reply.method} {found[0].kind}"
-                    wrong[row] = f"{WRONG_REPLY_PREFIX}: {kind}"
+                    wrong[row] = ErrorText(f"{WRONG_REPLY_PREFIX}: {kind}", [WRONG_REPLY])
                     self._kinds[kind] += 1
                     self._examples.setdefault(kind, f"{reply.method} {found[0].detail}")
         recording.reject(wrong)

@@ -251,7 +251,8 @@ def run_phase(
                     measurements = await phase(cluster, options, reporter)
             return {
                 **untrusted.clean(reporter.returned),
-                "measurements": untrusted.clean(measurements),
+                # Ansible accepts no subclass of str, such as ErrorText.
+                "measurements": untrusted.clean(measurements, lambda text: untrusted.sanitise_line(str(text))),
                 "audit": reporter.audit | ({"test_bed": reporter.test_bed} if reporter.test_bed else {}),
                 "stopped": reporter.ended_early,
                 "problems": reporter.problems,

@@ -33,8 +33,7 @@ def share(run: Run, host: Host) -> None:
 def refusal_reason(run: Run) -> str:
     """Return why the calls cannot be split among the load generators, or "" if they can."""
     for name in run.generators[1:]:
-        if error := run.state.generators[name]:
-            why = error.removeprefix(f"{name}: ").partition(". Run cleanup.yml")[0].rstrip(".")
+        if why := run.state.generators[name].rstrip("."):
             return f"Generator {name} is not ready: {why}. Repair it, or leave it out with --limit '!{name}'."
     lanes = len(run.generators) + len(run.schedule.companions) + run.has_user_tasks
     if len(run.generators) > 1 and lanes > (forks := run.variables.get("ansible_forks")):

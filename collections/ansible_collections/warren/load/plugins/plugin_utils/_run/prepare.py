@@ -43,8 +43,7 @@ def prepare(run: Run, host: Host) -> None:
         if not run.check_mode:  # in check mode, a failed preflight is shown in the plan instead of raised
             require_success(state.preflight)
         elif run.settings["ours"]:
-            # The plan gives only the first sentence of a refusal. The playbook then fails with all of it.
-            refused = {"msg": f"{state.refusal.partition('. ')[0]}."} if state.refusal else {}
+            refused = {"msg": "the reason follows the plan."} if state.refusal else {}
             state.preflight = {"memory": memory_fit.need(run), **refused}
         elif "memory" not in state.preflight:  # a refusal has no data, and only one for memory fails in check mode
             cluster = (

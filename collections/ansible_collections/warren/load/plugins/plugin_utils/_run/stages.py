@@ -49,7 +49,7 @@ def record_error(run: Run, _host: Host) -> Result | None:
         run.state.records.setdefault(step["key"], {})
         return _leftover_process_search(run, step, result, task) if step["phase"] == TASKS else None
     if run.host in run.state.generators_to_prepare:
-        run.state.generators[run.host] = message
+        run.state.generators[run.host] = result.get("_reason") or message
     else:
         run.fail(result.get("phase") or run.variables.get("load_phase") or name, message)
     return None

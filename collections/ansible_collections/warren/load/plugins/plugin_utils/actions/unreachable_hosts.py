@@ -24,8 +24,9 @@ def unreachable_reason(error: AnsibleConnectionFailure) -> str:
 
 def unreached_result(host: object, error: AnsibleConnectionFailure) -> dict[str, object]:
     """Return the result of a task that failed because ``host`` is unreachable."""
-    message = f"{host}: {unreachable_reason(error)}. Run cleanup.yml later if the run left anything."
-    return {"failed": True, "unreached": True, "msg": message}
+    reason = unreachable_reason(error)
+    message = f"{host}: {reason}. Run cleanup.yml later if the run left anything."
+    return {"failed": True, "unreached": True, "msg": message, "_reason": reason}
 
 
 class ReachingAction(FramedAction):

@@ -146,7 +146,7 @@ def _inspect_binary(source: str, architectures: t.Collection[str], found: Findin
         path = os.path.expanduser(source.replace(ARCH_PLACEHOLDER, "amd64" if architecture == ANY else architecture))
         try:
             dialect = detect_dialect(path)
-            check_platform(path, "linux", architecture)
+            check_platform(path, "linux", architecture, "the hosts will run")
         except OSError as error:
             found.errors.append(
                 f"warren_load_binary: cannot read {untrusted.sanitise_line(path)} ({error.strerror}): "
@@ -154,7 +154,7 @@ def _inspect_binary(source: str, architectures: t.Collection[str], found: Findin
                 "build of Warren."
             )
         except ProgramError as error:
-            found.errors.append(f"warren_load_binary: {error}".replace("this host is", "the hosts will run"))
+            found.errors.append(f"warren_load_binary: {error}")
     return dialect
 
 

@@ -66,7 +66,7 @@ def _rows(caller: str, tables: list[Measurements], *, strict: bool) -> Iterable[
         if not count + failed.total():
             continue
         if strict:
-            refused |= Counter({text: times for text, times in failed.items() if is_from_handler(text)})
+            refused |= sum((_from_handler(tree_at(table, method)) for table in tables), Counter[str]())
         yield {
             "method": method,
             "caller": caller,
@@ -79,6 +79,13 @@ def _rows(caller: str, tables: list[Measurements], *, strict: bool) -> Iterable[
             "p99": _quantile(answered, PERCENTILES["p99"]) if has_enough_samples(count, PERCENTILES["p99"]) else None,
             "max": _quantile(answered, 1.0),
         }
+
+
+def _from_handler(counts: Measurements) -> Counter[str]:
+    if "from_handler" in counts:
+        return Counter(counts_at(counts, "from_handler"))
+    # The journals and the hollow workers' statistics of earlier releases have only the messages.
+    return Counter({text: times for text, times in counts_at(counts, "failed").items() if is_from_handler(text)})
 
 
 def _quantile(histogram: Counter[str], q: float) -> float | None:

@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Ob
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import span_text
 
 from .schedule import Schedule
+from .short_plan import Fact
 
 HEAVY_NODE = 1000
 """Above this many containers on one node, a heartbeat may miss its 5 s deadline: each container costs a Raft commit."""
@@ -177,10 +178,10 @@ class Plan:
             }
 
     @functools.cached_property
-    def _step_lines(self) -> list[tuple[str, str]]:
-        """The plan's (label, text) lines that describe the steps. A repeated step is described for its first round."""
+    def _step_lines(self) -> list[Fact]:
+        """The plan's lines that describe the steps. A repeated step is described for its first round."""
         return [
-            (f"{label} ({step['id']})" if step["separate"] and label != NOTE else label, text)
+            Fact(label, text, step["id"] if step["separate"] else "")
             for step in self.schedule.steps
             if step["round"] == 1
             for label, text in phase_of(step).describe(self.schedule.options(step))
@@ -209,7 +210,7 @@ class Plan:
             )
         if any(kind["own"] for kind in run["kinds_shown"]) and self._assumes(COMMANDS):
             found.append(f"The containers will run the image's default command. {COMMANDS.assumption}")
-        found += dict.fromkeys(text for label, text in self._step_lines if label == NOTE)
+        found += dict.fromkeys(one.text for one in self._step_lines if one.kind == NOTE)
         if not self.workers:
             found.append("No worker is ready: no container will be created, and none will run.")
         elif self._may_overload and containers - per_node * (self.workers - 1) > HEAVY_NODE:
@@ -226,6 +227,9 @@ class Plan:
 
     def facts(self, data: PlanData) -> list[tuple[str, str]]:
         """Return the lines of the plan as (label, text), in the order in which they are shown."""
+        return [(one.label, ": ".join(filter(None, (one.text, one.details)))) for one in self.lines(data)]
+
+    def lines(self, data: PlanData) -> list[Fact]:
         run, seconds = self._run, data["seconds"]
         name = f"{run['name']}: " if run["name"] else ""
         managers = many(self.managers, "manager") + (" (simulator)" if "simulator" in run["marks"] else "")
@@ -242,20 +246,20 @@ class Plan:
         periods = (f"{timer} {number(period / timing.speed_up(run))} s" for timer, period in timers.items())
         needs = "{needed} MB for containers on {0}, which has {available} MB"
         facts = [
-            ("Cluster", f"{name}{managers}, {workers}"),
-            ("Build", "" if "simulator" in run["marks"] else self.build),
-            ("Steps", _format_step_order(self.schedule)),
-            ("Image", "" if run["kinds_shown"] else run["image"]),
+            Fact("Cluster", f"{name}{managers}, {workers}"),
+            Fact("Build", "" if "simulator" in run["marks"] else self.build),
+            Fact("Steps", _format_step_order(self.schedule)),
+            Fact("Image", "" if run["kinds_shown"] else run["image"]),
             *self._step_lines,
-            ("Needs", needs.format(holder(run["memory"]), **run["memory"]) if run["memory"] else ""),
-            ("Profiles", _profiles(self.profiling)),
-            ("Duration", f"about {span_text(seconds['total'])}: {parts}"),
-            ("Assumes", _describe_assumptions(run)),
-            ("Assumed timers", ", ".join(periods)),
-            *((entry["label"], _sample_text(entry)) for entry in data["samples"]),
-            ("Results", self.results_path),
+            Fact("Needs", needs.format(holder(run["memory"]), **run["memory"]) if run["memory"] else ""),
+            Fact("Profiles", _profiles(self.profiling)),
+            Fact("Duration", f"about {span_text(seconds['total'])}", details=parts),
+            Fact("Assumes", _describe_assumptions(run)),
+            Fact("Assumed timers", ", ".join(periods)),
+            *(Fact(entry["label"], _sample_text(entry)) for entry in data["samples"]),
+            Fact("Results", self.results_path),
         ]
-        return [(label, text) for label, text in facts if text and label != NOTE]
+        return [one for one in facts if one.text and one.kind != NOTE]
 
 
 def _rpc_shares(options: Options, each: str) -> dict[str, float]:

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
     WIDTH,
     Line,
@@ -35,11 +37,24 @@ LABELS_BY_PRIORITY = (
 )
 
 
-def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) -> list[Line]:
+class Fact(t.NamedTuple):
+    """A line of the plan. ``step`` is the id of the step that it is about, if the label must say so."""
+
+    kind: str
+    text: str
+    step: str = ""
+    details: str = ""  # only for the full plan
+
+    @property
+    def label(self) -> str:
+        return f"{self.kind} ({self.step})" if self.step else self.kind
+
+
+def short_plan(facts: list[Fact], warnings: list[str], title: str) -> list[Line]:
     """Return a summary of the plan as terminal lines. Warnings that do not fit are omitted; see overflow_warnings()."""
     below = [line for warning in warnings[: _count_fitting(warnings)] for line in _warning_lines(warning)]
     room = LINES - 1 - len(below)
-    kinds = [label.partition(" (")[0] for label, _text in facts]
+    kinds = [fact.kind for fact in facts]
     # Several lines can share a label. Rank the first line of every label ahead of any label's second line.
     ranked = sorted(
         (kinds[:at].count(kind), LABELS_BY_PRIORITY.index(kind), at)
@@ -47,15 +62,11 @@ def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) ->
         if kind in LABELS_BY_PRIORITY
     )
     chosen = [at for _nth, _rank, at in ranked[:room]]
-    indent = min(WIDTH // 3, max((width(facts[at][0]) for at in chosen), default=0) + 2)
+    indent = min(WIDTH // 3, max((width(facts[at].label) for at in chosen), default=0) + 2)
     spare = room - len(chosen)
     rows: dict[int, list[str]] = {}
     for at in chosen:
-        label, text = facts[at]
-        lead = f"  {pad(label + ':', indent - 1)} "
-        if kinds[at] == "Duration":
-            text = text.partition(":")[0]
-        rows[at] = wrap(text, WIDTH, lead)
+        rows[at] = wrap(facts[at].text, WIDTH, f"  {pad(facts[at].label + ':', indent - 1)} ")
         if len(rows[at]) - 1 <= spare:
             spare -= len(rows[at]) - 1
         else:

@@ -41,7 +41,8 @@ class Public:
             ):
                 self._values[name] = self._values[short]
         self.scenario_defaults: t.Collection[str] = ()  # the variables that only a scenario sets
-        self.errors: list[str] = list(_misspelling_errors(values, known, extra_var_names)) if known else []
+        self.misspellings = list(_misspelling_errors(values, known, extra_var_names)) if known else []
+        self.errors: list[str] = list(self.misspellings)
 
     def given(self, name: str) -> object:
         """Return a setting's unparsed value, or None if it is missing or empty."""

@@ -31,6 +31,10 @@ class ProfileNotServed(CaptureError):
     """The server responded, but does not serve the requested profile."""
 
 
+class ProfilerBusy(CaptureError):
+    """Someone else is taking a CPU profile, and Go serves one at a time."""
+
+
 class ServerUnreachable(CaptureError):
     """The server is unreachable, so its remaining profiles should be skipped."""
 
@@ -72,7 +76,8 @@ def get(url: str, timeout: float, max_bytes: int = MAX_PROFILE_BYTES) -> bytes:
     if response.status == 404:
         raise ProfileNotServed("the server has no such profile")
     if response.status != 200:
-        raise CaptureError(f"the server answers {response.status}: {_first_line(content)}")
+        kind = ProfilerBusy if b"already in use" in content else CaptureError
+        raise kind(f"the server answers {response.status}: {_first_line(content)}")
     check(content)
     return content
 

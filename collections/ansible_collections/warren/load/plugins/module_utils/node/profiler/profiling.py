@@ -95,6 +95,7 @@ class ProfileRow(TypedDict, total=False):
     cpu: float | None
     cost: float | None
     load: dict[str, float | None]
+    busy: bool  # whether to try again; not stored
     silent: bool  # true if the process is unreachable, which skips its remaining profiles (field not saved to disk)
 
 
@@ -155,8 +156,7 @@ def unreachable_message(
     if isinstance(error, download.ConnectionFailed):
         return f"{sentence}: check that this address is valid on the process's host."
     if pid is None and (target.pid or target.pid_file or target.match or target.api_addresses):
-        reason = "no such process is running on the host" if not_found_reason.startswith("0 ") else not_found_reason
-        return f"{sentence}, and {reason}: start the process, for example with the playbook cluster-up."
+        return f"{sentence}, and {not_found_reason}: start the process, for example with the playbook cluster-up."
     sentence += f", though its process {pid} runs" if pid else ""
     if target.kind == "worker":
         return f"{sentence}; start the worker with --enable-pprof, which serves profiles on port {PORTS['worker']}."
@@ -217,7 +217,7 @@ class ProfileCapturer:
                 continue
             row, end = self._capture_one(target, profile, moment, (pid, why), idle), time.monotonic() + BUSY_TIMEOUT
             # Go serves one CPU profile at a time, and the sampler may be taking one.
-            while row and profile == "cpu" and "already in use" in row["error"] and time.monotonic() < end:
+            while row and row.pop("busy", False) and time.monotonic() < end:
                 time.sleep(1.0)
                 row = self._capture_one(target, profile, moment, (pid, why), idle)
             if row is None:
@@ -265,6 +265,7 @@ class ProfileCapturer:
         except download.CaptureError as error:
             where = f"{urlsplit(url).netloc} on {platform.node()}"
             row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; capture it again."
+            row["busy"] = isinstance(error, download.ProfilerBusy)
         spent = time.monotonic() - clock
         after, used_after = (process_table.usage(pid), process_cpu_seconds(pid)) if pid else (None, None)
         if pid and (before is None or after is None or before.start != after.start):
@@ -272,7 +273,7 @@ class ProfileCapturer:
             instead = f", and process {new_pid} runs in its place" if new_pid not in (None, pid) else ""
             what = f"{target.name} has no complete {profile} profile"
             row["error"] = f"{what}: its process {pid} ended during the capture{instead}; see its log."
-            row["silent"] = True
+            row["silent"], row["busy"] = True, False
         cpu = used_after - used if used is not None and used_after is not None else None
         row.update(
             {

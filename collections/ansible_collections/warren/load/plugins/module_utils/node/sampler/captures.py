@@ -184,7 +184,8 @@ class Captures:
             with replacing(path) as stream:
                 stream.write(content)
         except (OSError, ValueError) as error:
-            if name == "cpu" and " 500 " in str(error):  # Go serves one CPU profile at a time
+            # Go serves one CPU profile at a time.
+            if name == "cpu" and isinstance(error, metrics_page.InternalServerError):
                 with contextlib.suppress(OSError), replacing(os.path.join(folder, SHARED)) as stream:
                     stream.write(repr(time.time()).encode())
             else:

@@ -11,7 +11,17 @@ from __future__ import annotations
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
 # The statistics that are cumulative over the lifetime of the process.
-COUNTERS = ("heartbeats", "polls", "missed_deadlines", "missed_by", "errors", "cpu_seconds", "rpcs", "limits")
+COUNTERS = (
+    "heartbeats",
+    "polls",
+    "missed_deadlines",
+    "missed_by",
+    "errors",
+    "timeouts",
+    "cpu_seconds",
+    "rpcs",
+    "limits",
+)
 
 
 def read(path: str) -> dict[str, object]:
@@ -32,8 +42,9 @@ def stats_between(before: dict[str, object], now: dict[str, object]) -> dict[str
     if before.get("pid") != now.get("pid"):
         return now
     found = {**now, **{name: _subtract(now[name], before.get(name)) for name in COUNTERS if name in now}}
-    if isinstance(errors := found.get("errors"), dict):
-        found["errors"] = {text: count for text, count in errors.items() if count}
+    for name in ("errors", "timeouts"):
+        if isinstance(errors := found.get(name), dict):
+            found[name] = {text: count for text, count in errors.items() if count}
     return found
 
 

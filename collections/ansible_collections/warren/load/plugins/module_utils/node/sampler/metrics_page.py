@@ -43,6 +43,10 @@ def get(url: str, timeout: float, *, first_line: bool = False, largest: int = MA
     return get_bytes(url, timeout, first_line=first_line, max_bytes=largest).decode("utf-8", "replace")
 
 
+class InternalServerError(OSError):
+    """The server answered with HTTP status 500."""
+
+
 def get_bytes(url: str, timeout: float, *, first_line: bool = False, max_bytes: int = MAX_RESPONSE_BYTES) -> bytes:
     """Fetch an http:// URL, and return the response body. Raises OSError or ValueError.
 
@@ -70,7 +74,8 @@ def get_bytes(url: str, timeout: float, *, first_line: bool = False, max_bytes: 
     head, _empty, body = bytes(response).partition(b"\r\n\r\n")
     words = head.split(b" ", 2)
     if len(words) < 2 or words[1] != b"200":
-        raise OSError(f"it answers {head.splitlines()[0].decode('ascii', 'replace') if head else 'nothing'}")
+        kind = InternalServerError if words[1:2] == [b"500"] else OSError
+        raise kind(f"it answers {head.splitlines()[0].decode('ascii', 'replace') if head else 'nothing'}")
     if re.search(rb"\ntransfer-encoding:[^\n]*chunked", head, re.IGNORECASE):
         # Reject chunked encoding, because a chunk boundary could split a number.
         raise ValueError("its page uses chunked encoding, which HTTP/1.0 does not allow")

@@ -149,6 +149,7 @@ class SamplerResults(TypedDict, total=False):
     sampler: SamplerRow | None
     unavailable: list[str]
     not_found: list[dict[str, str]]
+    _in_manager: list[str]  # the workers that run inside a manager
     unreadable: Sequence[Mapping[str, object]]
     files: list[str]
     captures: str

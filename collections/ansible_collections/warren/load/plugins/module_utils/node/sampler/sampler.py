@@ -189,6 +189,7 @@ def collect(
         absent = not known.times and not target.transient
         if absent and target.kind == "worker" and any(is_hybrid(other) for other in targets):
             result["unavailable"].append(IN_MANAGER.format(target.name))
+            result.setdefault("_in_manager", []).append(target.name)
             continue
         why = why_not_found(target) if absent else ""
         if why:

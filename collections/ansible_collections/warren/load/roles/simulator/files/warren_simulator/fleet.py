@@ -34,12 +34,15 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import Res
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client, detect_dialect
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    TIMEOUT,
     DeadlineExceeded,
     NotLeader,
     WarrenError,
     classify,
     from_rpc,
+    having,
     is_transient,
+    text_of,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes import HOLLOW_LABEL
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import FAILOVER, RECONNECT, REPLY_SIZE
@@ -106,6 +109,7 @@ class FleetOptions:
     stats_file: str | None = None
     seed: int = 0
     address: str = "localhost"  # real workers register as "localhost" whatever their actual address
+    ready_text: str = ""  # replaces the line that says that the workers are running
     until_eof: bool = False  # stop when the pipe on standard input is closed
 
 
@@ -193,7 +197,9 @@ class Fleet:
             if not self._stop.is_set():
                 tasks += self._start_timers()
                 tasks += [asyncio.create_task(self._follow_leader())] if self._follows else []
-                self.say(f"Hollow workers are running: {len(self.registered)} registered with {self._address}.")
+                running = f"Hollow workers are running: {len(self.registered)} registered with {self._address}."
+                for line in (self.options.ready_text or running).splitlines():
+                    self.say(line)
             tasks.append(asyncio.create_task(self._wait_for_stop()))
             # Wait for stop(), or for a background task to fail (on a full disk, for example) and raise its error.
             ended, _running = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
@@ -405,7 +411,7 @@ class Fleet:
                 self.stop()
 
     def _count_error(self, error: WarrenError) -> None:
-        text = str(error)
+        text: str = text_of(error)
         if text not in self.errors and len(self.errors) >= MAX_ERROR_MESSAGES:
             text = "other errors"
         self.errors[text] = self.errors.get(text, 0) + 1
@@ -443,6 +449,7 @@ class Fleet:
             "quiet": self.quiet,
             "clock_factor": self.options.clock_factor,
             "errors": self.errors,
+            "timeouts": having(TIMEOUT, self.errors),
             "rpcs": self.times.counts(),
             "rss_bytes": rss_bytes(),
             "cpu_seconds": time.process_time(),

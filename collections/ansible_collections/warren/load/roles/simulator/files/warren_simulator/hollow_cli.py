@@ -249,17 +249,10 @@ def start_worker(arguments: argparse.Namespace) -> int:
     _print_line(f"  Data Directory: {arguments.data_dir}")
     _print_line(f"  Resources: {arguments.cpu} cores, {arguments.memory} GB memory")
     _print_line("")
-
-    def say(text: str) -> None:
-        if not text.startswith("Hollow workers are running"):
-            _print_line(text)
-            return
-        _print_line("Worker registered with manager")
-        _print_line(f"  Node ID: {arguments.node_id}")
-        _print_line("  Overlay IP: 10.0.0.1")
-        _print_line("")
-        _print_line("Worker is running. Press Ctrl+C to stop.")
-
+    ready_text = (
+        f"Worker registered with manager\n  Node ID: {arguments.node_id}\n  Overlay IP: 10.0.0.1\n\n"
+        "Worker is running. Press Ctrl+C to stop."
+    )
     try:
         Path(arguments.data_dir).mkdir(parents=True, exist_ok=True)
         workers = []
@@ -279,8 +272,9 @@ def start_worker(arguments: argparse.Namespace) -> int:
             cpu_cores=arguments.cpu,
             memory_bytes=arguments.memory << 30,
             stats_file=arguments.stats_file,
+            ready_text=ready_text,
         )
-        run_fleet(options, say, workers)
+        run_fleet(options, _print_line, workers)
     except WarrenError as error:
         code = "Unknown" if error.code == "UNKNOWN" else error.code
         step = "request certificate" if error.method == "RequestCertificate" else "register with manager"

@@ -13,7 +13,7 @@ import time
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable
+from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, classify, text_of
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.phases import create, hold, latency
 from ansible_collections.warren.load.plugins.module_utils.phases.calls_under_faults import around_faults, touched
@@ -52,7 +52,8 @@ def test_only_calls_to_the_hit_manager_are_touched(fault, expected):
 
 
 def test_a_refusal_is_excused_only_if_a_fault_can_have_moved_the_leadership():
-    recording = calls({5: "not the leader", 25: "not the leader", 26: "timeout"})
+    refused = text_of(classify("UNKNOWN", "not the leader"))
+    recording = calls({5: refused, 25: refused, 26: "timeout"})
     assert touched(recording, [episode("manager-2")], "manager-1", MANAGERS)[0] == {25}
     assert touched(recording, [episode("worker-1")], "manager-1", MANAGERS)[0] == set()
     assert 25 not in touched(recording, [episode("manager-1")], "manager-1", MANAGERS[:1])[0]

@@ -5,6 +5,10 @@
 
 from __future__ import annotations
 
+import contextlib
+import dataclasses
+from unittest.mock import AsyncMock, Mock
+
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
@@ -13,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     Unimplemented,
     Unreachable,
 )
+from ansible_collections.warren.load.plugins.module_utils.engine.recording import CUT_OFF
 from ansible_collections.warren.load.plugins.module_utils.phases import runner
 from ansible_collections.warren.load.plugins.module_utils.phases.runner import error_message
 
@@ -52,3 +57,13 @@ def test_failures_are_sentences(error, text):
     assert sentence.startswith(text)
     assert sentence.endswith(".")
     assert "\n" not in sentence
+
+
+def test_a_module_returns_errors_as_plain_strings(monkeypatch, tmp_path):
+    params = dict.fromkeys(runner.RUN) | {"run_id": "r", "work_dir": str(tmp_path), "deadline": 60}
+    module = Mock(params=params, check_mode=False)
+    monkeypatch.setattr(runner, "_module", lambda _arguments: module)
+    monkeypatch.setattr(runner, "connect", AsyncMock(return_value=contextlib.nullcontext()))
+    phase = AsyncMock(return_value={"errors": {CUT_OFF: 1}})
+    runner.run_phase("latency", phase, dataclasses.make_dataclass("Options", []), {}, renews_claim=False)
+    assert list(map(type, module.exit_json.call_args.kwargs["measurements"]["errors"])) == [str]

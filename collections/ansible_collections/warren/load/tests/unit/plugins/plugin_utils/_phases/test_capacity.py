@@ -9,6 +9,7 @@ import json
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api.errors import classify, text_of
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import add_conclusions, failed_creates
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
@@ -22,7 +23,7 @@ from ansible_collections.warren.load.tests.support.searches import objectives
 
 HEARTBEAT = {"cause": "heartbeats", "of": "warren", "evidence": "the heartbeat of worker-1 was late"}
 SLOW = {"cause": "calls", "of": "warren", "evidence": "API latency p50 was 300 ms"}
-TIMEOUT = "CreateService: Deadline Exceeded (DEADLINE_EXCEEDED)"
+TIMEOUT = text_of(classify("DEADLINE_EXCEEDED", "Deadline Exceeded", "CreateService"))
 GENERATOR = SLOW | {"of": "generator"}
 
 

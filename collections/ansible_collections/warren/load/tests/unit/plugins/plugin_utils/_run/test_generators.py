@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible.errors import AnsibleConnectionFailure
 
 from ansible_collections.warren.load.plugins.plugin_utils._run.generators import refusal_reason
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import unreached_result
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 READY = ""
@@ -74,8 +76,7 @@ def test_a_generator_that_is_not_ready_refuses_the_run(run):
     tasks = Tasks(with_others(run, None, None))
     tasks("begin")
     tasks("prepare_generator", inventory_hostname="g2")
-    error = "g3: the host cannot be reached (no route). Run cleanup.yml later if the run left anything."
-    tasks.host.answers["state_folder"] = {"failed": True, "msg": error}
+    tasks.host.answers["state_folder"] = unreached_result("g3", AnsibleConnectionFailure("no route"))
     tasks("prepare_generator", inventory_hostname="g3")
     assert tasks("prepare")["msg"] == (
         "Generator g3 is not ready: the host cannot be reached (no route). "

@@ -150,7 +150,7 @@ def test_the_most_of_what_was_seen_says_how_much_that_is():
 
 
 def test_a_worker_within_its_manager_is_not_missing():
-    told = answer(process("m"), unavailable=[IN_MANAGER.format("m-worker")])
+    told = answer(process("m"), unavailable=[IN_MANAGER.format("m-worker")]) | {"_in_manager": ["m-worker"]}
     told["item"]["processes"] = [{"name": "m", "kind": "manager"}, {"name": "m-worker", "kind": "worker"}]
     assert merge_sampler_results([told])["ended"]["complete"]
 

@@ -8,13 +8,16 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.call_times import CallTimes
+from ansible_collections.warren.load.plugins.module_utils.api.errors import ErrorText, facts_of, from_message
+from ansible_collections.warren.load.plugins.module_utils.phases.calling import describe
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 
 
 def refused(text, **seen):
     times = CallTimes()
-    times.add_many("Heartbeat", [1.0], {f"Heartbeat: {text}": 5}, judged=False)
+    error = from_message(text) or TimeoutError()
+    times.add_many("Heartbeat", [1.0], {ErrorText("any wording", facts_of(describe(error))): 5}, judged=False)
     found = fold([], {}, {}, Observations(hollow={"rpcs": times.counts()}, **seen))
     return found["measurements"]["rpcs"]["refused"]["value"]
 
@@ -51,3 +54,8 @@ def test_transport_errors_and_leader_changes_are_no_refusals(text):
 @pytest.mark.parametrize("seen", [{"fault_target": "manager"}, {"foreign": True}])
 def test_unavailable_is_excused_by_a_fault_or_a_possible_proxy(seen):
     assert refused("try later (UNAVAILABLE)", **seen) == 0
+
+
+def test_counts_of_an_earlier_release_are_judged_by_their_messages():
+    stored = {"Heartbeat": {"failed": {"Heartbeat: oops (INTERNAL)": 2, "Heartbeat: Socket closed (UNAVAILABLE)": 1}}}
+    assert fold([], {}, {}, Observations(hollow={"rpcs": stored}))["measurements"]["rpcs"]["refused"]["value"] == 2

@@ -6,14 +6,14 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import overflow_warnings, short_plan
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import Fact, overflow_warnings, short_plan
 
 FACTS = [
-    ("Cluster", "sandbox: 1 manager, 2 hollow workers"),
-    *((f"Measures (a_step_with_a_long_name_{step})", "many calls " * 30) for step in range(12)),
-    ("Creates", "50 services x 3"),
-    ("Duration", "about 85 to 112 s: create 1 s"),
-    ("Assumed timers", "scheduler 5 s"),
+    Fact("Cluster", "sandbox: 1 manager, 2 hollow workers"),
+    *(Fact("Measures", "many calls " * 30, f"a_step_with_a_long_name_{step}") for step in range(12)),
+    Fact("Creates", "50 services x 3"),
+    Fact("Duration", "about 85 to 112 s", details="create 1 s"),
+    Fact("Assumed timers", "scheduler 5 s"),
 ]
 
 
