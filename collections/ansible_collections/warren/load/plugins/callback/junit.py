@@ -79,6 +79,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation imp
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     HOSTS,
     MISSING,
+    OBJECTIVES,
     PHASES,
     PLAYBOOK,
     RED,
@@ -389,6 +390,8 @@ class CallbackModule(CallbackBase):
             if existing is None:
                 # This test case is already masked. Masking secrets twice could corrupt the paths of its attachments.
                 self._cases[case.classname, case.name] = case
+            elif case.classname == OBJECTIVES and case.state in RED:
+                self._add_case(case, write=False)  # only the results know the cause
             elif existing.state not in RED:
                 # A phase can stop early without failing its task, so take the failure from results.json.
                 if case.state in RED:

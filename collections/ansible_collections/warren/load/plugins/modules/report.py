@@ -150,7 +150,7 @@ summary:
   description: The overall verdict in a sentence. Use it as the message of the task that fails the run.
   returned: always
   type: str
-  sample: "fail: Manager memory is 612 MB (limit < 512 MB)"
+  sample: "fail: Manager memory is 612 MB, but should be below 512 MB"
 findings:
   description: The findings of the run, most serious first.
   returned: always

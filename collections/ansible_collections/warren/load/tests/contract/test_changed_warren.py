@@ -198,7 +198,7 @@ def test_lost_writes_are_one_failure(tmp_path, defect, finding, sentence, monkey
     results = changed(defect, tmp_path)
     assert failed(results) == {"writes-applied"}
     assert findings(results)[finding] == sentence
-    assert content(results).problems[0].title.startswith("Writes without effect")
+    assert content(results).problems[0].objectives[0] == "writes-applied"
     assert results["measurements"]["await"]["settled"]
 
 
@@ -213,8 +213,7 @@ def test_records_that_survive_the_purge_are_leftovers(tmp_path):
 def test_the_cleanup_gives_up_on_deletes_that_do_nothing(tmp_path, discard):
     results = changed("lost-delete=1", tmp_path, discard=discard)
     assert failed(results) == {"writes-applied", "no-leftover"}
-    assert results["judgement"]["summary"].startswith("fail: Writes without effect")
-    assert "Leftover" not in results["judgement"]["summary"]
+    assert [one.objectives[0] for one in content(results).problems] == ["writes-applied"]
     calls = {row["method"]: row["calls"] for row in results["measurements"]["rpcs"]["rows"]}
     assert results["measurements"]["cleanup"]["writes"] == calls["CreateService"] * DELETE_ATTEMPTS  # probes too
 
@@ -271,8 +270,7 @@ def test_deletes_that_hang_are_one_failure(tmp_path, monkeypatch, discard, lefto
     monkeypatch.setattr(cleanup, "WRITE_DEADLINE", 0.5)
     results = changed("hung-delete=6", tmp_path, discard=discard)
     assert (failed(results) - {"no-leftover"}, leftover_verdict(results)) == ({"calls-refused"}, leftovers)
-    assert results["judgement"]["summary"].startswith("fail: Refused or hung calls")
-    assert "Leftover" not in results["judgement"]["summary"]
+    assert [one.objectives[0] for one in content(results).problems if one.verdict == "fail"] == ["calls-refused"]
     assert "cleanup" not in results["judgement"]["summary"]
     assert "DEADLINE_EXCEEDED" in findings(results)["rpc-refused-DeleteService"]
     cleaned = results["measurements"]["cleanup"]

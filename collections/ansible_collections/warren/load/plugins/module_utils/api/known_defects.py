@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
+MANUAL = "docs/known-defects.md"
 IMITATED_WORKER = "v1.6.0's worker"
 # What a run records about a defect. It is absent only if this run would have shown it.
 SEEN, ABSENT, NOT_TESTED = "seen", "absent", "not tested"

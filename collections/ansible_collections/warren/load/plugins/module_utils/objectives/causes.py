@@ -8,36 +8,41 @@ from __future__ import annotations
 
 import typing as t
 
+from . import undeclared
 from .model import Judgement
 
-# Maps each family of related objectives to the prefixes of their ids. Causes are listed before their symptoms.
-FAMILIES = {
-    "crash": ("process-stability",),
-    "writes": ("writes-applied", "lost-writes"),
-    "replies": ("wrong-replies",),
-    "refusals": ("calls-refused",),
-    "failover": ("writes-recovered", "failover-", "write-outage", "read-outage", "wrong-target"),
-    "calls": ("calls-answered", "api-latency", "write-latency", "list-average", "request-rate", "looks-answered"),
-    "reads": ("reads-during",),
-    "creates": ("failed-creations", "service-creation", "create-p99", "churn-failures"),
-    "workers": ("worker-undetected", "worker-detection", "replicas-", "workers-back"),
-    "containers": (
-        *("containerd-", "containers-died", "containers-stable", "containers-running", "containers-stopped"),
-        *("load-held", "schedule", "start-p99"),
-    ),
-    "rollout": ("scale-converged", "update-"),
-    "memory": ("manager-memory", "worker-memory", "memory-", "goroutines-plateau", "files-plateau"),
-    "leaks": ("leaked-", "failed-records"),
-    "capacity": ("capacity-",),
-    "cleanup": ("no-leftover", "left-on-hosts", "delete-p99"),
+# The families of related objectives and findings. Causes are listed before their symptoms.
+FAMILIES = (
+    *("crash", "writes", "replies", "refusals", "failover", "calls", "reads", "creates", "workers", "containers"),
+    *("rollout", "memory", "leaks", "capacity", "cleanup", "placement", "cpu", "raft", "reconciler"),
+)
+# The family of the objectives that a phase misses if it cannot finish its work.
+PHASE_FAMILIES = {
+    "create": "creates",
+    "await": "containers",
+    "scale": "rollout",
+    "rolling_update": "rollout",
+    "probe": "failover",
+    "recovery": "workers",
+    "cleanup": "cleanup",
 }
 _API_DEPENDENT = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
+# Within a family, a wrong count comes before a slow time. These counts come before the others.
+_DEEPEST = ("writes-recovered", "containerd-answers", "containers-died", "containers-stable")
 
 
 def family(entry: t.Mapping[str, object]) -> str:
     """Return the name of the family of related objectives that this one belongs to, or its own id if there is none."""
-    name = str(entry.get("id"))
-    return next((found for found, prefixes in FAMILIES.items() if name.startswith(prefixes)), name)
+    return str(entry.get("family") or undeclared.family(str(entry.get("id"))))
+
+
+def objective(entry: t.Mapping[str, object]) -> str:
+    """Return the id of a judgement's objective, without the step or the RPC for which it was judged."""
+    return str(entry.get("objective") or entry.get("id"))
+
+
+def phase_family(phase: t.Mapping[str, object]) -> str:
+    return str(phase.get("family") or PHASE_FAMILIES.get(str(phase.get("name")), ""))
 
 
 def group_by_cause(missed: t.Sequence[Judgement], leading: str = "") -> list[list[Judgement]]:
@@ -46,13 +51,16 @@ def group_by_cause(missed: t.Sequence[Judgement], leading: str = "") -> list[lis
     In each group, the first objective is the cause and the rest are its symptoms. Root causes are listed first.
     The objective with the id ``leading`` is known to be a cause, and follows only a crash or a lost write.
     """
-    prefixes = [prefix for known in FAMILIES.values() for prefix in known]
-    if _is_overloaded(missed):
-        prefixes.insert(prefixes.index(FAMILIES["calls"][0]), "containers-running")
-    if leading:
-        prefixes.insert(prefixes.index(FAMILIES["replies"][0]), leading)
+    before = ({"containers-running": "calls"} if _is_overloaded(missed) else {}) | {leading: "replies"}
+
+    def rank(entry: Judgement) -> tuple[int, ...]:
+        name, own = objective(entry), family(entry)
+        if name in before:
+            return (FAMILIES.index(before[name]),)
+        return (*FAMILIES, own).index(own), (*_DEEPEST, name).index(name), entry.get("direction") != "equal"
+
     groups: list[list[Judgement]] = []
-    for entry in sorted(missed, key=lambda one: _rank(str(one["id"]), prefixes)):
+    for entry in sorted(missed, key=rank):
         group = next((group for group in groups if _explains(group[0], entry, missed)), None)
         if group is None:
             groups.append([entry])
@@ -73,18 +81,14 @@ def blocks_later_steps(entry: t.Mapping[str, object]) -> bool:
 
 def _is_overloaded(missed: t.Sequence[Judgement]) -> bool:
     """Return whether the manager is overloaded: containers are missing and the scheduler is slow."""
-    return {"containers-running", "scheduler-latency"} <= {entry["id"] for entry in missed}
-
-
-def _rank(name: str, prefixes: list[str]) -> int:
-    return next((place for place, prefix in enumerate(prefixes) if name.startswith(prefix)), len(prefixes))
+    return {"containers-running", "scheduler-latency"} <= set(map(objective, missed))
 
 
 def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement]) -> bool:
     kind, other = family(cause), family(entry)
     if kind == other:
         return True
-    if kind == "workers" and cause["id"] == "replicas-missing":
+    if objective(cause) in ("replicas-missing", "workers-kept"):
         return other == "containers"
     if kind == "crash":
         return other in _API_DEPENDENT
@@ -92,8 +96,6 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
         return other in _API_DEPENDENT
     if kind == "writes":
         return other in ("replies", "cleanup") or entry["id"] == "leaked-services"
-    if kind == "refusals":
-        return "DeleteService" in str(cause["note"]) and (other == "cleanup" or entry["id"] == "leaked-services")
     unanswered = sum(_unanswered_calls(one) for one in missed)
     if kind == "replies":
         # Releases up to 0.2 also counted each wrong reply as a timeout, so wrong replies can explain timeouts.
@@ -105,6 +107,6 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
 
 
 def _unanswered_calls(entry: Judgement) -> float:
-    if not str(entry["id"]).startswith("calls-answered") or (answered := entry.get("value")) is None:
+    if objective(entry) != "calls-answered" or (answered := entry.get("value")) is None:
         return 0.0
     return float((entry.get("limit") or 0) - answered)

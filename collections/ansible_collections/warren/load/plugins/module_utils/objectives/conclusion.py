@@ -9,12 +9,12 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import (
     all_of,
+    number,
     quantity,
     some,
 )
 
 from . import causes
-from .limits import deciding_limit_text
 from .model import Conclusion, Judgement
 from .type_narrowing import as_dict
 from .validity import NOT_UNDONE, UNPROVEN, audit_reasons
@@ -45,62 +45,72 @@ def conclude(
     ``green`` is true if the playbook should exit with 0. For that, the verdict must be ``pass`` or ``inconclusive``,
     at least one objective must have passed, and no inconclusive objective's measured value may violate its limit.
     """
+    return conclude_with_reason(judgements, audit, list(broken or ()), unjudged, leading)[0]
+
+
+def conclude_with_reason(
+    judgements: t.Sequence[Judgement], audit: object, broken: t.Sequence[str], unjudged: str, leading: str
+) -> tuple[Conclusion, str]:
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
     verdict = next((entry for entry in ("fail", "invalid", "inconclusive", "pass") if counts[entry]), "not judged")
-    summary = (
-        _summary(verdict, judgements, counts, leading) if judgements else f"not judged: {unjudged or 'no objectives'}"
-    )
+    reason = _reason(verdict, judgements, leading) if judgements else unjudged or "no objectives"
     open_rows = [entry for entry in judgements if entry.get("required") and entry["verdict"] == "not judged"]
     if open_rows and verdict in ("pass", "inconclusive"):
         verdict = "not judged"
-        reasons = "; ".join(f"{entry['label']} ({entry['note']})" for entry in open_rows[:3])
-        summary = f"not judged: no evidence for {reasons}"
-    green = (
-        not broken
-        and verdict in ("pass", "inconclusive")
-        and counts["pass"] > 0
-        and not any(entry.get("failing") for entry in judgements if entry["verdict"] == "inconclusive")
-    )
-    if verdict == "pass" and audit_reasons(audit):
-        summary = summary.replace("pass:", "pass, but the generator was not fit to measure:", 1)
+        reason = "no evidence for " + "; ".join(f"{entry['label']} ({entry['note']})" for entry in open_rows[:3])
     bed = as_dict(as_dict(audit).get("test_bed"))
     # An unproven fault cannot make a phase fail, so that error stands.
     if bed and verdict != "fail" and not (broken and bed["kind"] == UNPROVEN):
-        verdict = "error" if bed["kind"] == NOT_UNDONE else "invalid"
-        return {"verdict": verdict, "green": False, "counts": counts, "summary": f"{verdict}: {bed['failure']}"}
-    if broken:
+        verdict, reason = "error" if bed["kind"] == NOT_UNDONE else "invalid", str(bed["failure"])
+    elif broken and verdict != "fail":
         # A run with a failed phase cannot pass, because the part that was not measured might have been worse.
-        failed = f"the phase{'s' if len(broken) > 1 else ''} {all_of(list(broken))} failed"
-        so_far = summary.partition(": ")[2]  # drop the verdict prefix
-        if verdict != "fail":
-            summary = f"error: {failed}; {so_far}"
-        elif not any(entry["verdict"] == "fail" and causes.blocks_later_steps(entry) for entry in judgements):
-            summary += f"; and {failed}"
-        verdict = "fail" if verdict == "fail" else "error"
-    return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}
+        verdict, reason = "error", f"the phase{'s' if len(broken) > 1 else ''} {all_of(broken)} failed"
+        reason += f". Nothing was judged: {unjudged}" if unjudged and not judgements else ""
+    green = (
+        verdict in ("pass", "inconclusive")
+        and counts["pass"] > 0
+        and not any(entry.get("failing") for entry in judgements if entry["verdict"] == "inconclusive")
+    )
+    summary = f"{verdict}{reservation(verdict, audit)}: {reason}"
+    return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}, reason
 
 
-def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, int], leading: str) -> str:
-    total = len(judgements)
+def reservation(verdict: str, audit: object) -> str:
+    """Return the words that qualify a verdict, or ""."""
+    return ", but the generator was not fit to measure" if verdict == "pass" and audit_reasons(audit) else ""
+
+
+def _reason(verdict: str, judgements: t.Sequence[Judgement], leading: str) -> str:
     worst = [entry for entry in judgements if entry["verdict"] == verdict]
     if verdict == "pass":
         left = [entry["label"] for entry in judgements if entry.get("incomplete")]
         rest = f"; too little data for {some(left, 2)}" if left else ""
-        return f"pass: {counts['pass']} of {counts['pass'] + len(left)} objectives passed{rest}"
+        return f"{len(worst)} of {len(worst) + len(left)} objectives passed{rest}"
     if verdict == "not judged":
-        return f"not judged: none of {total} objectives could be judged, so the run proves nothing"
-    if verdict == "fail":  # list only the root causes, not the failures that follow from them
-        worst = [group[0] for group in causes.group_by_cause(worst, leading)]
-    shown = some([_format_failure(entry) for entry in worst], 3, "; ")
+        return f"none of {len(worst)} objectives could be judged, so the run proves nothing"
+    groups = causes.group_by_cause(worst, leading)
+    if verdict == "fail":
+        return some([miss_text(group[0]) for group in groups], 2, "; ")
+    labels = [entry["label"] for group in groups for entry in group]
+    named = some(labels, 2) if labels[3:] else all_of(labels)
     if verdict == "invalid":
-        return f"invalid: something other than Warren may have affected the result: {shown}"
-    if verdict == "inconclusive" and all(causes.family(entry) == "capacity" for entry in worst):
-        return f"inconclusive: the search did not find Warren's limit closely enough: {shown}"
-    if verdict == "inconclusive":
-        return f"inconclusive: more samples are needed: {shown}"
-    return f"{verdict}: {shown}"
+        return f"something other than Warren may have affected {named}"
+    if all(causes.family(entry) == "capacity" for entry in worst):
+        return "the search did not find Warren's limit closely enough"
+    return f"more samples are needed to judge {named}"
 
 
-def _format_failure(entry: Judgement) -> str:
-    value = "unknown" if entry["value"] is None else quantity(entry["value"], entry["unit"])
-    return f"{entry['label']} is {'at least ' if entry['at_least'] else ''}{value} (limit {deciding_limit_text(entry)})"
+def miss_text(entry: Judgement) -> str:
+    """Say how an objective's value relates to its limit, as a sentence without its full stop."""
+    value, limit, unit = entry["value"], entry.get("limit"), entry["unit"]
+    if value is None or limit is None:
+        return f"{entry['label']} is unknown"
+    shown, wanted = "at least " * bool(entry.get("at_least")) + quantity(value, unit), quantity(limit, unit)
+    if wording := entry.get("if_missed"):
+        return wording.replace("{value}", shown).replace("{limit}", wanted)
+    if entry["verdict"] != "fail" and not entry.get("failing"):
+        return f"{entry['label']} is {shown}, but may really miss its limit of {wanted}"
+    if entry["direction"] == "equal":
+        return f"{entry['label']}: {shown} instead of {number(limit)}"
+    side = {"below": "at most", "above": "at least"}[entry["direction"]] if entry["inclusive"] else entry["direction"]
+    return f"{entry['label']} is {shown}, but should be {side} {wanted}"

@@ -80,7 +80,15 @@ from .limits import (
     level_of,
     limit_text,
 )
-from .measured import Measured, format_value, is_sampled, parse_measurement, percentile_to_maximum, quantile_of
+from .measured import (
+    Measured,
+    basis_of,
+    format_value,
+    is_sampled,
+    parse_measurement,
+    percentile_to_maximum,
+    quantile_of,
+)
 from .model import JudgedRun, Judgement
 from .notes import explain, samples_needed, too_few_samples_note
 from .rows import Row, search
@@ -172,6 +180,7 @@ def _judge_row(
 ) -> Judgement:
     judgement: Judgement = {
         "id": row.id,
+        "family": row.family,
         "label": row.label,
         "sentence": row.sentence,
         "junit_name": row.junit_name,
@@ -199,8 +208,12 @@ def _judge_row(
     }
     if row.junit_name in ("", row.sentence):
         del judgement["junit_name"]
+    if row.objective:
+        judgement["objective"] = row.objective
+    if row.folded:
+        judgement["folded"] = True
     if row.disabled:
-        judgement["note"] = SWITCHED_OFF
+        judgement |= {"note": SWITCHED_OFF, "disabled": True}
         return judgement
     if _is_required(row, measurements, marks):
         judgement["required"] = True
@@ -245,9 +258,11 @@ def _judge_value(
     """Fill in a judgement's value and verdict. The verdict is inconclusive if ``inconclusive_reason`` is set."""
     judgement |= {"value": measured.value, "low": measured.low, "high": measured.high, "at_least": measured.at_least}
     judgement |= {"n": measured.n, "effective": measured.effective}
-    judgement["shown"] = format_value(row, measured)
+    judgement |= {"shown": format_value(row, measured), "basis": basis_of(row, measured)}
     judgement["level"] = level = check.level(measured.value)
     judgement["failing"] = check.fails(measured.value)
+    if judgement["failing"] and row.if_missed:
+        judgement["if_missed"] = row.if_missed
     verdict, judgement["by"] = check.verdict(measured)
     verdict = "inconclusive" if inconclusive_reason else verdict
     if verdict == "pass" and measured.largest is not None and measured.high is None and is_sampled(row, measured):

@@ -135,17 +135,22 @@ def format_value(row: Row, measured: Measured) -> str:
     """
     text = number(measured.value) if dimension(row.unit) == "count" else quantity(measured.value, row.unit)
     text = f"≥ {text}" if measured.at_least else text
-    parts = []
-    if is_sampled(row, measured):
-        ends = [number(end) if end is not None else "–" for end in (measured.low, measured.high)]
-        parts.append(f"{ends[0]} to {ends[1]}")
-        sample_size = measured.n if measured.effective is None else measured.effective
-        parts += [f"worth {_format_sample_count(sample_size, row)}"] if sample_size is not None else []
-    elif row.exact and measured.n:
-        parts.append(f"of {_format_sample_count(measured.n, row)}")
-    parts += [measured.coverage] if measured.coverage else []
-    parts += [f"{measured.missing} more not answered"] if measured.missing else []
+    parts = basis_of(row, measured).values()
     return f"{text} ({', '.join(parts)})" if parts else text
+
+
+def basis_of(row: Row, measured: Measured) -> dict[str, str]:
+    """Return the phrases that say what a value rests on, by name."""
+    parts = {}
+    if is_sampled(row, measured):
+        parts["interval"] = " to ".join("–" if end is None else number(end) for end in (measured.low, measured.high))
+        if (sample_size := measured.n if measured.effective is None else measured.effective) is not None:
+            parts["worth"] = f"worth {_format_sample_count(sample_size, row)}"
+    elif row.exact and measured.n:
+        parts["samples"] = f"of {_format_sample_count(measured.n, row)}"
+    parts["coverage"] = measured.coverage
+    parts["missing"] = f"{measured.missing} more not answered" if measured.missing else ""
+    return {name: text for name, text in parts.items() if text and text != "– to –"}
 
 
 def _format_sample_count(count: int, row: Row) -> str:

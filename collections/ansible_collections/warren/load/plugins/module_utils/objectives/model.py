@@ -37,6 +37,12 @@ class Judgement(t.TypedDict):
     marks: list[str]
     note: str
     advice: list[str]
+    family: t.NotRequired[str]
+    objective: t.NotRequired[str]  # the objective's own id, if ``id`` also names a step or an RPC
+    folded: t.NotRequired[bool]  # whether the summary only counts it if it passed
+    disabled: t.NotRequired[bool]
+    if_missed: t.NotRequired[str]  # the row's wording for a miss; present only if the value misses the limit
+    basis: t.NotRequired[dict[str, str]]  # the phrases that follow the value in ``shown``, by name
     defect: t.NotRequired[str]  # the id of a known defect, if this judges one that is listed as fixed
     required: t.NotRequired[bool]  # whether this objective must be judged for the run to succeed
     incomplete: t.NotRequired[bool]  # whether gaps in the data prevent the objective from passing

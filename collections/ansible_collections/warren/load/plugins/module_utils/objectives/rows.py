@@ -21,6 +21,9 @@ The keys of a row (* marks the required ones)::
                 Only target is required, and acceptable defaults to it. Without critical, no value is critical.
     scales      {scale: limits}: overrides individual limits at that scale
     advice      what to check if the objective is not met, as a string or a list
+    family      the related objectives and findings, which share a block of the summary (default: by the id's prefix)
+    if_missed   what to say of a miss, with the placeholders {value} and {limit} (default: from the label)
+    folded      whether the summary only counts the row if it passes (default no)
     timed       whether the load generator timed the value, so that its own delay can worsen it (default yes)
     best        JMESPath to the value without the generator's possible delay. If that misses the limit too, the row
                 fails, however busy the generator was. Without best, a timed row cannot fail if the audit is invalid.
@@ -53,6 +56,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS, dimension
 
+from . import causes
 from .measurement_schema import MEASUREMENTS, Each, Fields, Items, Leaf, UnknownPath, shape_of
 
 try:
@@ -92,11 +96,13 @@ _STRING_KEYS = (
     "best",
     "each",
     "if_missing",
+    "if_missed",
+    "family",
     "origin",
     "measured_in",
     "promised",
 )
-_BOOLEAN_KEYS = ("inclusive", "timed", "exact", "size", "disabled", "required", "advisory")
+_BOOLEAN_KEYS = ("inclusive", "timed", "exact", "size", "disabled", "required", "advisory", "folded")
 _OTHER_KEYS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers")
 _KEYS = (*REQUIRED, *(key for key in (*_STRING_KEYS, *_BOOLEAN_KEYS, *_OTHER_KEYS) if key not in REQUIRED))
 _LIMITS = ("target", "acceptable", "critical")
@@ -146,6 +152,10 @@ class Row:
     advisory: bool = False
     promised: str = ""
     signed: bool = False  # whether the value may be negative; true for measurements from user-defined steps
+    family: str = ""
+    if_missed: str = ""
+    folded: bool = False
+    objective: str = ""  # in a copy for one step or RPC, the id of the original
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
         """Return the limits that apply at the given scale."""
@@ -159,8 +169,10 @@ class Row:
         """Return a copy of the objective for one step, with the step's ``key`` in its id, label and description."""
         return dataclasses.replace(
             self,
+            objective=self.objective or self.id,
             id=f"{self.id}-{key.replace('_', '-')}",
             label=f"{self.label} ({key})",
+            if_missed=self.if_missed and f"Step {key}: {self.if_missed}",
             sentence=f"Step {key}: {self.sentence}",
             junit_name=self.junit_name and f"Step {key}: {self.junit_name}",
         )
@@ -169,6 +181,7 @@ class Row:
         """Return a copy of the objective for one RPC, with the RPC's name in its id, label and description."""
         return dataclasses.replace(
             self,
+            objective=self.objective or self.id,
             id=f"{self.id}-{method.lower()}",
             label=f"{method} {self.statistic}" + "".join(re.findall(r" \([\w-]+\)$", self.label)),
             sentence=f"{method}: {self.sentence}",
@@ -240,8 +253,9 @@ def _parse_row(entry: object, position: int, shape: Fields) -> Row:
         raise ObjectiveError(
             f"{name}: write the id in lower case letters, digits and single hyphens, such as manager-memory."
         )
-    if entry["direction"] not in DIRECTIONS:
-        raise ObjectiveError(f"{name}: direction '{entry['direction']}' is unknown: use {', '.join(DIRECTIONS)}.")
+    for key, known in (("direction", DIRECTIONS), ("family", causes.FAMILIES)):
+        if key in entry and entry[key] not in known:
+            raise ObjectiveError(f"{name}: {key} '{entry[key]}' is unknown: use {', '.join(known)}.")
     for unit in (entry["unit"], entry.get("measured_in")):
         if unit and unit not in UNITS:
             raise ObjectiveError(f"{name}: unit '{unit}' is unknown: use one of {', '.join(UNITS)}.")
@@ -272,6 +286,10 @@ def _parse_row(entry: object, position: int, shape: Fields) -> Row:
         **{key: str(entry[key]) for key in REQUIRED if key != "limits"},
         label=label,
         signed=False,
+        objective="",
+        family=causes.family(entry),
+        if_missed=entry.get("if_missed", ""),
+        folded=entry.get("folded", False),
         junit_name=entry.get("junit_name", ""),
         inclusive=entry.get("inclusive", False),
         limits=limits,

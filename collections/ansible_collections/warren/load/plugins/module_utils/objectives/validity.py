@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ansible_collections.warren.load.plugins.module_utils.api.errors import other_than_timeouts
 from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_dict
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import (
@@ -97,7 +98,7 @@ def why_invalid(
 
 def _can_break(failure: str, row: Row) -> bool:
     """Return whether a kind of failure of the test bed can make Warren miss an objective."""
-    symptom = not is_root_cause({"id": row.id})
+    symptom = not is_root_cause({"id": row.id, "family": row.family})
     # If hollow workers exit, only what rests on them is in doubt. Less of a fault than planned excuses nothing.
     return {"process": symptom and "hollow" in row.marks, UNPROVEN: False, NOT_UNDONE: symptom}.get(failure, True)
 
@@ -115,7 +116,7 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
         return ""
     waited = min(waited, 1 - _sleeping_share(row, measurements))
     if counts_answers:
-        explained = are_all_timeouts(search("latency.errors", measurements)) and (
+        explained = not other_than_timeouts(as_dict(measurements.get("latency"))) and (
             starved is None or is_starved(waited, unfinished=True)
         )
     else:
@@ -129,7 +130,7 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
 
 def _sleeping_share(row: Row, measurements: Tree) -> float:
     """Return the fraction of their time that the row's calls slept in Warren. Waiting for a CPU cannot explain that."""
-    name, sites = family({"id": row.id}), measurements.get("sites")
+    name, sites = family({"id": row.id, "family": row.family}), measurements.get("sites")
     timed = {
         "calls": as_dict(search("latency.mix", measurements)),
         "reads": ("ListServices",),
@@ -141,12 +142,6 @@ def _sleeping_share(row: Row, measurements: Tree) -> float:
         if site.get("state") == "sleeping" and site.get("rpc") in timed.get(name, ())
     )
     return max(shares, default=0.0)
-
-
-def are_all_timeouts(errors: object) -> bool:
-    """Return whether all the errors are timeouts or cancellations, as opposed to refusals or wrong replies."""
-    texts = errors if isinstance(errors, dict) else ()
-    return all("DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in texts)
 
 
 def _is_cpu_sensitive(row: Row) -> bool:

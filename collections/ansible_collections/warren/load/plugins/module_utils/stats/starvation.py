@@ -16,3 +16,9 @@ UNFINISHED = 0.5
 def is_starved(wait: float | None, *, unfinished: bool = False) -> bool:
     """Return whether a wait can explain that work was slow, or with ``unfinished`` that it was never done."""
     return wait is not None and (wait >= UNFINISHED if unfinished else wait > NOISE)
+
+
+def describe_wait(name: str, wait: float) -> str:
+    """Put a process's wait into words. It is summed over the threads, so it can exceed the time that passed."""
+    share = "most" if wait > 0.9 else f"about {100 * wait:.0f} %"
+    return f"other programs kept {name} waiting for a CPU {share} of the time"

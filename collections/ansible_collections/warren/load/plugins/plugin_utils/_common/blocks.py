@@ -21,6 +21,8 @@ class Fact:
     """A key of banner.STYLES, such as ``warning``."""
     aligned: bool = False
     """Whether the name is already padded to form a column. No colon is added."""
+    brief: str = ""
+    """The text in the summary of a run. Empty if only the full report has the fact."""
 
 
 @dataclasses.dataclass(frozen=True)

@@ -13,6 +13,7 @@ WIDTH = 78  # the width at which text is wrapped
 Line = list[tuple[str, str]]
 """One line as (text, style) pieces. The style "" is plain."""
 
+_WORDS = re.compile(r"-e \S{1,60}(?!\S)|\S*\d %\S*|\S+")  # an option stays with its value, and % with its number
 _ESCAPES = re.compile(r"\x1b\[[0-9;?]*[ -/]*[@-~]")
 
 
@@ -56,7 +57,7 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
     lines: list[str] = []
     line, used = lead, width(lead)
     filled = False
-    for word in clean(text).split():
+    for word in _WORDS.findall(" ".join(clean(text).split())):
         size = width(word)
         if filled and used + 1 + size > columns:
             lines.append(line)
@@ -70,13 +71,12 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
     return [*lines, line] if filled or not lines else lines
 
 
-def wrap_with_command(text: str, columns: int, lead: str) -> list[str]:
-    """Wrap text like wrap(). If it ends in ``: ansible-playbook …`` or ``: sudo …``, keep that on one line."""
-    for program in ("ansible-playbook", "sudo"):
-        prose, found, arguments = text.partition(f": {program} ")
-        if found:
-            return [*wrap(f"{prose}:", columns, lead), f"{' ' * width(lead)}{program} {clean(arguments)}"]
-    return wrap(text, columns, lead)
+def with_command(text: str, command: str, lead: str, columns: int = WIDTH, style: str = "") -> list[Line]:
+    """Wrap a text that may introduce a shell command. The command stays on one line, so that it can be copied."""
+    lines = [
+        [(part, style)] for part in wrap(text + ":" * bool(command), columns, lead, " " * min(width(lead) or 2, 4))
+    ]
+    return [*lines, [(f"    {clean(command)}", "")]] if command else lines
 
 
 def wrapped(text: object, lead: str, below: str | None = None, style: str = "") -> list[Line]:

@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import probe_f
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
+    main_fact,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -58,9 +59,9 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
     if after := read(found, "duration"):
         scheduled = number(expected.value - unscheduled.value) if expected and unscheduled else "?"
         text = f"{scheduled} of {expected} containers after {after}s"
-        yield fact("Scheduled", f"{text}, in {many(ticks, 'scheduler tick')}")
+        yield main_fact("Scheduled", f"{text}, in {many(ticks, 'scheduler tick')}")
     if rate := read(found, "rate"):
-        yield fact("Scheduling Rate", f"{rate} containers/min")
+        yield main_fact("Scheduling Rate", f"{rate} containers/min")
     if placed := counts_at(measured, "await.placement"):
         ready = count_at(measured, "await.nodes_ready")
         of = f" (of {many(ready, 'ready node')})" if ready else ""
@@ -103,7 +104,6 @@ class Await(Phase):
     probes = "last resort"
     needs_services = awaits_containers = changes_load = merged = True
     sections = {"scheduler": _scheduler_section}
-    main_facts = {"scheduler": ("Scheduled", "Scheduling Rate", "Placement")}
     # Runs are compared by the time that the scheduler spent placing containers.
     # Scheduling latency is too noisy to compare, because it includes a random wait for the scheduler's next tick.
     comparable = (

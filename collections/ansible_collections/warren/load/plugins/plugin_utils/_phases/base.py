@@ -165,10 +165,6 @@ class Phase:
     """The keys of the measurements that the phase produces in addition to its own name."""
     sections: Mapping[str, Callable[[Results], Iterator[Entry]]] = {}
     """The phase's sections of a report, by id. A section without entries is omitted."""
-    main_facts: Mapping[str, tuple[str, ...]] = {}
-    """For each section id, the prefixes of the facts that the one-screen summary shows if it has room."""
-    undecided_advice = ""
-    """The advice to show if one of this phase's objectives is invalid or inconclusive."""
     comparable: Sequence[Measure] = ()
     begins: tuple[str, str] | None = None
     """The measurement and key that hold the phase's start time. Later resource peaks are attributed to the phase."""

@@ -41,6 +41,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits impo
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
+    main_fact,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
@@ -88,14 +89,16 @@ def _section(document: Results) -> Iterator[Entry]:
         return
     dimension = text_at(search, "dimension")
     yield "Capacity"
-    yield fact("Result", search["summary"])
+    yield main_fact("Result", search["summary"])
     for text in texts_at(search, "evidence")[1:]:
         yield fact("Also at that size", text)
     if commits := _commits(search):
-        yield fact("Raft commits", commits)
+        yield main_fact("Raft commits", commits)
     if ended := text_at(search, "ended"):
-        yield Fact("Search ended early", ended, "warning")
-    yield fact("Faster than linear", _growth(tree_at(search, "growth")))
+        yield Fact("Search ended early", ended, "warning", brief=ended)
+    growth = tree_at(search, "growth")
+    entry = main_fact if any(lookup(fit, "superlinear") for fit in growth.values()) else fact
+    yield entry("Faster than linear", _growth(growth))
     if predicted := tree_at(search, "prediction"):
         kind = "extrapolated" if predicted["extrapolated"] else "interpolated"
         estimates = "; ".join(_estimate(name, predicted[name]) for name in PREDICTED if predicted[name])
@@ -103,12 +106,26 @@ def _section(document: Results) -> Iterator[Entry]:
             estimates
             or f"unknown, because these figures were measured at fewer than {MIN_SIZES} of the sizes that held"
         )
-        yield fact(f"At {format_load_size(int(require(predicted, 'size')), dimension)} ({kind})", estimates)
+        yield main_fact(f"At {format_load_size(int(require(predicted, 'size')), dimension)} ({kind})", estimates)
     rows = tuple(
         (str(row["size"]), *(f"{read(row, name) or '–'}" for name in COLUMNS), outcome_text(row))
         for row in rows_at(search, "sizes")
     )
     yield Table((DIMENSIONS[dimension].capitalize(), *COLUMNS.values(), "Outcome"), rows, (9, 8, 8, 9, 6, 7, 0))
+
+
+def undecided_advice(measurements: Measurements) -> str:
+    """Name what would let a search that ended undecided go further."""
+    search = tree_at(measurements, "capacity")
+    if search.get("gave_out") not in (None, WARREN):
+        return "Give the managers, the hollow workers and the generator hosts of their own."
+    if search.get("holds") == search.get("max_size"):
+        if search.get("capped_by") not in (None, "warren_load_capacity_max"):
+            return "Run again with -e warren_load_worker_kind=hollow, whose containers need no memory."
+        return "Run again with a higher warren_load_capacity_max."
+    if any(row["recovery"] and row["failures"] for row in rows_at(search, "sizes")):
+        return f"Run again with a warren_load_capacity_start between {search['holds']} and {search['fails_at']}."
+    return "Run again with a higher warren_load_capacity_budget."
 
 
 class Capacity(Phase):
@@ -132,11 +149,6 @@ class Capacity(Phase):
             paths=("capacity.holds",),
             row=5,
         ),
-    )
-    undecided_advice = (
-        "If the workers' free memory ended the search, use -e warren_load_worker_kind=hollow or workers with more "
-        "memory. Raise warren_load_capacity_max or warren_load_capacity_budget if it ended there. Otherwise, give the "
-        "managers their own hosts."
     )
 
     def arguments(self, options: Options) -> Arguments:

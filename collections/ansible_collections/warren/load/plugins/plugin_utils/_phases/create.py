@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures
-from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, fact
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, fact, main_fact
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -44,10 +44,10 @@ def _failing_section(document: Results) -> Iterator[Entry]:
     yield "Failing Services"
     yield fact("Watched", f"{many(int(require(found, 'services')), 'service')} for {read(found, 'seconds')}s")
     if replacements := read(found, "replacements"):
-        yield fact("Replacements", f"{replacements}/min")
+        yield main_fact("Replacements", f"{replacements}/min")
     age, rate = read(found, "leak_age"), read(found, "leak_rate")
     text = f"{rate}/min; {found['leaked']} of {found['records']} records ended over {age}s ago"
-    yield fact("Leaked Records", text if rate else f"not known: no container ended over {age}s ago")
+    yield main_fact("Leaked Records", text if rate else f"not known: no container ended over {age}s ago")
     if limit := describe_reply_limit(found):
         yield fact("Limit", limit)
 
@@ -66,7 +66,6 @@ class Create(Phase):
         Measure("create-p50", "Create p50", "ms", rpc="CreateService", paths=("create.service_time.p50",), row=60),
     )
     sections = {"failing": _failing_section}
-    main_facts = {"failing": ("Replacements", "Leaked Records")}
     begins = (name, "first_sent")
     on_timeline = ("first_sent", "last_acknowledged")
 

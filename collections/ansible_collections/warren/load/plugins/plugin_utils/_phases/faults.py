@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import fault_e
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
+    main_fact,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     Measurement,
@@ -49,11 +50,15 @@ def _section(document: Results) -> Iterator[Entry]:
             start, end = require(one, "start"), value_at(one, "end")
             when = f"{start - first:.1f}s after the first create" if first is not None else "under load"
             if end is not None:
-                lasted = f"for {end - start:.1f}s; {one['outcome']}"
+                lasted = f"for {end - start:.1f}s"
             else:
                 lasted = "for good" if one["kind"] in FATAL else "duration unknown"
             name = f"Fault {place}" if len(episodes) > 1 else "Fault"
-            yield fact(name, f"{one['kind']} of {one['target']}, {when}, {lasted}")
+            yield main_fact(
+                name,
+                f"{one['kind']} of {one['target']}, {when}, {lasted}",
+                "" if end is None else f"; {one['outcome']}",
+            )
         yield from _failover_entries(episode)
         yield from _worker_loss_entries(episode)
         yield from _latency_entries(episode)
@@ -63,7 +68,7 @@ def _section(document: Results) -> Iterator[Entry]:
         found = f"{check['lost']} lost, {check['doubled']} duplicated, {number(unexpected)} unexpected"
         if check.get("resent_doubled"):
             found += f", {check['resent_doubled']} duplicated by a retry"
-        yield fact("Creates", f"{counts}: {found}")
+        yield main_fact("Creates", f"{counts}: {found}")
 
 
 def _latency_entries(episode: Measurements) -> Iterator[Entry]:
@@ -75,8 +80,8 @@ def _latency_entries(episode: Measurements) -> Iterator[Entry]:
     if not periods:
         return
     tail = "max" if any(tail_of(one["response_time"]) == "max" for one in periods.values()) else "p99"
-    for statistic in ("p50", tail):
-        yield fact(
+    for statistic, entry in (("p50", main_fact), (tail, fact)):
+        yield entry(
             f"Latency {statistic}", ", ".join(f"{_time(one, statistic)} {name}" for name, one in periods.items())
         )
     counts = (
@@ -99,7 +104,7 @@ def _failover_entries(measured: Measurements) -> Iterator[Entry]:
         return
     if election := read(found, "election"):
         text, first = f"{found['leader']} after {election:.2f}s", read(found, "first_write")
-        yield fact("New Leader", text + (f", its first write after {first:.2f}s" if first else ""))
+        yield main_fact("New Leader", text + (f", its first write after {first:.2f}s" if first else ""))
     name = "Write Outage After the Fault" if found.get("imposed") else "Write Outage"
     yield fact(name, _outage_text(read(found, "write_outage"), recovered=bool(found["recovered"])))
     reads = {name: read(outage) for name, outage in tree_at(found, "reads").items()}
@@ -126,14 +131,14 @@ def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
     # While the only manager is out, nobody sees when it marks a worker down.
     if detection is not None and not lookup(measured, "failover.imposed"):
         text += f", after {detection:.1f}s" + (
-            f" to {every:.1f}s" if every is not None and require(found, "down") > 1 else ""
+            f" to {every:.1f}s" if every is not None and round(every, 1) > round(detection, 1) else ""
         )
     back = f", {returned}s after the fault" if (returned := read(found, "returned")) and not returned.at_least else ""
-    yield fact("Workers", f"{text}; {found['ready_end']} ready in the end{back}")
+    yield main_fact("Workers", f"{text}; {found['ready_end']} ready in the end{back}")
     replacement, restored = value_at(found, "replacement"), value_at(found, "restored")
     text = f"{found['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
     text += f", all running again after {restored:.1f}s" if restored is not None else f", {found['missing']} missing"
-    yield fact("Containers", text)
+    yield main_fact("Containers", text)
 
 
 def is_steady(options: Options) -> bool:
@@ -161,7 +166,6 @@ class Faults(FaultPhase):
     injects_fault = True
     yields = ("failover", "loss")
     sections = {"faults": _section}
-    main_facts = {"faults": ("Fault", "New Leader", "Workers", "Containers", "Creates", "Latency p50")}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         if not load.batches:

@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
+    main_fact,
     percentiles,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -46,12 +47,12 @@ def _section(document: Results) -> Iterator[Entry]:
     if not held:
         return
     yield "Soak"
-    yield fact("Held", f"{read(held, 'duration')}s, checked {held['looks']} times")
+    yield main_fact("Held", f"{read(held, 'duration')}s, checked {held['looks']} times")
     if least := read(held, "running_least"):
         yield fact("Fewest Containers Running", f"{least}% of {held['containers']}")
     if churn := tree_at(held, "churn"):
         text = f"{churn['deleted']} deleted, {churn['created']} created in {churn['cycles']} cycles"
-        yield fact("Services Replaced", text + (f", {churn['failed']} failed" if churn["failed"] else ""))
+        yield main_fact("Services Replaced", text + (f", {churn['failed']} failed" if churn["failed"] else ""))
         yield fact("Records Left Behind", f"{churn['records_left']}; the run purged {churn['records_purged']}")
         yield from percentiles("Create Time", churn["create_time"], "p50 p95 max")
         yield from percentiles("Create to Running", churn["to_running"], "p50 p95 max")

@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import rollout
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
+    main_fact,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     Measurement,
@@ -48,10 +49,11 @@ def rollout_options(options: Options) -> RolloutOptions:
 
 def _section(document: Results) -> Iterator[Entry]:
     facts = list(rollouts.rollout_facts(document["measurements"]))
+    steps = rollouts.rollouts(document["measurements"])
     if facts:
         yield "Resizing and Updates"
     for name, text in facts:
-        yield fact(name, text)
+        yield (main_fact if name in steps else fact)(name, text)
 
 
 class Rollout(Phase):

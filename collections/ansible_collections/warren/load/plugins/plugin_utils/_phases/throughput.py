@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.wording import
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
+    main_fact,
     percentiles,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -50,7 +51,7 @@ def _section(document: Results) -> Iterator[Entry]:
         yield fact(f"{one['calls']} calls, {how}, {connections}", _format_rate(one, "rate"))
         yield from percentiles("  Service Time", one["service_time"], "p50 p95 p99 max")
     highest = value_at(measured, "highest_rate")
-    yield fact("Highest Rate", highest_rate_text(measured) if highest else "none")
+    yield main_fact("Highest Rate", highest_rate_text(measured) if highest else "none")
     if planned := tree_at(measured, "planned"):
         pace = rate_text(planned.get("arrivals"), require(planned, "rate_planned"))
         yield fact(f"{planned['calls']} calls planned {pace}", _format_rate(planned, "rate_achieved"))
@@ -69,7 +70,6 @@ class Throughput(calls.Calls):
     yields = ("latency",)
     begins = (name, "started")
     sections = {"throughput": _section}
-    main_facts = {"throughput": ("Highest Rate",)}
     comparable = (
         Measure(
             "highest-rate",

@@ -11,9 +11,12 @@ import typing as t
 from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, Secrets
-from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import conclude_with_reason
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils.report.problems import problems, verdict_reason
 from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage, defects, failed_starts
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -95,19 +98,19 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     # An absent defect must not pass a run in which no objective passed.
     proven = any(one["verdict"] == "pass" for one in judgements)
     deciding = [*judgements, *(one for one in listed if proven or one["failing"])]
-    broken = {
-        str(phase.get("name")): str(phase.get("error"))
+    # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
+    invalid = {causes.family(entry) for entry in judgements if entry["verdict"] == "invalid"}
+    starved = cpu_shortage.shortages_by_phase(measurements)
+    broken = [
+        str(phase.get("name"))
         for phase in options["phases"]
         if phase.get("status") == "failed"
-    }
-    # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
-    notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
-    starved = {name: why for name, why in cpu_shortage.shortages_by_phase(measurements).items() if why in notes}
-    broken = {name: error for name, error in broken.items() if name not in starved}
+        and not (phase.get("name") in starved and causes.phase_family(phase) in invalid)
+    ]
     leading = failed_starts.leading_objective(measurements)
-    concluded = conclude(deciding, options["audit"], broken=broken, unjudged=_why_not_judged(judged), leading=leading)
-    if starved:
-        concluded["summary"] += f"; {next(iter(starved.values()))}"
+    unjudged = " ".join(str(judged.get("msg") or "").split())
+    unjudged = unjudged or ("" if broken else "the run ended before its objectives could be judged")
+    concluded, reason = conclude_with_reason(deciding, options["audit"], broken, unjudged, leading)
     steps = anatomy(measurements, run, options["environment"])
     raw = {
         "schema": SCHEMA,
@@ -120,15 +123,12 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         **_timeline(measurements, started),
         **({"anatomy": steps} if steps else {}),
         "findings": [],
-        "judgement": {**concluded, "objectives": [*judgements, *listed]},
+        "judgement": {**concluded, "reason": reason, "objectives": [*judgements, *listed]},
         "files": list(options.get("files") or []),
     }
     secrets = _secrets_in(secrets, [raw, options["findings"]])
     document = t.cast("Results", plain(raw, secrets=secrets))
-    findings: list[FindingRow] = [
-        {"id": found.id, "severity": found.severity, "sentence": found.sentence, "because": found.because}
-        for found in find(document, real_workers_command(document["run"]))
-    ]
+    findings = [found.row() for found in find(document, real_workers_command(document["run"]))]
     if lasted is not None and lasted < 0:
         findings.insert(0, _clock_set_back(-lasted))
     known = {finding["sentence"] for finding in findings}
@@ -138,6 +138,8 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
             known.add(sentence)
             findings.append({"id": "given", "severity": "note", "sentence": sentence, "because": ""})
     document["findings"] = findings
+    if reason := verdict_reason(document, problems(document, list(map(Finding.from_row, findings)))):
+        document["judgement"].update({"reason": reason, "summary": f"{concluded['verdict']}: {reason}"})
     return truncate_to_fit(document)
 
 
@@ -165,8 +167,3 @@ def _timeline(measurements: Measurements, started: datetime.datetime | None) -> 
         return {}
     zero = started.timestamp() if started else require(polls, "started") if polls else require(faults[0], "start")
     return {"timeline": timeline(zero, faults, measurements)}
-
-
-def _why_not_judged(judged: JudgeResult) -> str:
-    """Return why there is no judgement: the judge's error message, or that the run ended before judging."""
-    return " ".join(str(judged.get("msg") or "the run ended before its objectives could be judged").split())

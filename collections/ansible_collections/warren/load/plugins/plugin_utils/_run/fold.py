@@ -12,7 +12,7 @@ import itertools
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
+from ansible_collections.warren.load.plugins.module_utils.objectives.causes import PHASE_FAMILIES
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import FoldInput, Observations
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
@@ -144,8 +144,7 @@ def fold(
     ):
         measurements["cost"] = tree_at(measurements, "cost") | {"waste": wasted}
     problems = [text for result in results.values() for text in result.get("problems") or []]
-    if lost := texts_at(workers, "lost_names"):
-        problems.append(f"Warren lost {folded(lost)}: ready at the start of the run, but not at its end.")
+    reported = {text for own in _reported(steps, records).values() for one in own for text in texts_at(one, "problems")}
     audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
     audits = {
         "managers": process_figures.disturbance(observations.resources),
@@ -167,7 +166,7 @@ def fold(
             f"Step {key}: {text}"
             for key, result in separate.items()
             for text in result.get("problems") or []
-            if not any(known.endswith(text) for known in problems)
+            if text not in reported
         ],
     }
 
@@ -178,14 +177,19 @@ def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dic
     If several steps ran the same phase, their results are merged if the phase sets ``merged``. Otherwise the last
     step's result is used.
     """
-    results = {"preflight": records.get("preflight", {})}
+    return {name: merge_rounds(own) or own[-1] for name, own in _reported(steps, records).items()}
+
+
+def _reported(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dict[str, list[Record]]:
+    """Return the module results from which by_phase() makes that of each phase."""
+    results = {"preflight": [records.get("preflight", {})]}
     for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):
         merge = PHASES[name].merged
         keys = (step["key"] for step in steps if step["phase"] == name and (step["merged"] or not merge))
         own = [records[key] for key in keys if key in records]
         measured = [result for result in own if "measurements" in result]
-        results[name] = merge_rounds(measured) if merge and measured else (measured or own or [{}])[-1]
-    return results | {"cleanup": records.get("cleanup", {})}
+        results[name] = measured if merge and measured else (measured or own or [Record()])[-1:]
+    return results | {"cleanup": [records.get("cleanup", {})]}
 
 
 def _defect_signs(run: FoldInput) -> Measurements:
@@ -241,6 +245,8 @@ def _status_rows(
             "duration": value_at(result, "measurements.duration"),
             "error": error,
         }
+        if error and (family := PHASE_FAMILIES.get(next((one["phase"] for one in steps if one["id"] == name), name))):
+            row["family"] = family
         if result.get("retries"):
             row["retries"] = result["retries"]
         rows.append(row)

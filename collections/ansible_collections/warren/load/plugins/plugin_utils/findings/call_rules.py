@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 )
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import audit_reasons, shortfalls
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -32,7 +32,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
 )
 
-from .evidence import Evidence, Finding, format_counts
+from .evidence import (
+    BUSY,
+    Evidence,
+    Finding,
+    about,
+    format_counts,
+)
 
 TIMERS = (
     (WORKER_POLL, "the workers' poll"),
@@ -47,6 +53,7 @@ SLOW_READ, SLOWDOWN_FACTOR = 50.0, 5.0
 _OMISSION = "A closed loop sends fewer calls while the server stalls, which hides the stall (coordinated omission)."
 
 
+@about(role=BUSY)
 def audit_void(evidence: Evidence) -> Iterator[Finding]:
     if reasons := audit_reasons(evidence.audit):
         yield Finding(
@@ -55,12 +62,18 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
             f"The generator was not fit to measure: {'; '.join(reason.rstrip('.') for reason in reasons)}",
             "A latency objective fails only if it would also fail without the generator's delay. Use a generator with "
             "an idle CPU.",
+            advice="Give the generator a host with an idle CPU.",
         )
     if less := shortfalls(evidence.audit):
-        yield Finding("less-offered", "warning", f"The generator sent less than planned: {'; '.join(less)}")
+        yield Finding(
+            "less-offered",
+            "warning",
+            f"The generator sent less than planned: {'; '.join(less)}",
+            objective="calls-answered",
+        )
     if disturbance := lookup(evidence.audit, "managers.disturbance"):
         stolen, waited = (value_at(evidence.audit, f"managers.{name}") or 0 for name in ("stolen", "disturbed"))
-        remedy = "Move other programs to another host, or run them later."
+        remedy = "Run again when no other program uses the host."
         if 2 * stolen > waited:
             remedy = "Give the managers dedicated cores."
         yield Finding(
@@ -68,14 +81,21 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             f"The host was busy: {disturbance}",
             f"An objective that misses its limit only because of the busy host is marked invalid. {remedy}",
+            advice=remedy,
         )
 
 
+@about("calls")
 def latency(evidence: Evidence) -> Iterator[Finding]:
     calls = evidence.read("latency.calls")
     if errors := evidence.count("latency.error_count"):
         causes = format_counts(evidence.counts("latency.errors"))
-        yield Finding("latency-errors", "problem", f"{errors} of {calls} measured calls failed{causes}")
+        yield Finding(
+            "latency-errors",
+            "problem",
+            f"{errors} of {calls} measured calls failed{causes}",
+            objective="calls-answered",
+        )
     withheld = evidence.count("latency.withheld")
     if silent := evidence.count("latency.unsent") - withheld:
         sentence = f"{silent} of {calls} planned calls were not sent, because the server had not answered earlier ones"
@@ -102,10 +122,14 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
         if own is not None and own < 0.5 * lag:
             whose = "send lag: calls waited for a new connection, or for the server to accept more concurrent calls"
         yield Finding(
-            "send-lag", "warning", f"{number(lag)} of the {number(response)} ms response time at {tail} is {whose}"
+            "send-lag",
+            "warning",
+            f"{number(lag)} of the {number(response)} ms response time at {tail} is {whose}",
+            role=BUSY,
         )
 
 
+@about("replies")
 def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
     if wrong := evidence.count("replies.wrong"):
         yield Finding(
@@ -114,9 +138,11 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
             f"{wrong} of {evidence.format_count('replies.checked', 'checked reply', 'checked replies')} "
             f"{'was' if wrong == 1 else 'were'} wrong",
             " ".join(f"{str(example).rstrip('.')}." for example in evidence.rows("replies.examples")[:3]),
+            objective="wrong-replies",
         )
 
 
+@about("reads")
 def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
     """Report list calls that failed or slowed down sharply while services were being created or deleted."""
     idle = evidence.value("latency.response_time.p50")
@@ -136,10 +162,11 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
                 f"reads-slow-{phase}",
                 "warning",
                 f"ListServices took {number(median)} ms (median) while services were {verb}{later}",
-                "Check whether reads wait for a lock that writes hold.",
+                advice="Check whether reads wait for a lock that writes hold.",
             )
 
 
+@about(role=BUSY)
 def generator_overhead(evidence: Evidence) -> Iterator[Finding]:
     """Warn if most of the measured latency is overhead on the load generator's host rather than time in Warren."""
     for name in (tail_of(evidence.get("latency.response_time")), "p50"):
@@ -155,6 +182,7 @@ def generator_overhead(evidence: Evidence) -> Iterator[Finding]:
             return
 
 
+@about("calls")
 def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
     """Report stalls that recur with a fixed period."""
     stalls = evidence.get("latency.stalls")
@@ -162,7 +190,7 @@ def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
         return
     period, slower = float(stalls["period"]), value_at(stalls, "slower")
     took = f"took {number(slower)} times longer" if slower else "had to wait"
-    sentence = f"Every {number(period)} s, calls planned within a window of {number(float(stalls['length']))} s {took}"
+    sentence = f"Every {number(period)} s, for about {quantity(1e3 * float(stalls['length']), 'ms')}, calls {took}"
     because = _describe_matching_timers(evidence, period)
     started, first = evidence.value("latency.started"), value_at(stalls, "first")
     if started is not None and first is not None:
@@ -192,6 +220,7 @@ def _describe_matching_timers(evidence: Evidence, period: float) -> str:
     return f"The period matches no known timer. Check what Warren or its hosts do {hint}."
 
 
+@about("calls")
 def throughput(evidence: Evidence) -> Iterator[Finding]:
     for part, what in (("ab", "sent concurrently"), ("parallel", "by parallel clients")):
         if errors := evidence.count(f"throughput.{part}.error_count"):
@@ -208,6 +237,7 @@ def throughput(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+@about("calls", "crash")
 def retried(evidence: Evidence) -> Iterator[Finding]:
     """Report calls that failed and were retried: as a warning, or as a note if the run injected a fault."""
     phases = {str(phase.get("name")): counts_at(phase, "retries") for phase in evidence.phases}

@@ -13,7 +13,6 @@ from collections.abc import Iterator
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import WORKER_CAUSES, bracketing_rows
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import COST
-from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results import raft_times
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -25,7 +24,15 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
-from .evidence import Evidence, Finding
+from .evidence import (
+    CODE,
+    COMMITS,
+    HARDWARE,
+    PROFILE,
+    Evidence,
+    Finding,
+    about,
+)
 
 SLOW_SYNC = 10.0  # the longest acceptable disk sync in ms; the limit is from etcd, which also uses Raft and bbolt
 SLOW_APPLY = 30.0  # the longest acceptable time in ms to apply a Raft entry, which takes two disk syncs
@@ -44,6 +51,8 @@ _STATES = {
     "disk": "waiting for the disk",
     "blocked": "waiting for a channel, timer or socket",
 }
+_ROLES = {"sleeping": CODE, "raft": COMMITS, "disk": COMMITS}
+_WAIT_FOR_COMMITS = ("creates", "containers", "failover", "rollout", "cleanup", "capacity")
 _RPCS = {"reads": "ListServices", "creates": "CreateService", "cleanup": "DeleteService"}
 
 
@@ -74,9 +83,16 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             and text_at(evidence.audit, "test_bed.kind") != "disk"
         ):
             sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
-            yield Finding("disk-full", "warning", sentence, "Free space in the manager's data directory.")
+            yield Finding("disk-full", "warning", sentence, advice="Free space in the manager's data directory.")
     if slow:
-        yield Finding("slow-disk", "warning", max(slow)[1], "Put the managers' data on a faster disk.")
+        yield Finding(
+            "slow-disk",
+            "warning",
+            max(slow)[1],
+            advice="Put the managers' data on a faster disk.",
+            families=_WAIT_FOR_COMMITS,
+            role=HARDWARE,
+        )
 
 
 def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
@@ -94,7 +110,7 @@ def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
     late = (
         evidence.count("hollow.missed_deadlines")
         or any(value_at(row, "log.heartbeats_failed") for row in evidence.processes())
-        or "containers" in {causes.family({"id": one}) for one in evidence.missed}
+        or "containers" in evidence.missed_families
     )
     if not (late and (placed := evidence.counts("await.placement").values())):
         return 0, 0, 0
@@ -109,7 +125,14 @@ def network(evidence: Evidence) -> Iterator[Finding]:
         leader = max(managers, key=lambda one: raft_times.histogram_mean_ms(one, raft_times.COMMIT) or 0.0)
         measured = f"a round trip from {row['name']} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
         sentence = f"The network between the managers is slow: {measured}{_commit_time(leader)}"
-        yield Finding("slow-network", "warning", sentence, "Put the managers closer together, such as in one region.")
+        yield Finding(
+            "slow-network",
+            "warning",
+            sentence,
+            advice="Put the managers closer together, such as in one region.",
+            families=_WAIT_FOR_COMMITS,
+            role=HARDWARE,
+        )
 
 
 def _commit_time(manager: Measurements) -> str:
@@ -118,14 +141,8 @@ def _commit_time(manager: Measurements) -> str:
 
 
 def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
-    """Report the functions in Warren's code that explain a failed objective, strongest evidence first.
-
-    A finding's id has the form ``cause-<families>-<kind>-<state>``.
-    ``families`` lists the affected groups of objectives, joined by ``+``.
-    ``state`` is present only for findings from goroutine dumps. It is the state of the goroutines in the function or,
-    if another goroutine (such as a lock holder) was blocking them, the state of that goroutine.
-    """
-    missed = {causes.family({"id": name}) for name in evidence.missed}
+    """Report the functions in Warren's code that explain a failed objective, strongest evidence first."""
+    missed = evidence.missed_families
     # A scheduler that serves all nodes but some is not slow, so the place where it waits explains nothing.
     if 0 < evidence.count("await.unscheduled") <= evidence.count("invariants.containers_skipped"):
         return
@@ -153,11 +170,13 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
         state = text_at(site, "holder.state") or text_at(site, "state")
         name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
-        yield Finding(name, severity, _sentence(site), profile_view_advice(site))
+        role, (advice, command) = _ROLES.get(state, PROFILE), profile_view_advice(site)
+        yield Finding(name, severity, _sentence(site), "", sorted(families), role, advice=advice, command=command)
     for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed else ():
         yield Finding("capture-failed", "note", error)
 
 
+@about("containers")
 def scheduler_stalls(evidence: Evidence) -> Iterator[Finding]:
     if "scheduler-latency" in evidence.missed and (waits := _scheduling_outlier(evidence)):
         median, longest = (quantity(seconds, "s") for seconds in waits)
@@ -249,8 +268,8 @@ def where(site: Measurements) -> str:
     return function + "".join(f", {word} {frame}" for word, frame in zip(("called by", "from"), callers, strict=False))
 
 
-def profile_view_advice(site: Measurements) -> str:
-    """Return advice with the profile_view command that shows the suspected function's source lines or stacks."""
+def profile_view_advice(site: Measurements) -> tuple[str, str]:
+    """Return advice, and the profile_view command that shows the suspected function's source lines or stacks."""
     frame = (texts_at(site, "holder.frames") or texts_at(site, "frames"))[0]
     function = _function_regex(frame.rpartition(" (")[0])
     view = "list" if site["kind"] in ("cpu", "heap") else "stacks"
@@ -258,7 +277,7 @@ def profile_view_advice(site: Measurements) -> str:
     words = ["ansible-playbook", "warren.load.profile_view"]
     for name, value in options.items():
         words += ["-e", f"{name}={value}" if shlex.quote(value) == value else json.dumps({name: value})]
-    return f"See the {'stacks' if view == 'stacks' else 'lines'}: {shlex.join(words)}"
+    return "See the stacks" if view == "stacks" else "See the lines that cost the most", shlex.join(words)
 
 
 def _function_regex(function: str) -> str:

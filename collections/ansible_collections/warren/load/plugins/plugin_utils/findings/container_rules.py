@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.errors import other_than_timeouts
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
@@ -23,11 +24,19 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import worker_rows
 
-from .evidence import MAX_HOSTS_NAMED, Evidence, Finding, format_counts, is_scheduler_test
+from .evidence import (
+    MAX_HOSTS_NAMED,
+    Evidence,
+    Finding,
+    about,
+    format_counts,
+    is_scheduler_test,
+)
 
 SLACK = 1.0  # unused; kept because earlier releases exported it
 
 
+@about("creates")
 def creations(evidence: Evidence) -> Iterator[Finding]:
     services = evidence.read("create.services")
     failed, ambiguous = evidence.count("create.failed"), evidence.count("create.ambiguous")
@@ -35,10 +44,17 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
     severity = "note" if evidence.get("failover.imposed") and "failed-creations" not in evidence.missed else "problem"
     if failed:
         causes = format_counts(evidence.counts("create.causes"))
-        yield Finding("create-failed", severity, f"{failed} of {services} creates failed{causes}")
+        yield Finding(
+            "create-failed", severity, f"{failed} of {services} creates failed{causes}", objective="failed-creations"
+        )
     if probes := evidence.count("create.probes_failed"):
         causes = format_counts(evidence.counts("latency.probes.errors") or evidence.counts("await.probes.errors"))
-        yield Finding("create-probes", "problem", f"{many(probes, 'probe service')} could not be created{causes}")
+        yield Finding(
+            "create-probes",
+            "problem",
+            f"{many(probes, 'probe service')} could not be created{causes}",
+            objective="failed-creations",
+        )
     if ambiguous:
         yield Finding(
             "create-ambiguous",
@@ -65,6 +81,7 @@ def _may_be_pulling(evidence: Evidence) -> bool:
     return bool(evidence.get("containers.hosts") and evidence.count("await.nodes_ready")) and not evidence.pulled_before
 
 
+@about("containers")
 def running(evidence: Evidence) -> Iterator[Finding]:
     expected, at_end = evidence.value("await.expected"), evidence.value("await.running")
     if expected is None or at_end is None or at_end >= expected:
@@ -74,23 +91,24 @@ def running(evidence: Evidence) -> Iterator[Finding]:
         states["without a record"] = missing
     duration = evidence.value("await.duration")
     after = f" after {number(duration)} s" if duration is not None else ""
-    because = ""
+    seen, late, advice = list(map(str, evidence.rows("await.missing"))), "", ""
     if evidence.count("hollow.missed_deadlines"):
-        because = "Workers missed heartbeat deadlines, so the managers may not know which containers are running."
+        late = "Workers missed heartbeat deadlines, so the managers may not know which containers are running."
     elif evidence.value("await.nodes_ready") == 0:
-        because = "No node was ready to run the containers."
-    if seen := evidence.rows("await.missing"):
-        because = " ".join([*map(str, seen), *([because] if because.startswith("Workers missed") else [])])
+        seen = seen or ["No node was ready to run the containers."]
     if not at_end and states.keys() == {"pending"} and _may_be_pulling(evidence):
-        because = (
-            "The workers may still be pulling the image: -e warren_load_image_pull=before pulls it before the load. "
-            + because
-        ).strip()
+        advice = (
+            "The workers may still be pulling the image: -e warren_load_image_pull=before pulls it before the load."
+        )
+    because = " ".join(filter(None, (advice, *seen, late)))
     yield Finding(
         "not-running",
         "problem",
         f"{int(at_end)} of {int(expected)} containers ran{after}{format_counts(states, 'the others')}",
         because,
+        objective="containers-running",
+        details=seen,
+        advice=advice,
     )
     if evidence.get("failed_starts.reasons"):
         return
@@ -101,6 +119,7 @@ def running(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(f"not-running-{name}", "problem", f"First error logged by {name}: {line}")
 
 
+@about("containers")
 def containers_died(evidence: Evidence) -> Iterator[Finding]:
     """Report containers that died, and deaths that Warren failed to notice."""
     for row in evidence.table("containers.deaths")[:MAX_HOSTS_NAMED]:
@@ -115,7 +134,13 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
         if row["noticed"]:
             because += f" Warren's records showed the exit after {read(row, 'noticed_after')} s."
         sentence = f"{many(int(require(row, 'count')), 'container')} on {row['host']} ended {how}{age}"
-        yield Finding(f"containers-died-{row['host']}-{row['exit_code']}", "problem", sentence, because)
+        yield Finding(
+            f"containers-died-{row['host']}-{row['exit_code']}",
+            "problem",
+            sentence,
+            because,
+            objective="containers-died",
+        )
     if evidence.get("containers.deaths") is None and (died := evidence.count("containers.died")):
         yield Finding(
             "containers-died",
@@ -123,6 +148,7 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
             f"According to Warren's records, {many(died, 'container')} ended before the cleanup, and "
             f"{evidence.read('containers.came')} new ones were created",
             "The cause is unknown without access to the workers' hosts.",
+            objective="containers-died",
         )
     if unnoticed := evidence.count("containers.unnoticed"):
         yield Finding(
@@ -133,6 +159,7 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+@about("placement")
 def placement(evidence: Evidence) -> Iterator[Finding]:
     nodes = evidence.counts("await.placement")
     total = sum(nodes.values())
@@ -143,7 +170,9 @@ def placement(evidence: Evidence) -> Iterator[Finding]:
     most = nodes[name]
     if most == total:
         sentence = f"{total} of {total} containers were placed on one of {ready} nodes"
-        yield Finding("placement", "warning", sentence, PLACEMENT.link)
+        yield Finding(
+            "placement", "warning", sentence, PLACEMENT.link, objective="worker-spread", defects=[PLACEMENT.id]
+        )
     elif most > math.ceil(total / ready) and (most >= 2 * total / ready or most > 0.6 * total):
         sentence = f"{most} of {total} containers were placed on {name}, one of {ready} nodes"
         yield Finding("placement", "warning", sentence)
@@ -158,6 +187,7 @@ def _scheduler_period(evidence: Evidence) -> tuple[float, str]:
     return SCHEDULER_TICK / evidence.clock_factor, "assumed"
 
 
+@about("containers")
 def scheduling(evidence: Evidence) -> Iterator[Finding]:
     measured, usual = evidence.scheduler_period, SCHEDULER_TICK / evidence.clock_factor
     if measured:
@@ -174,6 +204,7 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("scheduling", "note", sentence, because)
 
 
+@about("containers")
 def burst(evidence: Evidence) -> Iterator[Finding]:
     """Report how the scheduler handled a burst of newly created services."""
     rows = evidence.table("await.scheduler.rows")
@@ -208,6 +239,7 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+@about("containers", "workers", "crash")
 def heartbeats(evidence: Evidence) -> Iterator[Finding]:
     # Skip capacity searches: they overload the cluster on purpose, and have their own report of failed heartbeats.
     if evidence.get("capacity"):
@@ -215,7 +247,7 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
     silenced = any(one["kind"] in UNRESPONSIVE_KINDS for one in evidence.table("faults.faults"))
     errors = evidence.counts("hollow.errors")
     if missed := evidence.count("hollow.missed_deadlines"):
-        errors = {text: count for text, count in errors.items() if "DEADLINE_EXCEEDED" not in text}
+        errors = other_than_timeouts({"errors": errors, "timeouts": evidence.get("hollow.timeouts")})
         yield Finding(
             "heartbeats-missed",
             "note" if silenced else "problem" if evidence.missed else "warning",
@@ -230,6 +262,7 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+@about("containers")
 def polling(evidence: Evidence) -> Iterator[Finding]:
     spent, duration = evidence.value("await.poll_time"), evidence.value("await.duration")
     if evidence.count("await.polls") > 1 and spent is not None and duration and spent > 0.1 * duration:

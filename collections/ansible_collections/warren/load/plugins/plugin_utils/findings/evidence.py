@@ -7,8 +7,10 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     Measurement,
@@ -24,7 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
     value_of,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import FindingRow, Measurements
 
 __all__ = [
     "MAX_HOSTS_NAMED",
@@ -40,6 +42,18 @@ __all__ = [
 ]
 
 MAX_HOSTS_NAMED = 5  # the maximum number of hosts that are named in findings of one kind
+CLEANUP_COMMAND = "ansible-playbook warren.load.cleanup"
+
+# The roles of findings. One without a role is a symptom.
+CAUSE = "cause"  # explains the misses of its families
+HARDWARE = "hardware"  # explains those that wait for Raft commits
+PROFILE = "profile"  # explains those that are about time or memory
+COMMITS = "commits"  # a profile of waits that slow hardware can explain
+CODE = "code"  # a profile of a sleep, which a busy host cannot explain
+PREMISE = "premise"  # must be known to understand the cause
+BUSY = "busy"  # the generator or a busy host disturbed the measurement
+NOTICE = "notice"  # always in the summary, because nothing else tells of it
+PROFILES = (PROFILE, COMMITS, CODE)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,6 +68,50 @@ class Finding:
     severity: str
     sentence: str
     because: str = ""
+    families: t.Sequence[str] = ()
+    """The families of the objectives on which it bears."""
+    role: str = ""
+    objective: str = ""
+    """The objective whose miss ``sentence`` states in more detail. The summary has only one of the two."""
+    phase: str = ""
+    """The phase whose failure it reports."""
+    defects: t.Sequence[str] = ()
+    """The known defects that it shows."""
+    details: t.Sequence[str] = ()
+    """Lines of evidence, such as a stack."""
+    advice: str = ""
+    """The one next step. It introduces ``command``, if there is one. Together they are the default ``because``."""
+    command: str = ""
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "because", self.because or ": ".join(filter(None, (self.advice, self.command))))
+
+    @classmethod
+    def from_row(cls, row: FindingRow) -> Finding:
+        known = undeclared.finding(row)
+        return cls(**{one.name: known[one.name] for one in dataclasses.fields(cls) if one.name in known})
+
+    def row(self) -> FindingRow:
+        """Return the finding as results.json stores it."""
+        kept = {name: value for name, value in vars(self).items() if value or name in ("because", "families")}
+        return t.cast("FindingRow", {name: one if isinstance(one, str) else list(one) for name, one in kept.items()})
+
+
+Rule = t.Callable[["Evidence"], t.Iterator[Finding]]
+
+
+def about(*families: str, role: str = "") -> t.Callable[[Rule], Rule]:
+    """Declare the families and the role of those findings of a rule that have none of their own."""
+
+    def declare(rule: Rule) -> Rule:
+        @functools.wraps(rule)
+        def apply(evidence: Evidence) -> t.Iterator[Finding]:
+            for one in rule(evidence):
+                yield dataclasses.replace(one, families=one.families or families, role=one.role or role)
+
+        return apply
+
+    return declare
 
 
 def is_scheduler_test(phases: t.Iterable[t.Mapping[str, object]]) -> bool:
@@ -76,7 +134,9 @@ class Evidence:
         self.pulled_before = lookup(document, "run.settings.image_pull") == "before"
         self.scenario = text_at(document, "run.scenario") or "load"
         self.objectives = [entry["id"] for entry in rows_at(document, "judgement.objectives")]
-        self.missed = [entry["id"] for entry in rows_at(document, "judgement.objectives") if entry.get("failing")]
+        failing = [entry for entry in rows_at(document, "judgement.objectives") if entry.get("failing")]
+        self.missed = list(map(causes.objective, failing))
+        self.missed_families = set(map(causes.family, failing))
         self.unjudged = [
             entry for entry in rows_at(document, "judgement.objectives") if entry.get("verdict") == "not judged"
         ]

@@ -7,10 +7,15 @@
 from __future__ import annotations
 
 import copy
+import dataclasses
 import functools
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import FAILOVER, MANAGER_OUTAGE
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    FAILOVER,
+    IMITATED_WORKER,
+    MANAGER_OUTAGE,
+)
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, fault_proof
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -18,9 +23,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     text_at,
 )
 
-from .evidence import Evidence, Finding
-
-Rule = Callable[[Evidence], Iterator[Finding]]
+from .evidence import (
+    NOTICE,
+    Evidence,
+    Finding,
+    Rule,
+    about,
+)
 
 
 def _for_each_fault(rule: Rule) -> Rule:
@@ -36,22 +45,31 @@ def _for_each_fault(rule: Rule) -> Rule:
     return apply
 
 
+@about(role=NOTICE)
 def not_as_planned(evidence: Evidence) -> Iterator[Finding]:
     for one in fault_proof.failures(evidence.measurements):
         failure = text_at(one, "failure")
-        yield Finding("fault-not-as-planned", "problem", failure[0].upper() + failure[1:], text_at(one, "remedy"))
+        yield Finding(
+            "fault-not-as-planned", "problem", failure[0].upper() + failure[1:], advice=text_at(one, "remedy")
+        )
 
 
-def _stranded(evidence: Evidence) -> str:
-    """Return why workers went down after another manager took over, or "" if the run does not show that."""
+def _if_stranded(evidence: Evidence, finding: Finding) -> Finding:
+    """Add why workers went down after another manager took over, if the run shows that."""
     if not (evidence.get("failover.leader") and evidence.count("loss.down")):
-        return ""
+        return finding
     if evidence.count("hollow.limits.stranded_calls"):
-        return f"The hollow workers did not follow the new leader. {FAILOVER.imitation}"
-    return "" if "hollow" in evidence.marks or evidence.count("loss.ready_end") else FAILOVER.link
+        why = "The hollow workers did not follow the new leader"
+        details = [f"{why}, because they imitate {IMITATED_WORKER}."]
+        advice = f"If your build's worker follows it, add {FAILOVER.id} to warren_load_fixed."
+        return dataclasses.replace(finding, because=f"{why}. {FAILOVER.imitation}", details=details, advice=advice)
+    if "hollow" in evidence.marks or evidence.count("loss.ready_end"):
+        return finding
+    return dataclasses.replace(finding, because=FAILOVER.link, defects=[FAILOVER.id])
 
 
 @_for_each_fault
+@about("containers")
 def bystanders(evidence: Evidence) -> Iterator[Finding]:
     """Report the healthy containers that Warren stopped although the fault did not hit their workers."""
     count = evidence.count("loss.bystanders")
@@ -62,15 +80,21 @@ def bystanders(evidence: Evidence) -> Iterator[Finding]:
         stopped += f" (and {starting} still starting)"
     if not evidence.get("failover.imposed"):
         sentence = f"Warren stopped {stopped} on workers that the fault on {names} did not hit"
-        yield Finding("containers-bystanders", "problem", sentence, _stranded(evidence))
+        yield _if_stranded(
+            evidence, Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
+        )
         return
-    because = ""
+    sentence = f"After {names} came back, Warren stopped {stopped}"
+    found = Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
     if down := evidence.count("loss.down"):
-        workers = evidence.format_count("loss.workers", "worker")
-        because = f"It marked {down} of {workers} down after its own outage. {MANAGER_OUTAGE.link}"
-    yield Finding("containers-bystanders", "problem", f"After {names} came back, Warren stopped {stopped}", because)
+        why = f"It marked {down} of {evidence.format_count('loss.workers', 'worker')} down after its own outage."
+        found = dataclasses.replace(
+            found, because=f"{why} {MANAGER_OUTAGE.link}", details=[why], defects=[MANAGER_OUTAGE.id]
+        )
+    yield found
 
 
+@about("writes")
 def writes_kept(evidence: Evidence) -> Iterator[Finding]:
     for defect, text in (
         ("lost", "missing after the fault, although the create was acknowledged"),
@@ -90,9 +114,12 @@ def writes_kept(evidence: Evidence) -> Iterator[Finding]:
 
 
 @_for_each_fault
+@about("failover")
 def outages(evidence: Evidence) -> Iterator[Finding]:
     if evidence.get("probe.writes.recovered") is False:
-        yield Finding("writes-never-again", "problem", "Writes still failed when the polls ended")
+        yield Finding(
+            "writes-never-again", "problem", "Writes still failed when the polls ended", objective="writes-recovered"
+        )
     seconds = evidence.value("failover.write_outage")
     election = evidence.value("failover.election")
     if evidence.get("failover.imposed"):
@@ -113,10 +140,12 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
             "problem",
             f"The leadership had just moved when {evidence.get('failover.was')} was hit, so the fault missed the "
             "leader",
+            objective="wrong-target",
         )
 
 
 @_for_each_fault
+@about("failover")
 def unexpected_leader_changes(evidence: Evidence) -> Iterator[Finding]:
     """Warn about leader changes that the injected fault does not explain."""
     terms = evidence.table("probe.terms")
@@ -139,6 +168,7 @@ def unexpected_leader_changes(evidence: Evidence) -> Iterator[Finding]:
 
 
 @_for_each_fault
+@about("workers")
 def lost_workers(evidence: Evidence) -> Iterator[Finding]:
     """Report the workers and containers that a fault took down."""
     down, workers = evidence.count("loss.down"), evidence.format_count("loss.workers", "worker")
@@ -148,20 +178,18 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
     if down and evidence.value("loss.ready_end") == 0:
         replaced = evidence.count("loss.replaced")
         again = f", and {replaced} were rescheduled to workers that went down as well" if replaced else ""
-        yield Finding(
-            "workers-lost",
-            "problem",
+        sentence = (
             f"After the loss of {names} all {workers} went down, the first after "
             f"{detection} s, and none came back: {evidence.format_count('loss.missing', 'container')} did "
-            f"not run again{again}",
-            _stranded(evidence),
+            f"not run again{again}"
         )
+        yield _if_stranded(evidence, Finding("workers-lost", "problem", sentence, objective="replicas-missing"))
     elif down and evidence.get("failover.was"):
         if not evidence.get("failover.imposed"):
             sentence = (
                 f"After the loss of {names}, Warren marked {down} of {workers} down, the first after {detection} s"
             )
-            yield Finding("workers-down", "note", sentence, _stranded(evidence))
+            yield _if_stranded(evidence, Finding("workers-down", "note", sentence))
     elif down:
         one = len(hit) < 2
         again = f", and all {'its' if one else 'their'} replicas ran elsewhere " if restored is not None else ""
@@ -173,7 +201,7 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("workers-down", "note", f"{names} {when}{again}")
     if (missing := evidence.count("loss.missing")) and down and evidence.count("loss.ready_end"):
         sentence = f"{many(missing, 'container')} did not run again ({evidence.get('loss.why') or 'in time'})"
-        yield Finding("containers-missing", "problem", sentence)
+        yield Finding("containers-missing", "problem", sentence, objective="replicas-missing")
     if placed := evidence.count("loss.placed_on_lost"):
         yield Finding(
             "placed-on-lost",

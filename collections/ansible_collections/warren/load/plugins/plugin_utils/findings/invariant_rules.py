@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -24,13 +25,20 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from ansible_collections.warren.load.plugins.plugin_utils.results.rpcs import GENERATOR
 
 from . import fault_rules
-from .evidence import Evidence, Finding, format_counts
+from .evidence import (
+    CAUSE,
+    Evidence,
+    Finding,
+    about,
+    format_counts,
+)
 
 # The (median, tail) latencies in ms above which an RPC counts as slow. They match the latency objectives' limits.
 SLOW_READ, SLOW_WRITE = (100.0, 1000.0), (500.0, 2000.0)
 _RISES = {"goroutines": "goroutines", "open_files": "open files", "memory": "MB of memory"}
 
 
+@about("containers")
 def containers(evidence: Evidence) -> Iterator[Finding]:
     # If the wait did not end, its own message names the skipped nodes.
     if evidence.get("await.settled") is not False:
@@ -49,9 +57,16 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
         parts.append(f"Warren created {many(extra, 'container')} beyond the services' replicas")
     examples = texts_at(evidence.measurements, "invariants.examples.containers")
     if parts:
-        yield Finding("containers-changed", "problem", ", and ".join(parts), f"For example, {examples[0]}.")
+        yield Finding(
+            "containers-changed",
+            "problem",
+            ", and ".join(parts),
+            f"For example, {examples[0]}.",
+            objective="containers-stable",
+        )
 
 
+@about("containers")
 def not_stopped(evidence: Evidence) -> Iterator[Finding]:
     if count := evidence.count("retired.not_stopped"):
         yield Finding(
@@ -60,15 +75,29 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
             f"{count} of the {evidence.format_count('retired.observed', 'container')} that Warren retired still ran on "
             f"{some(list(evidence.counts('retired.nodes')), 2)} {evidence.read('retired.timeout')} s later",
             f"For example, {evidence.get('retired.example')}.",
+            objective="containers-stopped",
         )
 
 
+def lost_workers(evidence: Evidence) -> Iterator[Finding]:
+    if lost := texts_at(evidence.measurements, "workers.lost_names"):
+        sentence = f"Warren lost {folded(lost)}: ready at the start of the run, but not at its end"
+        yield Finding("workers-gone", "problem", sentence, families=["workers"], objective="workers-kept")
+
+
+@about("writes")
 def writes(evidence: Evidence) -> Iterator[Finding]:
     for kind, key, effect in (("create", "lost", "does not exist"), ("delete", "undeleted", "still existed")):
         if count := evidence.count(f"invariants.{kind}s_lost"):
             names = texts_at(evidence.measurements, f"invariants.examples.{key}")
             sentence = f"Warren acknowledged {many(count, kind)} without effect"
-            yield Finding(f"writes-{key}", "problem", sentence, f"For example, {names[0]} {effect}." if names else "")
+            yield Finding(
+                f"writes-{key}",
+                "problem",
+                sentence,
+                f"For example, {names[0]} {effect}." if names else "",
+                objective="writes-applied",
+            )
 
 
 def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
@@ -85,12 +114,21 @@ def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
                 {text.removeprefix(f"{method}: "): n for text, n in counts_at(row, "errors").items()}
             )
             sentence = f"{method} failed in {row['failed']} of {calls}{errors}"
-            yield Finding(f"rpc-refused-{method}", "problem" if row["refused"] else "note", sentence)
+            families = ("refusals", "cleanup", "leaks") if method == "DeleteService" else ("refusals",)
+            yield Finding(
+                f"rpc-refused-{method}",
+                "problem" if row["refused"] else "note",
+                sentence,
+                "",
+                families,
+                CAUSE,
+                "calls-refused",
+            )
         told = method in judged if own else method == "Heartbeat" and evidence.count("hollow.missed_deadlines")
         if not told and (slow := _describe_slow_latency(row, tail=not overloaded)):
             answered = many((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
             sentence = f"{method} took {slow} of {answered + caller if row['failed'] else calls}"
-            yield Finding(f"rpc-slow-{method}", "warning", sentence)
+            yield Finding(f"rpc-slow-{method}", "warning", sentence, families=("calls", "containers"))
 
 
 def _describe_slow_latency(row: Measurements, *, tail: bool) -> str:
@@ -121,9 +159,10 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
             if first is not None and last is not None:
                 when = " while the load was steady" if name == "memory" else " and kept them"
                 sentence = f"{row['name']} went from {number(first)} to {number(last)} {words}{when}"
-                yield Finding(f"rising-{name.replace('_', '-')}", "warning", sentence, because)
+                yield Finding(f"rising-{name.replace('_', '-')}", "warning", sentence, because, ("memory", "leaks"))
 
 
+@about("leaks")
 def _leaked_records(evidence: Evidence) -> Iterator[Finding]:
     failing = tree_at(evidence.measurements, "failing")
     if leaked := count_at(failing, "leaked"):
@@ -132,7 +171,7 @@ def _leaked_records(evidence: Evidence) -> Iterator[Finding]:
             f"Warren replaced {read(failing, 'replacements')} failing containers a minute, and {did} "
             f"{read(failing, 'leak_rate')} of their records a minute"
         )
-        yield Finding("failed-records", "problem", sentence, describe_reply_limit(failing))
+        yield Finding("failed-records", "problem", sentence, describe_reply_limit(failing), objective="failed-records")
     elif failing and not failing["ended"]:
         sentence = f"No container of the failing services ended in {read(failing, 'seconds')} s"
         yield Finding("nothing-failed", "warning", sentence, "Real workers need an image whose default command exits.")

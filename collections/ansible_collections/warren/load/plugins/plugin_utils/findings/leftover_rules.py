@@ -23,7 +23,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.record_fates import Fates, record_fates
 
-from .evidence import MAX_HOSTS_NAMED, Evidence, Finding
+from .evidence import (
+    CAUSE,
+    CLEANUP_COMMAND,
+    MAX_HOSTS_NAMED,
+    Evidence,
+    Finding,
+    about,
+)
 
 _LEAKED = {
     "heap": "more on its heap per service created and deleted",
@@ -33,7 +40,12 @@ _LEAKED = {
     "containers": "running for each service that was deleted",
     "containers_known": "in containerd for each service that was deleted",
 }
+_REMOVE = "If the cluster still runs, remove the leftovers"
 _WHY_DATABASE = "Leftover container records may explain the growth."
+
+
+def _defects(left: int, fates: Fates) -> list[str]:
+    return [RECORDS.id] if left > fates.marked + fates.forgotten else []
 
 
 def _why_left(left: int, fates: Fates) -> str:
@@ -51,19 +63,27 @@ def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
     if short := evidence.count("hold.short_looks"):
         least = evidence.read("hold.running_least")
         sentence = f"In {short} of {evidence.format_count('hold.looks', 'poll')}, some containers were not running"
-        yield Finding("load-short", "problem", f"{sentence}; at worst, only {least} % were running")
+        yield Finding(
+            "load-short",
+            "problem",
+            f"{sentence}; at worst, only {least} % were running",
+            families=("containers",),
+            objective="load-held",
+        )
     churn = evidence.get("hold.churn")
     if not isinstance(churn, dict):
         return
     left, deleted = churn["records_left"], churn["deleted"]
     if left:
+        fates = record_fates(evidence.measurements, "hold.churn")
         rest = f"; the run removed {churn['records_purged']}" if churn["purge"] else ", still on the cluster"
         yield Finding(
             "churn-records",
             "warning",
             f"{many(deleted, 'service')} that {'was' if deleted == 1 else 'were'} replaced left "
             f"{many(left, 'container record')} behind{rest}",
-            _why_left(left, record_fates(evidence.measurements, "hold.churn")),
+            _why_left(left, fates),
+            defects=_defects(left, fates),
         )
     if churn["late"]:
         cycles = evidence.format_count("hold.churn.cycles", "churn cycle")
@@ -71,9 +91,10 @@ def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("churn-late", "note", f"{sentence}: raise warren_load_churn_interval")
     if churn["slow"]:
         sentence = f"The containers of {many(int(require(churn, 'slow')), 'replaced service')} did not run within 60 s"
-        yield Finding("churn-slow", "warning", sentence)
+        yield Finding("churn-slow", "warning", sentence, families=("creates",))
 
 
+@about("leaks")
 def service_leaks(evidence: Evidence) -> Iterator[Finding]:
     """Report the records and resources that deleted services leaked."""
     churned, each = evidence.count("leaks.churned"), evidence.value("leaks.container_records")
@@ -90,6 +111,8 @@ def service_leaks(evidence: Evidence) -> Iterator[Finding]:
             f"{who} container records: {churned} services were deleted and {left} of their "
             f"records remained, {number(each)} per service{still}",
             _why_left(left, fates),
+            objective="leaked-records",
+            defects=_defects(left, fates),
         )
     elif each == 0:
         yield Finding("no-leaked-records", "note", f"{churned} deleted services left no container record behind")
@@ -100,11 +123,16 @@ def service_leaks(evidence: Evidence) -> Iterator[Finding]:
             span = f" ({read(figure, 'low')} to {read(figure, 'high')})" if figure["low"] != figure["high"] else ""
             sentence = f"{row['process']} keeps {read(figure, 'value')} {row['unit']}{span} {_LEAKED[what]}"
             because = _WHY_DATABASE if what == "database" and each else ""
-            yield Finding(f"leaked-{what.replace('_', '-')}", "warning", sentence, because)
+            yield Finding(
+                f"leaked-{what.replace('_', '-')}",
+                "warning",
+                sentence,
+                because,
+                objective=f"leaked-{what.removeprefix('open_')}",
+            )
         elif row.get("fills") and what in _LEAKED:
-            sentence = f"The {what.replace('_', ' ')} of {row['process']} fill up, which is not a leak"
-            if what in ("heap", "database"):
-                sentence = sentence.replace("fill up", "fills up")
+            verb = "fills" if what in ("heap", "database") else "fill"
+            sentence = f"The {what.replace('_', ' ')} of {row['process']} {verb} up, which is not a leak"
             yield Finding("fills-up", "note", sentence, "The growth slowed from round to round.")
     for sentence in texts_at(evidence.measurements, "leaks.unavailable"):
         yield Finding("leaks-unavailable", "warning", sentence)
@@ -121,6 +149,8 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             f"Warren left {many(running + stopped, 'container')} of the run on the hosts: {running} were running, "
             f"{stopped} had exited; {removed} {'was' if removed == 1 else 'were'} removed",
             FORGOTTEN_CONTAINERS.link,
+            ("cleanup", "containers"),
+            defects=[FORGOTTEN_CONTAINERS.id],
         )
     for row in evidence.table("containers.silent")[:MAX_HOSTS_NAMED]:
         lasted = "until the end of the run" if row["seconds"] is None else f"for {read(row, 'seconds')} s"
@@ -128,6 +158,9 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             f"containerd-silent-{row['host']}",
             "problem",
             f"containerd on {row['host']} did not answer {lasted}: {row['reason']}",
+            families=["containers"],
+            role=CAUSE,
+            objective="containerd-answers",
         )
     if cold := texts_at(evidence.measurements, "containers.cold"):
         yield Finding(
@@ -138,6 +171,7 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+@about("cleanup")
 def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.keep:
         services = evidence.count("create.created") + evidence.count("create.found")
@@ -150,7 +184,13 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         return
     left = evidence.count("cleanup.containers_left")
     if services := evidence.count("cleanup.services_left"):
-        yield Finding("services-left", "problem", f"{many(services, 'service')} of the run could not be deleted")
+        yield Finding(
+            "services-left",
+            "problem",
+            f"{many(services, 'service')} of the run could not be deleted",
+            advice=_REMOVE,
+            command=CLEANUP_COMMAND,
+        )
     stuck = evidence.count("cleanup.stuck")
     if stuck:
         yield Finding(
@@ -158,6 +198,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             "problem",
             f"{many(stuck, 'container record')} of the run could not be removed, and their node is gone",
             REMOVED_NODES.link,
+            defects=[REMOVED_NODES.id],
         )
     if left > stuck:
         why = "; ".join(texts_at(evidence.measurements, "cleanup.why_left"))
@@ -167,6 +208,9 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             f"{many(left - stuck, 'container record')} of the run {'was' if left - stuck == 1 else 'were'} left "
             f"because the cleanup ended early{f' ({why})' if why else ''}",
             "Run cleanup.yml to remove them.",
+            objective="no-leftover",
+            advice=_REMOVE,
+            command=CLEANUP_COMMAND,
         )
     orphans = evidence.count("cleanup.orphans_found")
     if orphans and not evidence.get("leaks"):

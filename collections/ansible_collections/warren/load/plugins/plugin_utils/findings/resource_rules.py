@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
-from ansible_collections.warren.load.plugins.module_utils.objectives.judging import SWITCHED_OFF
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, some
+from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     lookup,
@@ -19,14 +20,20 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
 )
 
-from .evidence import Evidence, Finding
+from .evidence import (
+    NOTICE,
+    PREMISE,
+    Evidence,
+    Finding,
+    about,
+)
 
 # Memory growth limits in MB/min, the same as in the objectives: BOUNDED for a normal run, PLATEAU for a soak test.
 BOUNDED, PLATEAU = 4.0, 1.0
-# The objectives that need every process, as id prefixes. Those of one kind of process start with that kind.
-_NEED_PROCESSES = ("process-stability", "memory-", "goroutines-plateau", "files-plateau", "leaked-")
+_NEED_PROCESSES = ("crash", "memory", "leaks", "cpu")  # families of objectives
 
 
+@about("crash")
 def crashes(evidence: Evidence) -> Iterator[Finding]:
     hit = {one.get("target") for one in evidence.table("faults.faults") if one.get("kind") in FATAL}
     for row in evidence.processes("managers", "workers"):
@@ -34,15 +41,31 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
             continue  # the process did not crash: an injected fault killed it
         stack = texts_at(row, "log.crash")
         because = f"{stack[0]}{', in ' if stack[1:] else ''}{', called by '.join(stack[1:])}." if stack else ""
+        details, advice = [*stack[:1], *start_crashes.frames(stack)], start_crashes.advice(stack)
         if row.get("restarts"):
             times = "once" if row["restarts"] == 1 else f"{row['restarts']} times"
             yield Finding(
-                "process-restarted", "problem", f"{row.get('name')} exited and was restarted {times}", because
+                "process-restarted",
+                "problem",
+                f"{row.get('name')} exited and was restarted {times}",
+                because,
+                objective="process-stability",
+                details=details,
+                advice=advice,
             )
         if row.get("ended"):
-            yield Finding("process-ended", "problem", f"{row.get('name')} exited during the run", because)
+            yield Finding(
+                "process-ended",
+                "problem",
+                f"{row.get('name')} exited during the run",
+                because,
+                objective="process-stability",
+                details=details,
+                advice=advice,
+            )
 
 
+@about("crash")
 def logs(evidence: Evidence) -> Iterator[Finding]:
     reason = "The manager tried to write while it was not the leader."
     explained = sum(count_at(row, "count") or 0 for row in evidence.table("failed_starts.reasons") if row["processes"])
@@ -66,6 +89,7 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+@about("memory")
 def memory(evidence: Evidence) -> Iterator[Finding]:
     reasons: dict[str, str] = {}
     for row in evidence.processes("managers", "workers"):
@@ -95,6 +119,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
             yield Finding("memory-unknown", "note", sentence, because)
 
 
+@about("memory", role=PREMISE)
 def mapped_files(evidence: Evidence) -> Iterator[Finding]:
     """Report a memory peak of a manager that consists mostly of mapped files, which no heap profile shows."""
     if row := evidence.manager_with_mapped_peak():
@@ -107,6 +132,7 @@ def mapped_files(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("memory-mapped", "problem", sentence, because)
 
 
+@about("memory")
 def measurement_memory_peak(evidence: Evidence) -> Iterator[Finding]:
     """Warn if the calls sent to measure latency or throughput may have caused the managers' memory peak."""
     phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
@@ -124,8 +150,8 @@ def measurement_memory_peak(evidence: Evidence) -> Iterator[Finding]:
         "measuring-was-the-load",
         "warning",
         f"The managers' peak of {number(most)} MB occurred during phase {phase}{asked}",
-        "The measurement calls may have caused the peak: lower warren_load_latency_rate to see how much memory the "
-        "services alone need.",
+        advice="The measurement calls may have caused the peak: lower warren_load_latency_rate to see how much memory "
+        "the services alone need.",
     )
 
 
@@ -154,15 +180,17 @@ def sampler_overhead(evidence: Evidence) -> Iterator[Finding]:
     yield Finding("sampler-cost", "warning", sentence, because)
 
 
+@about(role=NOTICE)
 def processes_not_found(evidence: Evidence) -> Iterator[Finding]:
     """Report the listed hosts on which Warren's process was not found, and the objectives that this cost."""
     rows = evidence.table("resources.not_found")
     if not rows:
         return
     names = [text_at(row, "name") for row in rows]
-    needs = (*_NEED_PROCESSES, *(f"{text_at(row, 'kind')}-{what}" for row in rows for what in ("memory", "cpu")))
-    lost = [one for one in evidence.unjudged if text_at(one, "id").startswith(needs) and "advisory" not in one]
-    labels = [text_at(one, "label") for one in lost if one.get("note") != SWITCHED_OFF]
+    kinds = {"manager", "worker"} - {row["kind"] for row in rows}
+    spared = [f"{kind}-{what}" for kind in kinds for what in ("memory", "cpu")] + ["failed-records"]
+    lost = [one for one in evidence.unjudged if causes.family(one) in _NEED_PROCESSES and one["id"] not in spared]
+    labels = [text_at(one, "label") for one in lost if not one.keys() & {"advisory", "disabled"}]
     why = text_at(rows[0], "why") if len(rows) == 1 else f"{names[0]}: {text_at(rows[0], 'why')}"
     yield Finding(
         "not-found-processes",

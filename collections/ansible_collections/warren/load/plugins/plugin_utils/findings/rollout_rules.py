@@ -17,9 +17,15 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.rollouts import rollouts
 
-from .evidence import Evidence, Finding, format_counts
+from .evidence import (
+    Evidence,
+    Finding,
+    about,
+    format_counts,
+)
 
 
+@about("rollout")
 def unconverged(evidence: Evidence) -> Iterator[Finding]:
     for key, one in rollouts(evidence.measurements).items():
         if not one["unconverged"]:
@@ -43,9 +49,11 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
             f"after {read(one, 'time')} s; {one['running']} replicas were available{replaced}, and "
             f"{one['desired']} were requested",
             because,
+            objective="update-finished" if "images" in one else "scale-converged",
         )
 
 
+@about("rollout")
 def downtime(evidence: Evidence) -> Iterator[Finding]:
     for key, one in rollouts(evidence.measurements).items():
         seen, possible = value_at(one, "services_down"), value_at(one, "services_down.high")
@@ -60,6 +68,8 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
                 f"The figures come from the leader's container records, polled at most {resolution} s apart. A "
                 "replica counts as available from when its worker reports it running until Warren marks it for "
                 f"shutdown.{known}",
+                objective="update-available" if known else "",
+                defects=[ROLLING_UPDATE.id] if known else [],
             )
         elif possible:
             yield Finding(
@@ -71,6 +81,7 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
             )
 
 
+@about("rollout")
 def not_stopped(evidence: Evidence) -> Iterator[Finding]:
     """Report what the records say. If the workers were observed, that only matters if the records are wrong."""
     if evidence.count("retired.not_stopped"):

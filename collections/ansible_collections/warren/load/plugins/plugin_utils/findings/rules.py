@@ -10,6 +10,8 @@ import dataclasses
 import typing as t
 from collections.abc import Callable, Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     require,
@@ -31,13 +33,17 @@ from . import (
     waste_rules,
     worker_limit_rules,
 )
-from .evidence import Evidence, Finding
+from .evidence import (
+    CLEANUP_COMMAND,
+    Evidence,
+    Finding,
+)
 
 SEVERITIES = ("problem", "warning", "note")
 """The severities, most serious first: a failure, a caveat about the numbers, and plain information."""
 
 LAST_PHASES = ("take-down", "lock")  # if one of these fails, nodes or a lock are left behind
-CLEANUP_ADVICE = "Once every host is reachable, remove what the run left: ansible-playbook warren.load.cleanup"
+CLEANUP_ADVICE = "Once every host is reachable, remove what the run left"
 
 
 def find(document: t.Mapping[str, object], real_workers_command: str = "") -> list[Finding]:
@@ -58,9 +64,20 @@ def phases_failed(evidence: Evidence) -> Iterator[Finding]:
     for phase in evidence.phases:
         if phase.get("status") == "failed":
             reason = " ".join(str(phase.get("error") or "no reason was given").split())
-            name = phase.get("name")
-            remedy = CLEANUP_ADVICE if name in LAST_PHASES else ""
-            yield Finding(f"phase-failed-{name}", "problem", f"The phase {name} failed: {reason}", remedy)
+            name, family = str(phase.get("name")), causes.phase_family(phase)
+            gave_up = family == "containers" and evidence.get("await.settled") is False
+            no_join = name == "bring-up" and evidence.count("manager_starts.failed_joins")
+            yield Finding(
+                f"phase-failed-{name}",
+                "problem",
+                f"The phase {name} failed: {reason}",
+                families=[family] if family else [],
+                objective="containers-running" if gave_up else "",
+                phase=name,
+                defects=[MANAGER_JOIN.id] if no_join else [],
+                advice=CLEANUP_ADVICE if name in LAST_PHASES else "",
+                command=CLEANUP_COMMAND if name in LAST_PHASES else "",
+            )
 
 
 def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
@@ -100,6 +117,7 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     unreadable_records,
     resource_rules.processes_not_found,
     invariant_rules.writes,
+    invariant_rules.lost_workers,
     invariant_rules.containers,
     invariant_rules.not_stopped,
     invariant_rules.failed_or_slow_rpcs,

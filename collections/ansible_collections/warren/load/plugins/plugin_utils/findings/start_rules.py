@@ -8,12 +8,18 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DATA_FOLDER, SEEN, START_PANIC
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, text_at, texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
-from .evidence import Evidence, Finding
+from .evidence import (
+    CAUSE,
+    Evidence,
+    Finding,
+    about,
+)
 
 HEADLINE, REASON = "starts-failed", "start-reason"  # the ids of the findings
 _COMMANDS = {"file": "sudo cat {}", "journal": "sudo journalctl -u {}", "docker": "sudo docker logs {} 2>&1"}
@@ -23,13 +29,21 @@ _NOT_KEPT = {"terminal": "the terminal {}", "pipe": "a pipe", "discarded": "/dev
 _ANY_LOG = "sudo sh -c 'journalctl -q {}; grep -D skip . /proc/{}/fd/1'"
 
 
+@about("crash")
 def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
     for crash in start_crashes.distinct(evidence.measurements):
         yield Finding(
-            start_crashes.FINDING, "problem", start_crashes.title(crash), ", ".join(start_crashes.evidence(crash))
+            start_crashes.FINDING,
+            "problem",
+            start_crashes.title(crash),
+            ", ".join(start_crashes.evidence(crash)),
+            defects=[START_PANIC.id] * crash["known"],
+            details=start_crashes.evidence(crash),
+            advice=start_crashes.advice(crash["stack"]) or f"Read the log of {crash['node']}.",
         )
 
 
+@about("containers", "workers", "rollout")
 def failed_starts(evidence: Evidence) -> Iterator[Finding]:
     if not evidence.get("failed_starts"):
         return
@@ -37,27 +51,45 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
     if is_cause:
         started, expected = (evidence.count(f"failed_starts.{name}") for name in ("started", "expected"))
         after = f", after {evidence.format_count('failed_starts.attempts', 'failed attempt')}" * (started >= expected)
-        yield Finding(HEADLINE, "problem", f"{started} of {many(expected, 'container')} started{after}")
+        missed = "containers-running" if "containers-running" in evidence.missed else "containers-stable"
+        yield Finding(
+            HEADLINE,
+            "problem",
+            f"{started} of {many(expected, 'container')} started{after}",
+            objective=missed,
+        )
     reasons = evidence.table("failed_starts.reasons")
+    remedy = "Remove the cause of this error on the worker's host, and run again."
+    if evidence.get(f"defects.{DATA_FOLDER.id}.state") == SEEN:
+        remedy = f"Start Warren with an absolute path for --data-dir. {DATA_FOLDER.link}"
     for row in reasons:
         who = f"{some(names, 2)} logged" if (names := texts_at(row, "processes")) else "Warren recorded"
         times = "once" if row["count"] == 1 else f"{row['count']} times"
-        yield Finding(REASON, "problem" if evidence.missed else "warning", f"{who} {times}: {row['text']}")
+        severity, sentence = "problem" if evidence.missed else "warning", f"{who} {times}: {row['text']}"
+        yield Finding(REASON, severity, sentence, role=CAUSE if is_cause else "", advice=remedy if is_cause else "")
     if is_cause and not reasons:
         nodes = some(list(evidence.counts("failed_starts.nodes")), 2)
         failed = f"{evidence.format_count('failed_starts.attempts', 'attempt')} failed on {nodes}"
-        why, advice = _where_to_look(next(iter(evidence.table("failed_starts.logs")), {}))
-        yield Finding(REASON, "problem", f"{failed}. Warren's API gives no reason, and {why}", advice)
+        why, advice, command = _where_to_look(next(iter(evidence.table("failed_starts.logs")), {}))
+        yield Finding(
+            REASON,
+            "problem",
+            f"{failed}. Warren's API gives no reason, and {why}",
+            role=CAUSE,
+            advice=advice,
+            command=command,
+        )
 
 
-def _where_to_look(log: Measurements) -> tuple[str, str]:
-    """Return why a worker's log gave no reason, and how the user can see that log."""
+def _where_to_look(log: Measurements) -> tuple[str, str, str]:
+    """Return why a worker's log gave no reason, and the advice and the command that show that log."""
     name, output, place = (text_at(log, key) for key in ("name", "output", "place"))
     if output in _NOT_KEPT:
         first = "Start" if output == "discarded" else "Look for the reason there. Or start"
         return (
             f"the output of {name} goes to {_NOT_KEPT[output].format(place)}, where this run cannot read it",
-            f"{first} Warren with its output in a file, and run again: sudo warren ... >warren.log 2>&1",
+            f"{first} Warren with its output in a file, and run again",
+            "sudo warren ... >warren.log 2>&1",
         )
     if output in _COMMANDS:
         command = _COMMANDS[output].format(shlex.quote(place))
@@ -67,6 +99,6 @@ def _where_to_look(log: Measurements) -> tuple[str, str]:
         command = _ANY_LOG.format("_COMM=warren", "$(pgrep -xn warren)")
     command += " | less +G" if log.get("read") else f" | {_FILTER}"
     if not log:
-        return "this run could read no worker's log", f"Look at Warren's terminal, or run this on its host: {command}"
+        return "this run could read no worker's log", "Look at Warren's terminal, or run this on its host", command
     why = f"none was recognised in the log of {name}" if log["read"] else f"the log of {name} could not be read"
-    return why, f"To see the log, run this on {log['host']}: {command}"
+    return why, f"To see the log, run this on {log['host']}", command

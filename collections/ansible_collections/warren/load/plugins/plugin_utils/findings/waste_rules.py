@@ -19,12 +19,18 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 from . import cause_rules
-from .evidence import Evidence, Finding
+from .evidence import (
+    NOTICE,
+    Evidence,
+    Finding,
+    about,
+)
 
 # The second of each pair says nothing new after the first.
 _IMPLIED = (("idle_cpu", "cpu"), ("folder_growth", "written"), ("log", "written"))
 
 
+@about(role=NOTICE)
 def waste(evidence: Evidence) -> Iterator[Finding]:
     """Report each kind of waste once, for the process that has the most of it."""
     worst = {
@@ -57,8 +63,10 @@ def _cpu(one: Measurements, evidence: Evidence) -> Iterator[Finding]:
     busy = [site for site in sites if 100 * cause_rules.amount(site) >= require(one, "used") / 4]
     if site := max(busy, key=cause_rules.amount, default=None):
         sentence += f". {require(site, 'share'):.0f} % of its CPU time is spent in {cause_rules.where(site)}"
-    advice = cause_rules.profile_view_advice(site) if site else "To find the function, run with -e profile=true."
-    yield Finding("waste-cpu", "warning", sentence, advice)
+    advice, command = (
+        cause_rules.profile_view_advice(site) if site else ("To find the function, run with -e profile=true.", "")
+    )
+    yield Finding("waste-cpu", "warning", sentence, advice=advice, command=command)
 
 
 def _work(one: Measurements) -> str:

@@ -18,27 +18,40 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
-from .evidence import Evidence, Finding
+from .evidence import (
+    CAUSE,
+    Evidence,
+    Finding,
+)
 
 
 class _Limit(t.NamedTuple):
-    """A defect, the id prefixes of the objectives that it can fail, and their families (objectives/causes.py)."""
+    """A defect, the objectives that it can fail, and their families (objectives/causes.py)."""
 
     defect: Defect
     objectives: tuple[str, ...]
-    families: str
+    families: tuple[str, ...]
 
 
 _REPLY_SIZE = _Limit(
     REPLY_SIZE,
-    ("containers-running", "load-held", "replicas-", "scale-converged", "update-finished", "start-p99", "capacity-"),
-    "containers+workers+rollout+capacity",
+    (
+        "containers-running",
+        "load-held",
+        "replicas-missing",
+        "replicas-restored",
+        "scale-converged",
+        "update-finished",
+        "start-p99",
+        *(f"capacity-{name}" for name in ("found", "nodes", "services", "containers")),
+    ),
+    ("containers", "workers", "rollout", "capacity"),
 )
-_STOP_REPORTS = _Limit(STOP_REPORTS, ("failed-records", "leaked-records", "leaked-database"), "leaks")
+_STOP_REPORTS = _Limit(STOP_REPORTS, ("failed-records", "leaked-records", "leaked-database"), ("leaks",))
 _RECONNECT = _Limit(
     RECONNECT,
-    ("containers-running", "containers-stable", "load-held", "replicas-", "workers-back"),
-    "containers+workers",
+    ("containers-running", "containers-stable", "load-held", "replicas-missing", "replicas-restored", "workers-back"),
+    ("containers", "workers"),
 )
 
 
@@ -63,7 +76,7 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
     by_warren = any(map(evidence.count, ("retired.not_stopped", "settle.fates.removed", "hold.churn.fates.removed")))
     if by_warren and (kept := evidence.count("hollow.limits.kept_without_record")):
         sentence = f"Hollow workers went on running {many(kept, 'container')} that Warren no longer listed"
-        yield _finding(evidence, _Limit(ORPHANS, (), ""), sentence)
+        yield _finding(evidence, _Limit(ORPHANS, (), ()), sentence)
     if slow := evidence.count("hollow.limits.slow_reconnects"):
         waited = evidence.count("hollow.limits.seconds_waited") / slow / evidence.clock_factor
         yield _finding(
@@ -74,9 +87,10 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _finding(evidence: Evidence, limit: _Limit, sentence: str) -> Finding:
-    because = limit.defect.imitation
+    advice = limit.defect.imitation
     if command := evidence.real_workers_command:
-        because += f" To confirm it, repeat the run on hosts with real workers (docs/hosts.md): {command}"
-    if not any(str(name).startswith(limit.objectives) for name in evidence.missed):
-        return Finding(f"worker-limit-{limit.defect.id}", "warning", sentence, because)
-    return Finding(f"cause-{limit.families}-{limit.defect.id}", "problem", sentence, because)
+        advice += " To confirm it, repeat the run on hosts with real workers (docs/hosts.md)"
+    if set(limit.objectives).isdisjoint(evidence.missed):
+        return Finding(f"worker-limit-{limit.defect.id}", "warning", sentence, advice=advice, command=command)
+    name = f"cause-{'+'.join(limit.families)}-{limit.defect.id}"
+    return Finding(name, "problem", sentence, "", limit.families, CAUSE, advice=advice, command=command)

@@ -13,6 +13,7 @@ import itertools
 import shlex
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.undeclared import advice_and_command
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
     WIDTH,
@@ -20,21 +21,22 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
     clean,
     pad,
     width,
-    wrap_with_command,
+    with_command,
+    wrap,
     wrapped,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._phases import await_containers
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .content import content
-from .wording import FINDING_SIGNS, MARK_SENTENCES
+from .wording import FINDING_SIGNS, MARK_SENTENCES, SIGNS
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
 
-    from .model import Objective, Report
+    from .model import Objective, Problem, Report
 
 MOST_TICKS = await_containers.MAX_TICKS_SHOWN
 MAX_TABLE_WIDTH = 80  # maximum width of a table, in columns
@@ -72,6 +74,7 @@ def report_lines(report: Report, path: str = "", label: str = "Report:") -> list
     rule: Line = [("━" * WIDTH, "title")]
     blocks = [
         _caveats(report),
+        *map(problem_lines, report.problems),
         *map(section_lines, (*report.sections, *report.figures)),
         *(block(report) for block in _BLOCKS),
         _command(report.command),
@@ -90,6 +93,16 @@ def _caveats(report: Report) -> Iterator[Line]:
         if trust.incomplete:
             yield from [[]] if trust.marks else []
             yield from wrapped(f"INCOMPLETE: {trust.incomplete}.", "  ", style="error")
+
+
+def problem_lines(problem: Problem, columns: int = WIDTH, most: int | None = None) -> Iterator[Line]:
+    """Yield the block of a problem, with at ``most`` so many pieces of evidence."""
+    yield from with_command(problem.title, "", f"{SIGNS[problem.verdict]} ", columns, problem.verdict)
+    texts = [("    ", text) for text in problem.stack] + [("  - ", text) for text in problem.evidence[:most]]
+    for lead, text in (*texts, *(("  ", text) for text in problem.effects)):
+        yield from ([(line, "")] for line in wrap(text, columns, lead, "    "))
+    if problem.advice:
+        yield from with_command(problem.advice, problem.command, "  Next: ", columns)
 
 
 def figure_lines(document: Results) -> list[Line]:
@@ -218,31 +231,30 @@ def _objectives(report: Report) -> Iterator[Line]:
 
 
 def _advice(report: Report) -> Iterator[Line]:
-    """Yield the advice for each missed objective. Objectives with the same advice are listed together."""
+    """Yield the advice that no problem gave. Missed objectives with the same advice are listed together."""
     shared: dict[tuple[str, ...], list[Objective]] = {}
     for row in report.objectives:
-        if row.advice:
-            shared.setdefault(row.advice, []).append(row)
+        if advice := tuple(line for line in row.advice if all(line != one.advice for one in report.problems)):
+            shared.setdefault(advice, []).append(row)
     if shared:
         yield [("What to look at:", "")]
     sides = {"below": "above target", "above": "below target", "equal": "off target"}
     for advice, rows in shared.items():
         yield from wrapped(f"{', '.join(row.label for row in rows)} {sides[rows[0].direction]}:", "  ")
         for line in advice:
-            yield from ([(part, "")] for part in wrap_with_command(line, WIDTH, "    - "))
+            yield from with_command(*advice_and_command(line), "    - ")
 
 
 def _findings(report: Report) -> Iterator[Line]:
     if report.findings:
         yield [("Findings:", "")]
-    because = ""
-    for finding in report.findings:
-        if because not in ("", finding.because):
-            yield from ([(line, "dim")] for line in wrap_with_command(because, WIDTH, "    "))
-        because = f"{finding.because} {finding.offer}: {finding.command}" if finding.command else finding.because
-        yield from wrapped(finding.sentence, f"  {FINDING_SIGNS.get(finding.severity, '-')} ", style=finding.severity)
-    if because:
-        yield from ([(line, "dim")] for line in wrap_with_command(because, WIDTH, "    "))
+    for (because, command), alike in itertools.groupby(
+        report.findings, lambda one: (one.advice if one.command else one.because, one.command)
+    ):
+        for one in alike:
+            yield from wrapped(one.sentence, f"  {FINDING_SIGNS.get(one.severity, '-')} ", style=one.severity)
+        if because:
+            yield from with_command(because, command, "    ", style="dim")
 
 
 def _environment(report: Report) -> Iterator[Line]:

@@ -8,23 +8,34 @@ from __future__ import annotations
 
 import dataclasses
 import datetime
+import shlex
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.objectives import undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import many, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import MAX_HOSTS_NAMED
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
+    BUSY,
+    CLEANUP_COMMAND,
+    HARDWARE,
+    MAX_HOSTS_NAMED,
+    NOTICE,
+    PROFILES,
+    Finding,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, rows_at
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import AnatomyRow, FindingRow, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, require, rows_at, texts_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import AnatomyRow, Results
 
-from . import nodes, wording
+from . import known_defects, nodes, wording
 from .command import command
-from .model import Finding, Objective, Problem, Report, Trust
-from .problems import deciding_limit, problems
-from .sections import sections
+from .model import Objective, Problem, Report, Trust
+from .problem_text import busy_host
+from .problems import problems, verdict_reason
+from .sections import load_started, sections
 
 __all__ = ["Fact", "Finding", "Note", "Objective", "Problem", "Report", "Section", "Table", "Trust", "content"]
 
@@ -33,10 +44,16 @@ def content(document: Results) -> Report:
     """Return the report of a run."""
     run, judgement = document["run"], document["judgement"]
     findings = tuple(_findings(document))
-    headline, sentence = wording.verdict_parts(document)
+    found = problems(document, findings)
+    headline, reason = wording.verdict_parts(document)
+    if own_reason := verdict_reason(document, found):
+        reason = wording.sentence(own_reason)
+    elif judgement["verdict"] != "pass":
+        reason = wording.sentence(reason, capital=True)
     figures, standalone = sections(document), standalone_phase(document)
     own = [section for section in figures if standalone and section.id in standalone.sections]
     started = str(run.get("started") or "")
+    simulated = lookup(document, "environment.program.simulator")
     return Report(
         title="Warren load test",
         terminal_title="Warren Load Test Results",
@@ -50,21 +67,28 @@ def content(document: Results) -> Report:
         verdict=judgement["verdict"],
         green=bool(judgement.get("green")),
         headline=headline,
-        sentence=sentence,
+        sentence=reason,
         trust=_trust(document),
-        problems=problems(document, findings),
+        problems=found,
+        warnings=_warnings(findings, found),
+        defects=list(known_defects.sentences(document)),
+        loaded=load_started(document),
         objectives=tuple(_objective(entry) for entry in judgement["objectives"]),
         findings=findings,
         figures=figures,
         anatomy=_start_stages_table(document.get("anatomy") or []),
         slowest=_slowest_calls_table(rows_at(document["measurements"], "latency.slowest")),
         environment=tuple(
-            Fact(name, text, "mark" if name == "Program" and text.startswith("the simulator") else "")
-            for name, text in wording.environment_facts(document)
+            Fact(name, text, "mark" if simulated and not place else "")
+            for place, (name, text) in enumerate(wording.environment_facts(document))
         ),
         command=command(run),
         command_recorded=bool(run.get("command")),
     )
+
+
+def run_problems(document: Results) -> tuple[Problem, ...]:
+    return problems(document, tuple(_findings(document)))
 
 
 def _subject(document: Results, *, sized: bool) -> str:
@@ -93,13 +117,16 @@ def _trust(document: Results) -> Trust:
 
 def _findings(document: Results) -> t.Iterator[Finding]:
     """Yield the findings. Of those that repeat, as for each of many workers, only the first few are listed."""
-    found = [_finding(one) for one in document["findings"]]
+    found = [Finding.from_row(one) for one in document["findings"]]
     totals, seen = Counter((one.id, one.severity) for one in found), Counter[tuple[str, str]]()
     for one in found:
         kind = one.id, one.severity
         seen[kind] += 1
         if one.id == "placement" and (offered := nodes.offer(document)):
-            yield dataclasses.replace(one, offer="To load every node", command=offered)
+            yield dataclasses.replace(one, advice="To load every node", command=offered)
+        elif one.command == CLEANUP_COMMAND:
+            inventories = (f" -i {shlex.quote(name)}" for name in texts_at(document, "run.command.inventory"))
+            yield dataclasses.replace(one, command=one.command + "".join(inventories))
         elif seen[kind] < MAX_HOSTS_NAMED or totals[kind] == MAX_HOSTS_NAMED or one.id == "given":
             yield one
         elif seen[kind] == MAX_HOSTS_NAMED:
@@ -107,17 +134,27 @@ def _findings(document: Results) -> t.Iterator[Finding]:
             yield dataclasses.replace(one, sentence=f"{one.sentence} {more}")
 
 
-def _finding(one: FindingRow) -> Finding:
-    name = str(one.get("id"))
-    # The "shared-host" finding needs no action, because the report already lists it as a caveat.
-    # Findings that the caller supplied (id "given") always need action, because they may report a lost file.
-    needs_action = (one["severity"] != "note" and name != "shared-host") or name == "given"
-    return Finding(name, one["severity"], one["sentence"], one["because"], needs_action)
+def _warnings(findings: t.Sequence[Finding], found: t.Sequence[Problem]) -> list[Finding]:
+    covered, busy = [one for problem in found for one in problem.findings], busy_host(findings)
+    # The report lists a shared host as a caveat. The notes that the caller gave may report a lost file.
+    wanted = [
+        one
+        for one in findings
+        if (one.severity != "note" or one.id == "given") and one.id != "shared-host" and one not in covered
+        if one.role != BUSY or one is busy
+    ]
+    # A profile is evidence for another warning, such as one about growth, and no warning by itself.
+    told = {family for one in wanted if not (found or one.role) for family in one.families}
+    wanted = [one for one in wanted if one.role not in PROFILES or told.intersection(one.families)]
+    return sorted(wanted, key=lambda one: (one.role not in (NOTICE, HARDWARE), one.role == BUSY))
 
 
 def _objective(entry: Judgement) -> Objective:
     verdict, advisory = entry["verdict"], entry.get("advisory") or "not judged"
-    interval = " to ".join("–" if end is None else number(end) for end in (entry.get("low"), entry.get("high")))
+    limit, whole = entry.get("limit"), round(entry.get("value") or 0)
+    rounded = entry["unit"] == "MB" and whole >= 10 and whole not in entry["limits"].values()
+    basis = ", ".join(undeclared.basis(entry).values())
+    unproven = bool(entry.get("required") or entry.get("incomplete"))
     return Objective(
         id=entry["id"],
         label=entry["label"],
@@ -128,9 +165,8 @@ def _objective(entry: Judgement) -> Objective:
         sign=wording.SIGNS.get(verdict, "–"),
         level=entry["level"] or "",
         value=wording.value_text(entry),
-        # Omit the confidence interval if the objective requires an exact value, because the verdict does not use it.
-        interval=interval if f"({interval}" in wording.uncertainty_text(entry) else "",
-        limit=deciding_limit(entry),
+        interval=wording.interval_text(entry),
+        limit="" if limit is None else wording.limit_text(entry | {"limits": {"deciding": limit}}, "deciding"),
         target=wording.limit_text(entry, "target"),
         acceptable=wording.limit_text(entry, "acceptable"),
         detail=wording.uncertainty_text(entry),
@@ -139,7 +175,10 @@ def _objective(entry: Judgement) -> Objective:
         marks=tuple(wording.objective_caveats(entry)),
         direction=entry["direction"],
         advice=tuple(entry["advice"]),
-        weak_basis=wording.weak_basis(entry),
+        brief_value=f"{whole} MB" if rounded and not entry.get("at_least") else wording.value_text(entry),
+        remark=wording.remark(entry),
+        evidence="; ".join(filter(None, (basis, wording.judged_by(entry), entry["note"]))),
+        listed={"pass": not undeclared.is_folded(entry), "not judged": unproven}.get(verdict, True),
     )
 
 

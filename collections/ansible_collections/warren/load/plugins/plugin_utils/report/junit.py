@@ -14,6 +14,7 @@ across runs.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import datetime
 import os
@@ -26,14 +27,18 @@ from pathlib import Path
 
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-from .model import Case, Suite
-from .wording import audit_text
+from .banner import problem_lines
+from .banner import render as render_lines
+from .content import run_problems
+from .model import Case, Problem, Suite
+from .wording import audit_text, sentence
 
 __all__ = [
     "ATTACHED",
@@ -215,7 +220,10 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
     if crashes := start_crashes.distinct(document["measurements"]):
         stacks = "\n\n".join(map(start_crashes.text, crashes))
         cases.insert(0, Case(PHASES, "start-up", "error", 0.0, "crash", start_crashes.title(crashes[0]), stacks))
-    objectives = [objective_case(entry) for entry in judgement["objectives"]]
+    blocks: dict[str, Problem] = {}
+    with contextlib.suppress(KeyError):  # incomplete results must still give CI their verdicts
+        blocks = {name: problem for problem in run_problems(document) for name in problem.objectives}
+    objectives = [objective_case(entry, blocks.get(entry["id"])) for entry in judgement["objectives"]]
     judge = Case(PHASES, "judge")
     red = any(case.state in RED for case in (*cases, *objectives))
     if all("defect" in one for one in judgement["objectives"]) or not (red or judgement["green"]):
@@ -251,7 +259,7 @@ def _attach_report(cases: t.Sequence[Case]) -> t.Sequence[Case]:
     ]
 
 
-def objective_case(judgement: Judgement) -> Case:
+def objective_case(judgement: Judgement, problem: Problem | None = None) -> Case:
     """Return the JUnit test case of a judged objective. Its name omits values, so it is stable across runs."""
     verdict = str(judgement.get("verdict"))
     state = _STATE_OF_VERDICT.get(verdict, "error")
@@ -280,7 +288,13 @@ def objective_case(judgement: Judgement) -> Case:
     lines += [f"verdict    {verdict}", f"source     {judgement.get('source')}"]
     if judgement.get("marks"):
         lines.append(f"marks      {', '.join(judgement['marks'])}")
-    lines += [f"- {advice}" for advice in judgement.get("advice") or []]
+    if problem and state in RED:
+        leads = problem.objectives[0] == judgement["id"]
+        message = problem.title if leads else f"{miss_text(judgement)}. It shares its cause with this: {problem.title}"
+        message = message if state == "failure" else f"{verdict}: {message} {sentence(note, capital=True)}"
+        lines = [render_lines(list(problem_lines(problem))), "", *lines]
+    else:
+        lines += [f"- {advice}" for advice in judgement.get("advice") or []]
     text = "\n".join(lines)
     return Case(
         classname=OBJECTIVES,

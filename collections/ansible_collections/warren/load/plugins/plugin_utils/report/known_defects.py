@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ABSENT, NOT_TESTED, SEEN
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ABSENT, MANUAL, NOT_TESTED, SEEN
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, fact
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, texts_at, tree_at
 
@@ -16,15 +16,34 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-MAIN_FACTS = ("Seen", "Absent", "Keep Them Out", "Listed, but Not Tested")
+
+def _by_state(document: Results) -> tuple[list[str], list[str], list[str]]:
+    """Return the defects that were seen, those that were absent, and the listed ones that were not tested."""
+    rows = tree_at(document, "measurements.defects")
+    seen, absent, untested = (
+        [name for name, row in rows.items() if text_at(row, "state") == state] for state in (SEEN, ABSENT, NOT_TESTED)
+    )
+    return seen, absent, [name for name in untested if name in texts_at(document, "run.fixed")]
+
+
+def sentences(document: Results) -> Iterator[tuple[str, str]]:
+    """Yield the summary's lines. A listed defect that was seen is left out, because it is a problem."""
+    (seen, absent, skipped), fixed = _by_state(document), texts_at(document, "run.fixed")
+    if others := [name for name in seen if name not in fixed]:
+        lead = "Known defects seen" if others == seen else "Other known defects seen"
+        yield f"{lead}: {', '.join(others)} ({MANUAL}).", ""
+    if kept := [name for name in absent if name in fixed]:
+        yield f"Listed as fixed, and absent: {', '.join(kept)}.", ""
+    if skipped:
+        yield f"Listed as fixed, but not tested by this run: {', '.join(skipped)}.", ""
+    if new := [name for name in absent if name not in fixed]:
+        listing = f"-e warren_load_fixed={','.join([*fixed, *new])}"
+        yield f"Known defects absent: {', '.join(new)}. To fail a run in which one returns, add", listing
 
 
 def section(document: Results) -> Iterator[Entry]:
     rows, fixed = tree_at(document, "measurements.defects"), texts_at(document, "run.fixed")
-    seen, absent, untested = (
-        [name for name, row in rows.items() if text_at(row, "state") == state] for state in (SEEN, ABSENT, NOT_TESTED)
-    )
-    skipped = [name for name in untested if name in fixed]
+    seen, absent, skipped = _by_state(document)
     if not (seen or absent or skipped):
         return
     yield "Known Defects"

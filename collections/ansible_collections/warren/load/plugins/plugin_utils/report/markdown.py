@@ -18,8 +18,9 @@ from .content import content
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
+    from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Finding
 
-    from .model import Finding, Objective, Problem, Report
+    from .model import Objective, Problem, Report
 
 LIMIT = 60_000  # maximum report length in characters; GitHub allows 65536 in a comment
 MOST_FINDINGS = 15
@@ -97,6 +98,11 @@ def _fenced(text: str, language: str) -> list[str]:
     return [f"```{language}", re.sub(r"`{3,}", "", text), "```", ""]
 
 
+def _nested(text: str, language: str) -> list[str]:
+    """Return a code block inside a list item."""
+    return [f"  {line}" for line in _fenced(text[:_MAX_COMMAND], language) if line]
+
+
 def _row(cells: t.Iterable[str | Note], *, bold: bool = False) -> str:
     texts = (escaped(cell, 200) for cell in cells)
     return f"| {' | '.join(f'**{text}**' if text and bold else text for text in texts)} |"
@@ -127,12 +133,12 @@ def _problems(problems: t.Sequence[Problem]) -> list[str]:
     lines = []
     for problem in problems[:MOST_PROBLEMS]:
         lines.append(f"- {_VERDICT_SIGNS[problem.verdict]} **{escaped(problem.title)}**")
-        parts = {
-            "With it": "; ".join(problem.symptoms),
-            "Evidence": " ".join(problem.evidence),
-            "Try next": " ".join(problem.next_steps),
-        }
-        lines += [f"  - {name}: {escaped(text)}" for name, text in parts.items() if text]
+        if problem.stack:
+            lines += _nested("\n  ".join(map(clean, problem.stack)), "text")
+        texts = [*problem.evidence[:MOST_PROBLEMS], *problem.effects]
+        texts += [f"Next: {problem.advice}{':' * bool(problem.command)}"] if problem.advice else []
+        lines += [f"  - {escaped(text)}" for text in texts]
+        lines += _nested(clean(problem.command), "sh") if problem.command else []
     return ["**What went wrong**", "", *lines, ""] if lines else []
 
 
@@ -155,9 +161,9 @@ def _findings(findings: t.Sequence[Finding]) -> list[str]:
     lines = ["**Findings**", ""]
     for one in findings[:MOST_FINDINGS]:
         lines.append(f"- {_SEVERITY_SIGNS.get(one.severity, '-')} {escaped(one.sentence)}")
-        if one.command:
-            lines[-1] += f" {one.offer}:"
-            lines += [f"  {line}" for line in _fenced(clean(one.command)[:_MAX_COMMAND], "sh") if line]
+        if one.id == "placement" and one.command:
+            lines[-1] += f" {escaped(one.advice)}:"
+            lines += _nested(clean(one.command), "sh")
     if len(findings) > MOST_FINDINGS:
         lines.append(f"- and {len(findings) - MOST_FINDINGS} more in report.txt")
     return [*lines, ""]

@@ -13,6 +13,7 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart, Fact, Note, Section, Table
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Finding
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,34 +42,36 @@ class Objective:
     marks: tuple[str, ...]
     direction: str
     advice: tuple[str, ...]
-    weak_basis: str = ""
-    """What the verdict rests on, if that is very few samples or the largest one."""
-
-
-@dataclasses.dataclass(frozen=True)
-class Finding:
-    id: str
-    severity: str
-    sentence: str
-    because: str
-    needs_action: bool
-    offer: str = ""
-    """What ``command`` would do, such as ``To load every node``."""
-    command: str = ""
+    brief_value: str = ""
+    """The value in the summary, which gives memory in whole MB throughout."""
+    remark: str = ""
+    """What the summary says after the limit."""
+    evidence: str = ""
+    """What the value and the verdict rest on."""
+    listed: bool = True
+    """Whether the summary gives it a line of its own."""
 
 
 @dataclasses.dataclass(frozen=True)
 class Problem:
-    """One reason why a run did not pass."""
+    """One cause of a run's verdict. Every format shows its parts in this order."""
 
-    title: str
     verdict: str
-    symptoms: tuple[str, ...]
-    """The other objectives that failed for the same reason."""
-    evidence: tuple[str, ...]
-    next_steps: tuple[str, ...]
-    objectives: tuple[str, ...] = ()
-    findings: tuple[Finding, ...] = ()
+    title: str
+    """What happened."""
+    stack: Sequence[str] = ()
+    evidence: Sequence[str] = ()
+    """Best first."""
+    effects: Sequence[str] = ()
+    """What else it broke, and why the result is in doubt."""
+    advice: str = ""
+    """The one next step. It introduces ``command``, if there is one."""
+    command: str = ""
+    brief: str = ""
+    """A clause that names the problem in the verdict."""
+    objectives: Sequence[str] = ()
+    findings: Sequence[Finding] = ()
+    """The findings that it covers, whether or not it quotes them."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -149,6 +152,12 @@ class Report:
     problems: tuple[Problem, ...] = ()
     objectives: tuple[Objective, ...] = ()
     findings: tuple[Finding, ...] = ()
+    warnings: Sequence[Finding] = ()
+    """The findings that need attention and belong to no problem, most important first."""
+    defects: Sequence[tuple[str, str]] = ()
+    """Sentences on the known defects that belong to no problem, each with an option to copy or ""."""
+    loaded: bool = True
+    """False if the run ended before its load started."""
     figures: tuple[Section, ...] = ()
     charts: Sequence[Chart] = ()
     anatomy: Table | None = None

@@ -13,7 +13,7 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
-from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, fact
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, fact, main_fact
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     counts_at,
@@ -107,9 +107,15 @@ def section(document: Results) -> Iterator[Entry]:
     if len(counts) < MIN_NODES:
         return
     yield "Nodes"
-    yield fact("Spread", counts_text(counts) + (", summed over all rounds" if in_rounds(measured) else ""))
+    # If the load was uneven, a finding says so.
+    entry = (
+        fact
+        if any(one.get("id") == "placement" and one["severity"] != "note" for one in document["findings"])
+        else main_fact
+    )
+    yield entry("Spread", counts_text(counts) + (", summed over all rounds" if in_rounds(measured) else ""))
     if slowest := slowest_text(document):
-        yield fact("Slowest to Start", slowest)
+        yield entry("Slowest to Start", slowest)
     yield from _missed_deadlines(tree_at(measured, "hollow"))
     for name, path, unit in (("Worker CPU", "cpu_share", "% of a core"), ("Worker Memory", "rss_peak", "MB")):
         rows = ((value_at(row, path), text_at(row, "name")) for row in rows_at(measured, "resources.workers"))

@@ -1,291 +1,182 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-
-"""Explain why a run did not pass: for each cause, the failures, evidence and next steps. PRIVATE to the collection."""
+"""Sort what went wrong in a run into one problem for each cause. PRIVATE to the collection."""
 
 from __future__ import annotations
 
 import dataclasses
-import shlex
-import typing as t
-from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.objectives.validity import NOT_UNDONE
-from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import BUSY, Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import LAST_PHASES
-from ansible_collections.warren.load.plugins.plugin_utils.findings.start_rules import HEADLINE, REASON
+from ansible_collections.warren.load.plugins.plugin_utils.findings.start_rules import REASON
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-from .model import Finding, Problem
-from .wording import limit_text, value_text
+from .model import Problem
+from .problem_text import Group, describe, named_causes
 
-# Maps each family of objectives to the findings that can explain a failure in it, given as id prefixes.
-_EVIDENCE = {
-    "crash": ("process-", "log-"),
-    "replies": ("wrong-replies",),
-    "refusals": ("rpc-refused",),
-    "writes": ("writes-",),
-    "failover": ("writes-never", "write-outage", "later-outage", "leader", "wrong-target"),
-    "calls": ("latency-", "throughput-errors", "periodic-stall", "measuring-was"),
-    "reads": ("reads-",),
-    "creates": ("create-", "churn-slow", "churn-late"),
-    "workers": (REASON, "workers-", "placed-on-lost", "containers-missing"),
-    "containers": (
-        "containerd-",
-        REASON,
-        "containers-",
-        "nodes-skipped",
-        "not-running",
-        "load-short",
-        "heartbeats-missed",
-        "schedul",
-        "workers-down",
-        "burst-",
-    ),
-    "rollout": (REASON, "unconverged-", "downtime-", "not-stopped-"),
-    "memory": ("memory-mapped", "memory-grows", "rising-memory", "fills-up"),
-    "leaks": ("leak", "failed-records"),
-    "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
-}
-# Maps an objective to the id of the finding for the phase that usually fails along with it.
-_PHASE_FAILURE_IDS = {"containers-running": "phase-failed-await", "failed-creations": "phase-failed-create"}
-# The findings for errors at the very end of a run. They are listed last, and always, because something may be left.
-_LEFTOVER_FAILURE_IDS = tuple(f"phase-failed-{name}" for name in LAST_PHASES)
-DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
-MAX_NEXT_STEPS = 3  # the maximum number of recommended next steps, over all problems in the report
-_BACKGROUND_FINDINGS = ("memory-mapped",)  # ids of findings that give context and are listed before the causes
-SLOW_HARDWARE = ("slow-disk", "slow-network")
-# The groups of objectives that depend on Raft commits, and therefore on disk and network speed.
-_COMMIT_BOUND_FAMILIES = {
-    "creates",
-    "containers",
-    "failover",
-    "rollout",
-    "cleanup",
-    "capacity",
-}
-# _WAITS_FOR_HARDWARE: a finding whose id ends in one of these is about a wait that slow hardware can explain.
-# _WAITS_IN_CODE: a finding whose id ends in one of these is about a sleep in Warren's code, not about a busy host.
-_WAITS_FOR_HARDWARE, _WAITS_IN_CODE = ("-raft", "-disk"), ("-sleeping",)
-_CLEANUP = "ansible-playbook warren.load.cleanup"
-_NEXT_STEPS = {
-    "invalid": "Run again on an idle host, or give the generator a host of its own.",
-    "inconclusive": (
-        "Run again with more samples: raise warren_load_latency_calls for latency, warren_load_services for creates "
-        "and containers, warren_load_rounds for leaks, or warren_load_hold for growth."
-    ),
+_ORDER = ("fail", "error", "invalid", "not judged", "inconclusive")
+# The objectives that a known defect makes a run miss.
+_DEFECT_EFFECTS = {
+    "placement": ("worker-spread",),
+    "orphans": ("leaked-containers",),
+    "records": ("leaked-records", "leaked-database"),
+    "removed-nodes": ("no-leftover",),
+    "stop-reports": ("failed-records",),
+    "reply-size": ("containers-running", "load-held"),
+    "forgotten-containers": ("leaked-containers", "left-on-hosts"),
+    "early-stops": ("containers-stopped",),
+    "rolling-update": ("update-available", "update-one-by-one"),
+    "data-folder": ("containers-running", "containers-stable"),
+    "manager-outage": ("containers-stable",),
+    "failover": ("replicas-missing", "containers-stable", "containers-running"),
 }
 
 
-def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
-    """Return the problems of a run, most important first. A run that passed has none."""
-    late = [one for one in findings if one.id in _LEFTOVER_FAILURE_IDS]
-    found = _problems(document, [one for one in findings if one not in late])
-    found = _with_start_crashes(document, findings, found)
-    # The number of recommendations is limited, so give each problem one before any problem gets a second.
-    steps = sorted((place, index) for index, one in enumerate(found) for place in range(len(one.next_steps)))
-    kept = Counter(index for _place, index in steps[:MAX_NEXT_STEPS])
-    inventories = document["run"]["command"]["inventory"] if "command" in document["run"] else ()
-    cleanup = " ".join([_CLEANUP, *(f"-i {shlex.quote(name)}" for name in inventories)])
-    limited = [dataclasses.replace(one, next_steps=one.next_steps[: kept[index]]) for index, one in enumerate(found)]
-    for one in late:
-        remedy = (one.because,) if one.because and one is late[-1] else ()
-        limited.append(Problem(one.sentence, "error", (), (), remedy, findings=(one,)))
-    return tuple(
-        dataclasses.replace(one, next_steps=tuple(step.replace(_CLEANUP, cleanup) for step in one.next_steps))
-        for one in limited
-    )
+def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, ...]:
+    """Return the problems of a run, causes first. Each objective and each finding belongs to at most one."""
+    late = [one for one in findings if one.phase in LAST_PHASES]  # always told, because something may be left
+    unsorted = _Unsorted(document, [one for one in findings if one.severity != "note" and one not in late])
+    groups = unsorted.groups() if document["judgement"]["verdict"] != "pass" else []
+    found: list[Problem] = []
+    for group in (*groups, *(Group("error", [], [one]) for one in late)):
+        problem = describe(group, document)
+        repeated = any((one.advice, one.command) == (problem.advice, problem.command) for one in found)
+        found.append(dataclasses.replace(problem, advice="", command="") if repeated else problem)
+    return tuple(found)
 
 
-def _with_start_crashes(
-    document: Results, findings: t.Sequence[Finding], found: tuple[Problem, ...]
-) -> tuple[Problem, ...]:
-    """Put the crashes at start-up first, in place of the phases that failed because of them."""
-    own = [one for one in findings if one.id == start_crashes.FINDING]
-    if not own or tree_at(document, "audit.test_bed"):
-        return found
-    effects = [one for one in findings if one.id in {f"phase-failed-{name}" for name in start_crashes.PHASES}]
-    crashes = (
-        Problem(one.sentence, "error", (), tuple(start_crashes.evidence(crash)), (), findings=(one, *effects))
-        for one, crash in zip(own, start_crashes.distinct(document["measurements"]), strict=False)
-    )
-    return (*crashes, *(one for one in found if one.objectives or set(one.findings).isdisjoint(effects)))
-
-
-def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
+def verdict_reason(document: Results, found: Sequence[Problem]) -> str:
+    """Name the problem that decided the verdict. Return "" if the judgement's own reason says it as well."""
     judgement = document["judgement"]
-    if judgement["verdict"] == "pass":
-        return ()
-    rows = judgement["objectives"]
-    bed = tree_at(document, "audit.test_bed")
-    if bed and judgement["verdict"] == ("error" if bed["kind"] == NOT_UNDONE else "invalid"):
-        return (_bed_problem(document, findings),)
-    left = [finding for finding in findings if finding.severity != "note"]
-    found: dict[str, list[Problem]] = {}
-    leading = leading_objective(document["measurements"])
-    groups = [
-        group
-        for verdict in ("fail", "invalid", "inconclusive")
-        for group in causes.group_by_cause([entry for entry in rows if entry["verdict"] == verdict], leading)
-    ]
-    for group in _merge_by_cause(groups, left):
-        problem = _start_problem(group, left) or _group_problem(group, left)
-        left = [finding for finding in left if finding not in problem.findings]
-        found.setdefault(problem.verdict, []).append(problem)
-    if found.get("fail") and any(causes.blocks_later_steps(entry) for entry in rows if entry["verdict"] == "fail"):
-        # After a crash or a lost write, invalid and inconclusive objectives are side effects and get no advice.
-        first, *others = found["fail"]
-        failed = [finding for finding in findings if finding.id.startswith("phase-failed")]
-        undecided = [one for verdict in ("invalid", "inconclusive") for one in found.get(verdict, ())]
-        covered = (*first.objectives, *(name for one in undecided for name in one.objectives))
-        return (dataclasses.replace(first, objectives=covered, findings=(*first.findings, *failed)), *others)
-    # If any objective failed, a rerun is pointless, so do not recommend one for invalid or inconclusive objectives.
-    for verdict in ("invalid", "inconclusive") if found.get("fail") else ():
-        found[verdict] = [dataclasses.replace(one, next_steps=()) for one in found.get(verdict, ())]
-    found["fail"] = [_with_failed_phase(problem, findings) for problem in found.get("fail", ())]
-    explained = {finding for problem in found["fail"] for finding in problem.findings}
-    broken = [
-        Problem(finding.sentence, "error", (), (), (finding.because,) if finding.because else (), findings=(finding,))
-        for finding in findings
-        if finding.id.startswith("phase-failed") and finding not in explained
-    ]
-    unproven = [entry for entry in rows if entry.get("required") and entry["verdict"] == "not judged"]
-    failing = {causes.family(entry) for entry in rows if entry["verdict"] == "fail"}
-    unproven = [entry for entry in unproven if causes.family(entry) not in failing]
-    if unproven and not any(finding.id.startswith("phase-failed") for finding in findings):
-        evidence = tuple(f"{entry['label']}: {entry['note']}" for entry in unproven)
-        prefixes = tuple(prefix for entry in unproven for prefix in _EVIDENCE.get(causes.family(entry), ()))
-        evidence = (
-            *(one.sentence for one in left if one.severity == "problem" and one.id.startswith(prefixes)),
-            *evidence,
+    deciding = [one for one in found if one.verdict in (judgement["verdict"], "error")]
+    if not (deciding and deciding[0].brief):
+        return ""
+    back = {one["id"]: one["defect"] for one in judgement["objectives"] if "defect" in one and one["verdict"] == "fail"}
+    reason, others = deciding[0].brief, deciding[1:]
+    if back.keys() & deciding[0].objectives:
+        verb = "are" if len(back) > 1 else "is"
+        reason = f"The run saw {many(len(back), 'defect')} that {verb} listed as fixed: {all_of(list(back.values()))}"
+        others = [one for one in others if back.keys().isdisjoint(one.objectives)]
+    return f"{reason}. The run has {many(len(others), 'more failure')}" if others else reason
+
+
+class _Unsorted:
+    """The missed objectives and the findings that no cause has taken yet."""
+
+    def __init__(self, document: Results, findings: list[Finding]) -> None:
+        self._document, self._findings = document, findings
+        self._leading = leading_objective(document["measurements"])
+        self._rows = [
+            one for one in document["judgement"]["objectives"] if one["verdict"] not in ("pass", "not judged")
+        ]
+
+    def groups(self) -> list[Group]:
+        verdict, bed = self._document["judgement"]["verdict"], tree_at(self._document, "audit.test_bed")
+        if bed and verdict == ("error" if bed["kind"] == NOT_UNDONE else "invalid"):
+            # Whatever else went wrong may follow from the broken test bed.
+            failure = Finding("test-bed", "problem", text_at(bed, "failure"), advice=text_at(bed, "remedy"))
+            return [Group(verdict, self._rows, self._take(lambda one: one.severity == "problem"), failure)]
+        groups = [*self._listed_defects(), *self._start_crashes(), *self._failures()]
+        groups += self._undecided("invalid")
+        if doubtful := [group for group in groups if any(row["verdict"] == "invalid" for row in group.rows)]:
+            doubtful[-1].in_doubt = True
+            doubtful[-1].findings += self._take(lambda one: one.role == BUSY)
+        groups += [Group("error", [], [one]) for one in self._take(lambda one: one.phase)]
+        if not any(one.phase for group in groups for one in group.findings):
+            groups += self._unproven(groups)
+        if verdict == "inconclusive":  # more samples would change no other verdict
+            groups += self._undecided(verdict)
+        return sorted(groups, key=lambda group: (not group.is_crash, _ORDER.index(group.verdict)))
+
+    def _take(self, wanted: Callable[[Finding], object]) -> list[Finding]:
+        taken = list(filter(wanted, self._findings))
+        self._findings = [one for one in self._findings if not wanted(one)]
+        return taken
+
+    def _take_rows(self, wanted: Callable[[Judgement], object]) -> list[Judgement]:
+        taken = list(filter(wanted, self._rows))
+        self._rows = [one for one in self._rows if not wanted(one)]
+        return taken
+
+    def _group(self, verdict: str, rows: list[Judgement]) -> Group:
+        """Give a group the findings that bear on its objectives. A crash or a lost write explains any failed phase."""
+        families, named = set(map(causes.family, rows)), named_causes(rows, self._findings)
+        blocking = verdict == "fail" and causes.blocks_later_steps(rows[0])
+        own = set(map(causes.objective, rows))
+
+        def belongs(one: Finding) -> bool:
+            if one.phase:  # a phase that made the verdict an error is a problem of its own
+                explained = blocking or one.objective in own or not families.isdisjoint(one.families)
+                return explained and self._document["judgement"]["verdict"] != "error"
+            return one in named or one.objective in own or (one.role != BUSY and not families.isdisjoint(one.families))
+
+        return Group(verdict, rows, self._take(belongs))
+
+    def _listed_defects(self) -> Iterator[Group]:
+        """Yield a group for each defect that is listed as fixed. Those that the manual explains together share one."""
+        sections: dict[str, list[Judgement]] = {}
+        for row in self._take_rows(lambda row: row.get("defect") in DEFECTS):
+            sections.setdefault(DEFECTS[row["defect"]].section, []).append(row)
+        return map(self._with_effects, sections.values())
+
+    def _with_effects(self, listed: list[Judgement]) -> Group:
+        names = {row["defect"] for row in listed}
+        possible = {one for name in names for one in _DEFECT_EFFECTS.get(name, ())}
+        rows = self._take_rows(lambda row: causes.objective(row) in possible)
+        findings = self._take(
+            lambda one: names.intersection(one.defects) or one.objective in map(causes.objective, rows)
         )
-        problem = Problem("Required objectives could not be judged", "not judged", (), evidence, ())
-        broken.append(dataclasses.replace(problem, objectives=tuple(entry["id"] for entry in unproven)))
-    rest = [*broken, *found.get("invalid", ()), *found.get("inconclusive", ())]
-    return (*found["fail"], *sorted(rest, key=lambda one: leading not in one.objectives))
+        if "data-folder" in names:
+            findings = self._take(lambda one: one.id == REASON) + findings
+        return Group("fail", [*listed, *rows], self._with_start_phases(findings))
 
+    def _start_crashes(self) -> Iterator[Group]:
+        for crash in self._take(lambda one: one.id == start_crashes.FINDING):
+            yield Group("error", [], self._with_start_phases([crash]))
 
-def _bed_problem(document: Results, findings: t.Sequence[Finding]) -> Problem:
-    """Describe a failure of the test bed. Whatever else went wrong may follow from it, and gets no advice."""
-    judgement, bed = document["judgement"], tree_at(document, "audit.test_bed")
-    missed = [entry for entry in judgement["objectives"] if entry["verdict"] in ("invalid", "inconclusive")]
-    return Problem(
-        text_at(bed, "failure"),
-        judgement["verdict"],
-        tuple(map(_miss_text, missed)),
-        (),
-        (text_at(bed, "remedy"),),
-        objectives=tuple(entry["id"] for entry in missed),
-        findings=tuple(one for one in findings if one.severity == "problem"),
-    )
+    def _with_start_phases(self, findings: list[Finding]) -> list[Finding]:
+        crashed = any(one.id == start_crashes.FINDING for one in findings)
+        return findings + self._take(lambda one: crashed and one.phase in start_crashes.PHASES)
 
+    def _failures(self) -> list[Group]:
+        """Group the failed objectives. Groups with the same best cause merge, and undecided objectives join them."""
+        merged: dict[int, list[Judgement]] = {}
+        for rows in causes.group_by_cause(self._take_rows(lambda row: row["verdict"] == "fail"), self._leading):
+            merged.setdefault(id(next(iter(named_causes(rows, self._findings)), rows)), []).extend(rows)
+        return [self._with_undecided(rows) for rows in merged.values()]
 
-def _with_failed_phase(problem: Problem, findings: t.Sequence[Finding]) -> Problem:
-    """Return a copy of the problem, with the errors of the phases that failed because of it added as evidence."""
-    names = {_PHASE_FAILURE_IDS.get(name) for name in problem.objectives}
-    failed = [finding for finding in findings if finding.id in names]
-    evidence = (*problem.evidence, *(finding.sentence for finding in failed))
-    return dataclasses.replace(problem, evidence=evidence, findings=(*problem.findings, *failed))
+    def _with_undecided(self, rows: list[Judgement]) -> Group:
+        best, families = named_causes(rows, self._findings)[:1], set(map(causes.family, rows))
+        shared = (row for row in self._rows if best and named_causes([row], self._findings)[:1] == best)
+        families.update(causes.family(row) for row in shared if row.get("failing"))
+        more = self._take_rows(lambda row: causes.blocks_later_steps(rows[0]) or causes.family(row) in families)
+        return self._group("fail", rows + more)
 
+    def _undecided(self, verdict: str) -> list[Group]:
+        """Group the objectives with this verdict. The invalid ones have one cause, which is not Warren."""
+        rows = sorted(self._take_rows(lambda row: row["verdict"] == verdict), key=lambda row: not row.get("failing"))
+        groups = causes.group_by_cause(rows, self._leading)
+        if groups and verdict == "invalid":
+            groups = [sorted((row for group in groups for row in group), key=lambda row: not row.get("failing"))]
+        return [self._group(verdict, group) for group in groups]
 
-def deciding_limit(entry: Judgement) -> str:
-    """Format the limit that an objective must meet in order to pass, such as ``< 100``."""
-    limit = entry.get("limit")
-    return "" if limit is None else limit_text(entry | {"limits": {"deciding": limit}}, "deciding")
-
-
-def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> list[Finding]:
-    """Return the findings that name a cause for a group of missed objectives, strongest evidence first."""
-    if causes.is_root_cause(group[0]):
-        return []
-    families = {causes.family(entry) for entry in group}
-    commits = families & _COMMIT_BOUND_FAMILIES or any(entry["id"].startswith("write-latency") for entry in group)
-    hardware = [one for one in findings if one.id in SLOW_HARDWARE and commits]
-    sites = [one for one in findings if families & _explained_families(one)]
-    # List the causes of the group's first objective before the causes of its other objectives.
-    sites.sort(key=lambda one: causes.family(group[0]) not in _explained_families(one))
-    return hardware + sites if all(one.id.endswith(_WAITS_FOR_HARDWARE) for one in sites[:1]) else sites + hardware
-
-
-def _explained_families(finding: Finding) -> set[str]:
-    return set(finding.id.split("-")[1].split("+")) if finding.id.startswith("cause-") else set()
-
-
-def _merge_by_cause(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:
-    """Merge groups of objectives that have the same most likely cause.
-
-    A group is merged into an earlier one only if the earlier group's verdict is "fail".
-    """
-    merged: dict[object, list[Judgement]] = {}
-    for place, group in enumerate(groups):
-        cause = next(iter(_causes_of(group, findings)), place)
-        merged.setdefault(cause if cause in merged or group[0]["verdict"] == "fail" else place, []).extend(group)
-    return list(merged.values())
-
-
-def _start_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> Problem | None:
-    """Describe the group as the effects of containers that failed to start, or return None if it is not."""
-    headline = next((one for one in findings if one.id == HEADLINE), None)
-    if headline is None or causes.family(group[0]) != "containers":
-        return None
-    reasons = [one for one in findings if one.id.startswith((REASON, "containerd-"))]
-    effects = [one for one in findings if one.id.startswith(_EVIDENCE["containers"]) and one not in reasons]
-    return Problem(
-        title=headline.sentence,
-        verdict=group[0]["verdict"],
-        symptoms=tuple(map(_miss_text, group)),
-        evidence=tuple(one.sentence for one in (*reasons, *effects)),
-        next_steps=tuple(one.because for one in reasons if one.because),
-        objectives=tuple(entry["id"] for entry in group),
-        findings=(headline, *reasons, *effects),
-    )
-
-
-def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> Problem:
-    cause, verdict = group[0], group[0]["verdict"]
-    families = dict.fromkeys(causes.family(entry) for entry in group)
-    prefixes = (
-        [prefix for name in families for prefix in _EVIDENCE.get(name, ())]
-        if verdict == "fail"
-        else DISTURBANCE_EVIDENCE
-    )
-    matching = dict.fromkeys(one for prefix in prefixes for one in findings if one.id.startswith(prefix))
-    related = tuple(sorted(matching, key=lambda one: one.severity != "problem"))
-    evidence = [f"{one.sentence} {one.because}".strip() for one in related]
-    premises = [text for one, text in zip(related, evidence, strict=True) if one.id in _BACKGROUND_FINDINGS]
-    note = str(cause["note"])
-    if note and not any(note.removeprefix("for example, ") in text for text in evidence):
-        evidence.insert(0, note)
-    named = _causes_of(group, findings)
-    sentences = [one.sentence for one in named]
-    # Causes in Warren's code are listed first, unless a busy host is what invalidated the objective.
-    in_code = bool(named) and named[0].id.endswith(_WAITS_IN_CODE)
-    evidence = [*evidence, *sentences] if verdict == "invalid" and not in_code else [*sentences, *evidence]
-    evidence.sort(key=lambda text: text not in premises)
-    if not evidence and cause.get("shown"):
-        evidence.append(f"Measured {cause['shown']}.")
-    if verdict != "fail":
-        advice = (PHASES[name].undecided_advice for name in families if name in PHASES)
-        steps = [*(one.because for one in named[:1] if in_code), next(filter(None, advice), _NEXT_STEPS[verdict])]
-    else:
-        steps = [one.because for one in named[:1] if one.id in SLOW_HARDWARE] or [one.because for one in named[:2]]
-        steps = list(dict.fromkeys(steps or cause["advice"]))
-    return Problem(
-        title=_miss_text(cause),
-        verdict=verdict,
-        symptoms=tuple(_miss_text(entry) for entry in group[1:]),
-        evidence=tuple(evidence),
-        next_steps=tuple(steps),
-        objectives=tuple(entry["id"] for entry in group),
-        findings=(*named, *related),
-    )
-
-
-def _miss_text(entry: Judgement) -> str:
-    return f"{entry['label']}: {value_text(entry)} (limit {deciding_limit(entry)})"
+    def _unproven(self, groups: Sequence[Group]) -> list[Group]:
+        told = [row for group in groups for row in group.rows]
+        rows = [
+            row
+            for row in self._document["judgement"]["objectives"]
+            if row.get("required")
+            and row["verdict"] == "not judged"
+            and causes.family(row) not in map(causes.family, told)
+        ]
+        return [self._group("not judged", rows)] if rows and not any(map(causes.blocks_later_steps, told)) else []

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import raft_ti
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
+    main_fact,
     percentiles,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -34,6 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_of,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import in_rounds
 
 from . import known_defects, nodes
 from .wording import audit_text, build_text, objective_caveats, seconds_text
@@ -64,9 +66,15 @@ def sections(document: Results) -> tuple[Section, ...]:
             "profiles": _profiles,
         }
     else:
-        sources = {"configuration": _configuration, "results": _results, "nodes": nodes.section, "steps": _steps}
+        sources = {
+            "configuration": _configuration,
+            "results": _results,
+            "cost": _costs,
+            "nodes": nodes.section,
+            "steps": _steps,
+        }
         sources |= {name: source for phase in PHASES.values() for name, source in phase.sections.items()}
-        sources |= {"cost": _costs, "memory": _memory, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
+        sources |= {"memory": _memory, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
     sources["defects"] = known_defects.section
     return tuple(
         Section(
@@ -81,35 +89,59 @@ def sections(document: Results) -> tuple[Section, ...]:
     )
 
 
+def load_started(document: Results) -> bool:
+    return bool(document.get("plan") or PHASES.keys() & document["measurements"].keys())
+
+
+def _creation_rate(measured: Measurements) -> str:
+    """Format the rate that is judged. If it is that of the probe services, add the one that the progress showed."""
+    burst, judged = value_at(measured, "create.rate"), value_at(measured, "create.overall_rate")
+    if burst is None:
+        return "not measured"
+    if judged is not None and number(judged) != number(burst):
+        return f"{number(judged)} services/s under load ({number(burst)}/s in the first burst)"
+    return f"{number(burst)} services/s" + (", as capped" if lookup(measured, "create.rate.capped") else "")
+
+
+def _failed_creations(measured: Measurements) -> str:
+    """Count as the objective does, and say which creations failed if the progress did not count them all."""
+    failed, unanswered, probes = (
+        count_at(measured, f"create.{name}") for name in ("failed", "ambiguous", "probes_failed")
+    )
+    if failed is None:
+        return "not measured"
+    first = failed + (unanswered or 0)
+    if probes:
+        return f"{first + probes} ({f'{probes} ' * bool(first)}under load; {first or 'none'} in the first burst)"
+    return f"{first} ({f'{unanswered} ' * bool(failed)}without an answer)" if unanswered else str(first)
+
+
 def _configuration(document: Results) -> Iterator[Entry]:
     run, measured = document["run"], document["measurements"]
     created = count_at(measured, "create.created", "create.found")
     yield "Test Configuration"
     if run.get("scenario") not in (None, "load"):
-        yield fact("Scenario", run["scenario"])
+        yield main_fact("Scenario", run["scenario"])
     if "simulator" not in (run.get("marks") or []):
-        yield fact("Build", build_text(tree_at(document, "environment.program")))
-    yield fact("Scale", run.get("scale", "custom"))
-    yield fact("Services Created", created if created is not None else "none")
+        yield main_fact("Build", build_text(tree_at(document, "environment.program")))
+    yield main_fact("Scale", run.get("scale", "custom"))
+    yield main_fact("Services Created", created if created is not None else "none")
     replicas = f"{run.get('replicas', '?')}{' on average' if run.get('per_node') else ''}"
-    yield fact("Replicas per Service", "1 on each node" if nodes.only_global(document) else replicas)
-    yield fact("Total Tasks", run.get("containers", "?"))
-    yield fact("Profiling", "true" if run.get("profiling") else "false")
+    yield main_fact("Replicas per Service", "1 on each node" if nodes.only_global(document) else replicas)
+    tasks = run.get("containers", "?")
+    beyond = (created or 0) - (run.get("services") or 0)
+    which = " planned" if beyond < 0 else " in each round" if beyond and in_rounds(measured) else ""
+    yield main_fact("Total Tasks", f"{tasks}{which}")
+    yield main_fact("Profiling", "true" if run.get("profiling") else "false")
 
 
 def _results(document: Results) -> Iterator[Entry]:
     run, measured = document["run"], document["measurements"]
     yield "Results"
-    duration = run.get("duration")
-    yield fact("Total Duration", f"{duration:.0f}s" if duration is not None else "unknown")
-    judged = "create.overall_rate" if value_at(measured, "create.overall_rate") is not None else "create.rate"
-    rate = value_at(measured, judged)
-    detail = f"{number(rate)} services/s" if rate is not None else "not measured"
-    if lookup(measured, f"{judged}.capped"):
-        detail += ", as capped"
-    yield fact("Service Creation Rate", detail)
-    failed = count_at(measured, "create.failed")
-    yield fact("Failed Creations", failed if failed is not None else "not measured")
+    duration = "unknown" if run.get("duration") is None else f"{run['duration']:.0f}s"
+    yield main_fact("Total Duration", duration + ("" if load_started(document) else " (the load never started)"))
+    yield main_fact("Service Creation Rate", _creation_rate(measured))
+    yield main_fact("Failed Creations", _failed_creations(measured))
     if probes := tree_at(measured, "latency.probes") or tree_at(measured, "await.probes"):
         text = f"{probes['sent']}, {probes['failed']} failed, {probes['unplaced']} never placed"
         period = value_at(probes, "scheduler_period")
@@ -256,13 +288,15 @@ def _costs(document: Results) -> Iterator[Entry]:
         rows = rows_at(document["measurements"], f"resources.{kind}s")
         row = max(rows, key=lambda one: value_at(one, "cpu_share") or 0.0, default={})
         known = [(name, value, unit) for name, path, unit in _COSTS if (value := value_at(row, path)) is not None]
+        # A file system in memory counts no writes, although the folder grows.
+        known = [one for one in known if one[1] or one[2] == "%"]
         if known:
             known = [
                 (name, one / 1024, "MB") if unit == "KB" and one >= 1024 else (name, one, unit)
                 for name, one, unit in known
             ]
             text = ", ".join(name + quantity(value, unit).replace(" ", "") for name, value, unit in known)
-            lines.append(fact(f"{kind.capitalize()} Cost", text))
+            lines.append(main_fact(f"{kind.capitalize()} Cost", text))
     if lines:
         yield "Cost"
         yield from lines
@@ -281,15 +315,15 @@ def _memory(document: Results) -> Iterator[Entry]:
             rows = rows_at(resources, f"{kind.lower()}s")
             several = f"{kind} (largest of {len(rows)})" if len(rows) > 1 else kind
             detail = f"{value:.0f}MB" + (f" ({mark})" if mark in marks else "")
-            yield fact(
-                several, detail + _usage_text(max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={}))
+            yield main_fact(
+                several, detail, _usage_text(max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={}))
             )
     taken = value_at(resources, "container_memory")
     if taken is not None:
         count = lookup(resources, "container_memory.n")
         yield fact("Containers", f"{taken:.0f}MB for {count} with their shims, excluding Warren's processes")
     if not any_shown:
-        yield fact("Manager", "not measured")
+        yield main_fact("Manager", "not measured")
     for entry in document["judgement"]["objectives"]:
         if entry["id"] in ("manager-memory", "worker-memory") and entry["level"]:
             good = entry["level"] == "target"
@@ -344,7 +378,7 @@ def _profiles(document: Results) -> Iterator[Entry]:
         yield fact(process, text)
     yield fact("Taken", cost(profiles))
     if pages := texts_at(profiles, "pages"):
-        yield fact("Flame Graphs", pages_text(pages, "profiles/"))
+        yield main_fact("Flame Graphs", pages_text(pages, "profiles/"))
 
 
 def _usage_text(row: Measurements) -> str:

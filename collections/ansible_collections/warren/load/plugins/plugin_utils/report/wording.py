@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import IMITATED_WORKER, hollow_repairs
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
+from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import reservation
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, dimension, many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path as shown
@@ -83,16 +85,43 @@ def uncertainty_text(entry: Judgement) -> str:
     For example, ``164 ms (96 to –, worth 102 calls)`` means a lower bound of 96 ms, no upper bound, and an effective
     sample size of 102.
     """
-    text = str(entry.get("shown") or "")
-    return text if "(" in text else ""
+    return str(entry.get("shown") or "") if undeclared.basis(entry) else ""
 
 
-def weak_basis(entry: Judgement) -> str:
-    """Say what a verdict rests on if that is very few samples (``of 2 reads``) or the largest (``largest 7.1``)."""
+def sentence(text: str, *, capital: bool = False) -> str:
+    """End a text with a full stop. With ``capital``, capitalize its first word, unless that is like manager-1."""
+    first = text.partition(" ")[0]
+    return (text[0].upper() + text[1:] if capital and first.isalpha() else text).rstrip(".") + "."
+
+
+def interval_text(entry: Judgement) -> str:
+    """Format a verdict's interval, such as ``3.9 to 4.6`` or ``94 or more``. Empty if there is none."""
+    low, high = (entry.get("low"), entry.get("high")) if "interval" in undeclared.basis(entry) else (None, None)
+    # The bounds of a capacity are two sizes that were tried, which the result of the search names.
+    if low == high or entry["verdict"] == "not judged" or causes.family(entry) == "capacity":
+        return ""
+    if low is None:
+        return "" if high is None else f"{number(high)} or less"
+    return f"{number(low)} or more" if high is None else f"{number(low)} to {number(high)}"
+
+
+def remark(entry: Judgement) -> str:
+    """Say what a reader must know beside an objective's value, limit and interval."""
+    if entry.get("incomplete"):
+        return "too little data to judge"
+    if entry["verdict"] != "pass":
+        return "critical" * (entry["level"] == "critical") if entry["verdict"] == "fail" else entry["verdict"]
+    if entry["level"] != "target" and "target" in entry["limits"]:
+        return f"misses the target of {quantity(entry['limits']['target'], entry['unit'])}"
     if "largest" in entry:
         return f"largest {number(entry['largest'])}"
-    first = uncertainty_text(entry).partition("(")[2].removesuffix(")").partition(", ")[0]
-    return first if first.startswith("of ") and (entry.get("n") or 0) < _FEW_SAMPLES else ""
+    return undeclared.basis(entry).get("samples", "") if 1 < (entry.get("n") or 0) < _FEW_SAMPLES else ""
+
+
+def judged_by(entry: Judgement) -> str:
+    by = {"point": "the value alone", "interval": "the whole interval"}.get(str(entry.get("by")))
+    sampled = entry.get("low") is not None or entry.get("high") is not None
+    return f"judged by {by}" if by and sampled and entry["verdict"] in ("pass", "fail") else ""
 
 
 def verdict_with_basis(entry: Judgement) -> str:
@@ -100,10 +129,7 @@ def verdict_with_basis(entry: Judgement) -> str:
 
     If the value has no confidence interval, return only the verdict.
     """
-    verdict = str(entry["verdict"])
-    by = {"point": "the value alone", "interval": "the whole interval"}.get(str(entry.get("by")))
-    sampled = entry.get("low") is not None or entry.get("high") is not None
-    return f"{verdict}, judged by {by}" if by and sampled and verdict in ("pass", "fail") else verdict
+    return ", ".join(filter(None, (entry["verdict"], judged_by(entry))))
 
 
 def audit_text(document: Results) -> str:
@@ -196,10 +222,9 @@ def objective_caveats(entry: Judgement) -> list[str]:
 
 def verdict_parts(document: Results) -> tuple[str, str]:
     """Return the headline, such as ``✓ PASS``, and the reason for the verdict."""
-    judgement = document["judgement"]
-    verdict, (head, _colon, rest) = judgement["verdict"], str(judgement["summary"]).partition(": ")
-    more = head.removeprefix(verdict) if head.startswith(f"{verdict},") else ""
-    return f"{SIGNS.get(verdict, '–')} {verdict.upper()}{more}", rest or head
+    verdict = document["judgement"]["verdict"]
+    headline = f"{SIGNS.get(verdict, '–')} {verdict.upper()}{reservation(verdict, document.get('audit'))}"
+    return headline, undeclared.reason(document["judgement"])
 
 
 def program_text(environment: Environment) -> str:

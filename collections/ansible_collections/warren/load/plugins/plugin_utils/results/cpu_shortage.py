@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_AFTER
-from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
+from ansible_collections.warren.load.plugins.module_utils.stats.starvation import describe_wait, is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import cpu_waits, failed_starts
@@ -99,7 +99,4 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
     name = max(starved, key=starved.__getitem__)
     when = f"for {NODE_DOWN_AFTER:g} s, and in the end no worker was ready" if lost else "during that phase"
     others = f" ({many(len(starved), 'process', 'processes')} starved)" if len(starved) > 1 else ""
-    return (
-        f"the hosts had too little CPU{others}: the threads of {name} waited {1e3 * starved[name]:.0f} ms of each "
-        f"second for a CPU that other programs used, {when}"
-    )
+    return f"the hosts had too little CPU{others}: {describe_wait(name, starved[name])} {when}"

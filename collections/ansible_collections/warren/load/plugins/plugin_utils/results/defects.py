@@ -10,6 +10,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
     ABSENT,
     DEFECTS,
+    MANUAL,
     NOT_TESTED,
     SEEN,
     Defect,
@@ -69,10 +70,13 @@ def judge(rows: Mapping[str, DefectRow], fixed: Iterable[str]) -> list[Judgement
 def _judgement(defect: Defect, row: DefectRow) -> Judgement:
     verdict, level = _VERDICTS[row["state"]]
     seen = row["state"] == SEEN
-    advice = f"Repair it (docs/known-defects.md#{defect.section}), or remove {defect.id} from warren_load_fixed."
+    advice = f"Repair it ({MANUAL}#{defect.section}), or remove {defect.id} from warren_load_fixed."
     return {
         "id": f"fixed-{defect.id}",
         "defect": defect.id,
+        "family": "defects",
+        "folded": True,
+        "if_missed": f"The defect {defect.id} is listed as fixed, but {defect.symptom}" if seen else "",
         "label": f"Defect {defect.id}",
         "sentence": f"It no longer happens that {defect.symptom}.",
         "junit_name": "The defect that is listed as fixed is absent.",

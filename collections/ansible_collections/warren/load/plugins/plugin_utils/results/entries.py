@@ -19,6 +19,11 @@ def fact(name: str, text: object) -> Fact:
     return Fact(name, str(text))
 
 
+def main_fact(name: str, text: object, more: str = "") -> Fact:
+    """Return a fact that the summary shows too. Only the full report continues it with ``more``."""
+    return Fact(name, f"{text}{more}", brief=str(text))
+
+
 def percentiles(name: str, spread: object, wanted: str = "p50 p95 p99") -> Iterator[Entry]:
     """Yield a report line such as ``p50 1.2ms, p99 3.4ms``, or nothing if no ``wanted`` statistic was measured.
 

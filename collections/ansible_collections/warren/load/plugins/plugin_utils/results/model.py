@@ -68,6 +68,7 @@ class PhaseRow(t.TypedDict):
     status: t.Literal["ok", "failed", "skipped"]
     duration: t.NotRequired[float | None]
     error: t.NotRequired[str | None]
+    family: t.NotRequired[str]  # of a failed phase: that of the objectives which it misses
     retries: t.NotRequired[dict[str, int]]
 
 
@@ -195,10 +196,20 @@ class FindingRow(t.TypedDict):
     severity: str  # problem, warning or note
     sentence: str
     because: str
+    # The class Finding explains these keys. Results of earlier releases lack them.
+    families: t.NotRequired[list[str]]
+    role: t.NotRequired[str]
+    objective: t.NotRequired[str]
+    phase: t.NotRequired[str]
+    defects: t.NotRequired[list[str]]
+    details: t.NotRequired[list[str]]
+    advice: t.NotRequired[str]
+    command: t.NotRequired[str]
 
 
 class RunJudgement(Conclusion):
     objectives: list[Judgement]
+    reason: t.NotRequired[str]  # the summary without the verdict
 
 
 class Truncation(t.TypedDict):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, IN_MANAGER, LOG_SOURCE
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, LOG_SOURCE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.stats import starvation
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
@@ -53,7 +53,7 @@ def merge_sampler_results(
         return {}
     for result in asked:
         host, notes = _host(result), texts_at(result, "unavailable")
-        wanted += [row for row in _warren_processes(result) if IN_MANAGER.format(row["name"]) not in notes]
+        wanted += [row for row in _warren_processes(result) if row["name"] not in texts_at(result, "_in_manager")]
         was_sampling = bool(result.get("started") and _warren_processes(result))
         if "rows" not in result:
             unavailable.append(_unanswered(result))
@@ -254,12 +254,12 @@ def disturbance(resources: Measurements) -> Measurements:
     name = max(waits, key=waits.__getitem__, default="")
     if not name or not starvation.is_starved(waits[name] / 1e3):
         return {}
-    sentence = f"the threads of {name} waited {waits[name]:.0f} ms of each second for a CPU that other programs used"
+    sentence = starvation.describe_wait(name, waits[name] / 1e3)
     found = {"disturbed": waits[name] / 1e3}
     if stolen[name] >= 1:
-        sentence += f", {stolen[name]:.0f} ms of that as steal time of the hypervisor"
+        sentence += ", mostly in other virtual machines (steal time)" * (2 * stolen[name] > waits[name])
         found["stolen"] = stolen[name] / 1e3
-    return {**found, "disturbance": f"{sentence} (limit {DISTURBED_LIMIT:g} ms)"}
+    return {**found, "disturbance": sentence}
 
 
 def _growth_rates(own: list[Row], lost: list[Row], unavailable: list[str]) -> dict[str, list[tuple[str, Row]]]:

@@ -40,6 +40,10 @@ def frames(stack: Sequence[str]) -> list[str]:
     return [f"{'called by' if depth else 'in'} {frame}" for depth, frame in enumerate(stack[1:])]
 
 
+def advice(stack: Sequence[str]) -> str:
+    return "Look at the first function of this stack in Warren's source." if stack[1:] else ""
+
+
 def evidence(crash: Crash) -> list[str]:
     return frames(crash["stack"]) or [f"its log says: {line.strip()}" for line in crash["last_lines"]]
 

@@ -8,6 +8,7 @@
 
 - id: manager-memory
   label: Manager memory
+  family: memory
   sentence: The resident memory of every manager stays within its target through the whole run.
   junit_name: The resident memory of every manager stays within its target through the whole run.
   source: "load testing guide, Performance Targets: Manager Memory; Test Scales: < 512 MB at large"
@@ -27,6 +28,7 @@
 
 - id: worker-memory
   label: Worker memory
+  family: memory
   sentence: The resident memory of every worker, without its containers, stays within its target through the whole run.
   junit_name: The resident memory of every worker, without its containers, stays within its target through the whole run.
   source: "load testing guide, Performance Targets: Worker Memory"
@@ -45,6 +47,7 @@
 
 - id: api-latency-p50
   label: API latency p50
+  family: calls
   sentence: Half of all calls are answered within the limit, counted from their planned send time.
   junit_name: Half of all calls are answered fast, counted from the moment they were due.
   source: "load testing guide, Performance Targets: API Latency (p50)"
@@ -63,6 +66,7 @@
 
 - id: api-latency-p99
   label: API latency p99
+  family: calls
   sentence: Nearly all calls are answered within the limit, counted from their planned send time.
   junit_name: Nearly all calls are answered fast, counted from the moment they were due.
   source: "load testing guide, Performance Targets: API Latency (p99)"
@@ -80,6 +84,7 @@
 
 - id: write-latency-p50
   label: Write latency p50
+  family: calls
   sentence: Half of all writes are committed within the limit, counted from their planned send time.
   junit_name: Half of all writes are committed fast, counted from the moment they were due.
   source: "performance benchmarking guide: service update p50 500 ms"
@@ -98,6 +103,7 @@
 
 - id: write-latency-p99
   label: Write latency p99
+  family: calls
   sentence: Nearly all writes are committed within the limit, counted from their planned send time.
   junit_name: Nearly all writes are committed fast, counted from the moment they were due.
   source: "performance benchmarking guide: service update p99 2 s"
@@ -116,6 +122,7 @@
 
 - id: service-creation
   label: Service creation
+  family: creates
   sentence: Services are created fast enough.
   junit_name: Services are created fast enough.
   source: "load testing guide, Performance Targets: Service Creation; Key Metrics: > 1/s small, > 0.5/s large"
@@ -138,6 +145,7 @@
 
 - id: scheduler-latency
   label: Scheduler latency
+  family: containers
   sentence: Containers are assigned to nodes soon after their service was created.
   junit_name: Containers are assigned to nodes soon after their service was created.
   source: "load testing guide, Performance Targets: Scheduler Latency; p99 of the leader's own stamps"
@@ -158,6 +166,7 @@
 
 - id: schedule-p95
   label: Scheduling p95
+  family: containers
   sentence: Nearly all containers of a burst are assigned to a node within one tick of the scheduler.
   junit_name: Nearly all containers of a burst are assigned to a node within one tick of the scheduler.
   source: "performance benchmarking guide: task schedule p95 5 s; deployment checklist: scheduling p95 < 5 s"
@@ -177,6 +186,7 @@
 
 - id: schedule-rate
   label: Scheduling rate
+  family: containers
   sentence: The scheduler places the containers of a burst fast enough.
   junit_name: The scheduler places the containers of a burst fast enough.
   source: "performance benchmarking guide, throughput: > 300 schedules a minute"
@@ -195,6 +205,7 @@
 
 - id: create-p99
   label: Create p99
+  family: creates
   sentence: Concurrent creates are acknowledged quickly.
   junit_name: Creates that come all at once are acknowledged soon.
   source: "performance benchmarking guide: service create p99 2 s; monitoring guide: create < 2 s at p99"
@@ -212,6 +223,7 @@
 
 - id: start-p99
   label: Create to running p99
+  family: containers
   sentence: The containers of a burst run soon after their service was created.
   junit_name: The containers of a burst run soon after their service was created.
   source: "performance benchmarking guide: task start p99 15 s"
@@ -231,6 +243,7 @@
 
 - id: cluster-size
   label: Cluster size
+  family: capacity
   sentence: The cluster supports enough nodes.
   junit_name: The cluster carries enough nodes.
   source: "load testing guide, Performance Targets: Cluster Size"
@@ -250,6 +263,7 @@
 
 - id: services-per-cluster
   label: Services per cluster
+  family: capacity
   sentence: The cluster supports enough services.
   junit_name: The cluster carries enough services.
   source: "load testing guide, Performance Targets: Services per Cluster"
@@ -268,6 +282,7 @@
 
 - id: containers-per-cluster
   label: Containers per cluster
+  family: capacity
   sentence: The cluster supports enough containers.
   junit_name: The cluster carries enough containers.
   source: "load testing guide, Performance Targets: Tasks per Cluster"
@@ -286,6 +301,8 @@
 
 - id: capacity-found
   label: Largest size held
+  family: capacity
+  if_missed: "The cluster held no size that was tried"
   sentence: The search finds a size that the cluster holds.
   junit_name: The search finds a size that the cluster holds.
   source: "load testing guide, purposes: scale limits"
@@ -301,11 +318,12 @@
   promised: capacity
   if_missing: no size held, and Warren was not the cause
   advice: &capacity
-    - The section Capacity in report.txt gives the outcome at each size.
     - To find the code, run the playbook warren.load.load_custom at the size that failed, with -e profile=true.
 
 - id: capacity-nodes
   label: Cluster size
+  family: capacity
+  if_missed: "The cluster held {value}, but should hold {limit}"
   sentence: The search finds that the cluster carries enough nodes.
   junit_name: The search finds that the cluster carries enough nodes.
   source: "load testing guide, Performance Targets: Cluster Size"
@@ -323,6 +341,8 @@
 
 - id: capacity-services
   label: Services per cluster
+  family: capacity
+  if_missed: "The cluster held {value}, but should hold {limit}"
   sentence: The search finds that the cluster carries enough services.
   junit_name: The search finds that the cluster carries enough services.
   source: "load testing guide, Performance Targets: Services per Cluster"
@@ -340,6 +360,8 @@
 
 - id: capacity-containers
   label: Containers per cluster
+  family: capacity
+  if_missed: "The cluster held {value}, but should hold {limit}"
   sentence: The search finds that the cluster carries enough containers.
   junit_name: The search finds that the cluster carries enough containers.
   source: "load testing guide, Performance Targets: Tasks per Cluster"
@@ -358,6 +380,8 @@
 # The reads cover the whole creation period, however short, so these objectives are judged by their value without a confidence interval.
 - id: reads-during-create-p50
   label: Reads in create p50
+  family: reads
+  folded: true
   sentence: Half of the reads are answered fast while services are created.
   junit_name: Half of the reads are answered fast while services are created.
   source: "load testing guide, Performance Targets: API Latency (p50), under load"
@@ -375,6 +399,8 @@
 
 - id: reads-during-create-p99
   label: Reads in create p99
+  family: reads
+  folded: true
   sentence: Nearly all reads are answered fast while services are created.
   junit_name: Nearly all reads are answered fast while services are created.
   source: "load testing guide, Performance Targets: API Latency (p99), under load"
@@ -392,6 +418,8 @@
 
 - id: reads-during-delete-p50
   label: Reads in delete p50
+  family: reads
+  folded: true
   sentence: Half of the reads are answered fast while services are deleted.
   junit_name: Half of the reads are answered fast while services are deleted.
   source: "load testing guide, Performance Targets: API Latency (p50), under load"
@@ -409,6 +437,8 @@
 
 - id: reads-during-delete-p99
   label: Reads in delete p99
+  family: reads
+  folded: true
   sentence: Nearly all reads are answered fast while services are deleted.
   junit_name: Nearly all reads are answered fast while services are deleted.
   source: "load testing guide, Performance Targets: API Latency (p99), under load"
@@ -426,6 +456,9 @@
 
 - id: failed-creations
   label: Failed creations
+  family: creates
+  folded: true
+  if_missed: "{value} of a service failed"
   sentence: No service creation fails.
   junit_name: No service creation fails.
   source: "load testing guide, Key Metrics: Failed Creations"
@@ -443,6 +476,8 @@
 
 - id: list-average
   label: List average
+  family: calls
+  folded: true
   sentence: A list of all services is answered fast on average.
   junit_name: A list of all services is answered fast on average.
   source: "load testing guide, Key Metrics: API Latency"
@@ -460,6 +495,9 @@
 
 - id: calls-answered
   label: Calls answered
+  family: calls
+  folded: true
+  if_missed: "Warren answered {value} out of {limit}"
   sentence: Every planned call is sent and answered; latency figures include only answered calls.
   junit_name: Every planned call is sent and answered; a latency counts only those that were.
   source: "load testing guide, Overview: Cluster stability; without it, errors and unsent calls would hide behind percentiles"
@@ -478,6 +516,9 @@
 
 - id: wrong-replies
   label: Wrong replies
+  family: replies
+  folded: true
+  if_missed: "{value} got a wrong reply"
   sentence: Replies list every acknowledged service exactly once, with the correct fields, and no deleted service.
   junit_name: Replies hold what was acknowledged.
   source: "load testing guide, Overview: Cluster stability; without it, an empty list would count as a fast answer"
@@ -494,6 +535,9 @@
 
 - id: calls-refused
   label: Refused or hung calls
+  family: refusals
+  folded: true
+  if_missed: "Warren refused or never answered {value}"
   sentence: Every RPC that the run or its hollow workers call works. Each read RPC is called at least three times.
   junit_name: No RPC refuses a valid call.
   source: "an invariant of every run: a valid request gets an answer"
@@ -509,6 +553,9 @@
 
 - id: writes-applied
   label: Writes without effect
+  family: writes
+  folded: true
+  if_missed: "An acknowledged write had no effect on {value}"
   sentence: Every acknowledged create and delete takes effect.
   junit_name: Every acknowledged create and delete takes effect.
   source: "an invariant of every run: a write is acknowledged only once it is committed"
@@ -525,6 +572,9 @@
 
 - id: containers-running
   label: Containers running
+  family: containers
+  folded: true
+  if_missed: "{value} ran, instead of {limit}"
   sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, unless a fault hits its node.
   junit_name: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
@@ -543,6 +593,9 @@
 
 - id: containers-stable
   label: Replaced or extra
+  family: containers
+  folded: true
+  if_missed: "Warren replaced or added {value} without need"
   sentence: Each service has exactly its replicas, and they stay the same containers, except where the run itself changes them.
   junit_name: Each service keeps exactly its containers.
   source: "an invariant of every run: a healthy container needs no replacement"
@@ -556,10 +609,13 @@
   promised: invariants.unreadable
   if_missing: no container was seen
   advice: &lives
-    - The events containers and records in samples/journal.jsonl say when each container appeared and ended.
+    - Look up when each container appeared and ended in samples/journal.jsonl.
 
 - id: containers-stopped
   label: Retired but running
+  family: containers
+  folded: true
+  if_missed: "{value} kept running after being retired"
   sentence: A container that Warren has retired stops on its worker.
   junit_name: A container that Warren has retired stops on its worker.
   source: "an invariant of every run; Warren's worker polls every 3 s, and kills a container 10 s after SIGTERM"
@@ -576,6 +632,9 @@
 
 - id: containers-died
   label: Containers that died
+  family: containers
+  folded: true
+  if_missed: "{value} died"
   sentence: No container ends before its service is deleted, unless a fault hits its node.
   junit_name: No container ends before its service is deleted, other than by a fault of the run.
   source: "load testing guide, Overview: Cluster stability; what containerd on the workers' hosts saw, or Warren's records"
@@ -593,6 +652,8 @@
 
 - id: failed-records
   label: Records of failures
+  family: leaks
+  if_missed: "Failed containers left {value} behind"
   sentence: The records of containers that failed do not pile up.
   junit_name: The records of containers that failed do not pile up.
   source: "Warren's reconciler deletes the record of a container that has stopped; every record slows each scan"
@@ -610,6 +671,9 @@
 
 - id: containerd-answers
   label: Silent containerd
+  family: containers
+  folded: true
+  if_missed: "The containerd of {value} stopped answering"
   sentence: containerd responds on every worker's host throughout the run.
   junit_name: On the host of every worker containerd answers through the whole run.
   source: "Warren's workers go on without containerd, and go on reporting what it ran"
@@ -624,10 +688,13 @@
   promised: "containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: no worker's host could be queried
   advice:
-    - Read containerd's log on the host that the finding names.
+    - Read containerd's log on that host.
 
 - id: workers-kept
   label: Workers lost
+  family: workers
+  folded: true
+  if_missed: "Warren lost {value}"
   sentence: Every worker that is ready at the start of the run is still ready at its end.
   junit_name: Every worker that is ready at the start of the run is still ready at its end.
   source: "load testing guide, Overview: Cluster stability"
@@ -640,10 +707,13 @@
   marks: [hollow]
   if_missing: the run had only a fleet of hollow workers, lost workers on purpose, or did not list the nodes at its end
   advice:
-    - Read the log of the worker that the finding names, and look for failed heartbeats.
+    - Read the log of a lost worker, and look for failed heartbeats.
 
 - id: process-stability
   label: Crashed or restarted
+  family: crash
+  folded: true
+  if_missed: "{value} crashed or restarted"
   sentence: No manager or worker process crashes or restarts during the run.
   junit_name: No manager and no worker process crashes or is started again during the run.
   source: "load testing guide, Best Practices: Check stability - Ensure processes don't crash or restart"
@@ -662,6 +732,8 @@
 
 - id: memory-bounded
   label: Memory growth
+  family: memory
+  folded: true
   sentence: Once all containers run, the memory of managers and workers does not keep growing.
   junit_name: Once all containers run, the memory of managers and workers does not keep growing.
   source: "load testing guide, High memory usage: memory should stabilize after initial service creation, and not continuously grow"
@@ -680,6 +752,8 @@
 
 - id: memory-plateau
   label: Memory plateau
+  family: memory
+  if_missed: "Memory grew by {value}, and the limit is {limit}"
   sentence: While the load is held, the memory of managers and workers does not keep growing.
   junit_name: While the load is held, the memory of managers and workers does not keep growing.
   source: "load testing guide, Sustained Load Test; High memory usage: memory should stabilize after initial service creation, and not continuously grow"
@@ -698,6 +772,8 @@
 
 - id: goroutines-plateau
   label: Goroutines plateau
+  family: memory
+  if_missed: "Goroutines grew by {value}, and the limit is {limit}"
   sentence: While the load is held, the goroutines of managers and workers do not keep growing in number.
   junit_name: While the load is held, the goroutines of managers and workers do not keep growing in number.
   source: "Warren's profiling guide: goroutine count every 5 to 10 s; load testing guide, Sustained Load Test"
@@ -716,6 +792,8 @@
 
 - id: files-plateau
   label: Open files plateau
+  family: memory
+  if_missed: "Open files grew by {value}, and the limit is {limit}"
   sentence: While the load is held, the open files and connections of managers and workers do not keep growing in number.
   junit_name: While the load is held, the open files and connections of managers and workers do not keep growing in number.
   source: "load testing guide, Worker Memory: verify the containerd client isn't leaking connections; Sustained Load Test"
@@ -734,6 +812,8 @@
 
 - id: load-held
   label: Load held
+  family: containers
+  if_missed: "At times, only {value} of the containers ran"
   sentence: While the load is held, its containers keep running.
   junit_name: While the load is held, its containers keep running.
   source: "load testing guide, Overview: Cluster stability - verify sustained operation under load"
@@ -753,6 +833,8 @@
 
 - id: looks-answered
   label: Polls unanswered
+  family: calls
+  if_missed: "No manager answered {value} of the polls"
   sentence: While the load is held, at least one manager answers every poll.
   junit_name: While the load is held, some manager always answers who looks.
   source: "load testing guide, Overview: Cluster stability - verify sustained operation under load"
@@ -768,6 +850,8 @@
 
 - id: churn-failures
   label: Failed in churn
+  family: creates
+  if_missed: "{value} of a replacement service failed"
   sentence: While services are replaced, no creation fails.
   junit_name: While services are replaced, no creation fails.
   source: "load testing guide, Key Metrics: Failed Creations"
@@ -783,6 +867,8 @@
 
 - id: leaked-records
   label: Records per service
+  family: leaks
+  if_missed: "Each deleted service left {value} behind"
   sentence: A deleted service leaves no container record behind.
   junit_name: A deleted service leaves no container record behind.
   source: "load testing guide, After Load Tests: verify cleanup completed; Memory Leak Detection"
@@ -800,6 +886,8 @@
 
 - id: leaked-services
   label: Services left
+  family: leaks
+  if_missed: "Deleted services still exist"
   sentence: A deleted service is gone.
   junit_name: A deleted service is gone.
   source: "load testing guide, After Load Tests: verify cleanup completed"
@@ -816,6 +904,8 @@
 
 - id: leaked-containers
   label: Containers left
+  family: leaks
+  if_missed: "Each deleted service left {value} behind"
   sentence: The containers of a deleted service are stopped and removed from containerd.
   junit_name: The containers of a deleted service neither run any more nor does containerd know them.
   source: "load testing guide, After Load Tests: verify cleanup completed; Real Container Test"
@@ -833,6 +923,8 @@
 
 - id: leaked-heap
   label: Heap per service
+  family: leaks
+  if_missed: "Each deleted service left {value} of heap behind, and the limit is {limit}"
   sentence: The heap of managers and workers does not grow as services are created and deleted.
   junit_name: What managers and workers hold in memory does not grow with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
@@ -852,6 +944,8 @@
 
 - id: leaked-goroutines
   label: Goroutines per service
+  family: leaks
+  if_missed: "Each deleted service left {value} behind, and the limit is {limit}"
   sentence: Goroutines do not accumulate as services are created and deleted.
   junit_name: Goroutines do not grow in number with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
@@ -870,6 +964,8 @@
 
 - id: leaked-files
   label: Files per service
+  family: leaks
+  if_missed: "Each deleted service left {value} behind, and the limit is {limit}"
   sentence: Open files and connections do not accumulate as services are created and deleted.
   junit_name: Open files and connections do not grow in number with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
@@ -886,6 +982,8 @@
 
 - id: leaked-database
   label: Database per service
+  family: leaks
+  if_missed: "Each deleted service left {value} of database behind, and the limit is {limit}"
   sentence: The database of a manager does not grow as services are created and deleted.
   junit_name: The database of a manager does not grow with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
@@ -903,6 +1001,8 @@
 
 - id: scale-converged
   label: Services not resized
+  family: rollout
+  if_missed: "{value} did not reach the requested size in time"
   sentence: After resizing, every service has exactly the requested replicas before the deadline.
   junit_name: After scaling, every service has exactly the requested replicas before the deadline.
   source: "performance benchmarking guide: Service Scaling, which sets no time limit"
@@ -921,6 +1021,8 @@
 
 - id: update-finished
   label: Services not updated
+  family: rollout
+  if_missed: "{value} did not finish updating in time"
   sentence: A rolling update replaces every replica before the deadline.
   junit_name: A rolling update replaces every replica before the deadline.
   source: "deployment strategies guide, Rolling Update: continue until all containers are updated; it sets no time limit"
@@ -938,6 +1040,8 @@
 
 - id: update-available
   label: Fewest available
+  family: rollout
+  if_missed: "An update left a service with {value}"
   sentence: Every service has an available replica throughout a rolling update.
   junit_name: Every service has an available replica throughout a rolling update.
   source: "README: rolling updates (zero downtime); services guide: old tasks keep running while new tasks start"
@@ -956,6 +1060,8 @@
 
 - id: update-one-by-one
   label: Most unavailable
+  family: rollout
+  if_missed: "An update took {value} of one service down at once"
   sentence: A rolling update takes the replicas of a service down one at a time.
   junit_name: A rolling update takes the replicas of a service down one at a time.
   source: "product requirements, story 3.1: replicas update one by one; services guide, Update Strategy"
@@ -973,7 +1079,10 @@
   advice: *replicas
 
 - id: no-leftover
-  label: Leftover records
+  label: Left after cleanup
+  family: cleanup
+  folded: true
+  if_missed: "The cleanup left {value} on the cluster"
   sentence: Nothing of the run is left on the cluster after cleanup.
   junit_name: Nothing of the run is left on the cluster after cleanup.
   source: "load testing guide, After Load Tests: clean up; Warren keeps container records of deleted services"
@@ -986,10 +1095,13 @@
   timed: false
   if_missing: the run was not cleaned up
   advice: &leftovers
-    - "If the cluster still runs, remove the leftovers: ansible-playbook warren.load.cleanup"
+    - If the cluster still runs, remove the leftovers with the playbook warren.load.cleanup.
 
 - id: left-on-hosts
   label: Left on hosts
+  family: cleanup
+  folded: true
+  if_missed: "The cleanup left {value} on the hosts"
   sentence: No container of the run is left on a worker's host after cleanup, whether running or stopped.
   junit_name: No container of the run is left on a worker's host after cleanup, neither running nor stopped.
   source: "load testing guide, After Load Tests: clean up; Warren forgets containers that its hosts still have"
@@ -1009,6 +1121,8 @@
 
 - id: lost-writes
   label: Lost or doubled writes
+  family: writes
+  if_missed: "Warren lost or doubled {value}"
   sentence: After the fault every acknowledged service exists exactly once, and no refused service exists.
   junit_name: After the fault every acknowledged create is there once, and no refused one is.
   source: "Warren's docs/concepts/high-availability.md: acknowledged writes survive a failover"
@@ -1026,6 +1140,9 @@
 
 - id: wrong-target
   label: Wrong target
+  family: failover
+  folded: true
+  if_missed: "The fault missed the leader"
   sentence: The fault hit the manager that was the leader at that moment.
   junit_name: The fault hit the manager that was the leader at that moment.
   source: "load testing guide, Raft Consensus Under Load: kill leader"
@@ -1042,6 +1159,8 @@
 
 - id: failover-election
   label: Election of a leader
+  family: failover
+  if_missed: "Electing a leader took {value}, and the limit is {limit}"
   sentence: After the loss of the leader a new leader is elected quickly.
   junit_name: After the loss of the leader another manager leads soon.
   source: "Warren's docs/raft-tuning.md: failover 2-3 s; test/e2e/ha_failover_test.go: at most 10 s"
@@ -1061,6 +1180,7 @@
 
 - id: write-outage
   label: Write outage
+  family: failover
   sentence: The write outage after the loss of the leader is short. If no manager can take over, it counts from the end of the fault.
   junit_name: Without the leader nothing can be written for a short time only.
   source: "Warren's docs/raft-tuning.md and docs/e2e-validation.md: failover below 10 s, 2-3 s claimed; measured 1.0 s"
@@ -1080,6 +1200,8 @@
 
 - id: writes-recovered
   label: Unrecovered outages
+  family: failover
+  if_missed: "Writes never worked again after the fault"
   sentence: The cluster eventually accepts writes again after the fault.
   junit_name: However long writes are refused, they are acknowledged again.
   source: "load testing guide, Raft Consensus Under Load: the cluster must continue"
@@ -1096,6 +1218,7 @@
 
 - id: read-outage
   label: Read outage elsewhere
+  family: failover
   sentence: Managers that were not hit answer reads throughout.
   junit_name: Managers that were not hit answer reads throughout.
   source: "Warren's docs/concepts/high-availability.md; every manager answers reads from its own state"
@@ -1114,6 +1237,8 @@
 
 - id: worker-undetected
   label: Losses not detected
+  family: workers
+  if_missed: "Warren did not notice the loss of {value}"
   sentence: A worker that stops sending heartbeats is marked down.
   junit_name: A worker that is silent for long is taken for down.
   source: "Warren's reconciler: nodes are down 30 to 40 s after their last heartbeat"
@@ -1127,10 +1252,12 @@
   marks: [hollow]
   if_missing: no worker was silent for long enough to be marked down
   advice: &loss
-    - timeline in results.json has the fault and the events that followed it, on one clock.
+    - Follow the fault and the events after it in the timeline of results.json.
 
 - id: worker-detection
   label: Loss detected
+  family: workers
+  if_missed: "Noticing the loss took {value}, and the limit is {limit}"
   sentence: A lost worker is marked down quickly.
   junit_name: A worker that is gone is taken for down soon.
   source: "Warren's reconciler: no heartbeat for 30 s, looked at every 10 s, so 30 to 40 s"
@@ -1151,6 +1278,8 @@
 
 - id: workers-back
   label: Workers back
+  family: workers
+  if_missed: "The workers took {value} to return, and the limit is {limit}"
   sentence: After a worker or the only manager was paused or cut off, the workers are ready again soon.
   junit_name: After a pause or a cut the workers are ready again soon.
   source: "Warren's specs/prd.md: nodes reconcile after a partition; a worker sends a heartbeat every 5 s"
@@ -1170,6 +1299,8 @@
 
 - id: replicas-restored
   label: Replicas restored
+  family: workers
+  if_missed: "Restoring the replicas took {value}, and the limit is {limit}"
   sentence: Every replica that was on the lost worker runs elsewhere soon.
   junit_name: Every replica that was on the lost worker runs elsewhere soon.
   source: "Warren's timers: 30 to 53 s after the loss; more for what the scheduler takes at this scale"
@@ -1190,6 +1321,8 @@
 
 - id: replicas-missing
   label: Replicas missing
+  family: workers
+  if_missed: "{value} did not run again after the fault"
   sentence: In the end every replica runs on a live worker.
   junit_name: In the end every replica runs on a worker that is there.
   source: "load testing guide, Raft Consensus Under Load: the cluster should re-elect and continue; Worker Failures: tasks should be rescheduled"
@@ -1208,6 +1341,8 @@
 # The objectives below are targets that Warren publishes outside its load testing guide.
 - id: worker-spread
   label: Busiest worker
+  family: placement
+  if_missed: "One worker got {value} of the containers, and the limit is {limit}"
   sentence: Containers are spread over the workers.
   junit_name: Containers are spread over the workers.
   source: "Warren's test/e2e/load_test.go: at most 60 % on one node"
@@ -1227,6 +1362,7 @@
 
 - id: request-rate
   label: Request rate
+  family: calls
   sentence: The API answers enough requests per second.
   junit_name: The API answers enough requests per second.
   source: "performance benchmarking guide: > 100 requests/s"
@@ -1244,6 +1380,7 @@
 
 - id: delete-p99
   label: Delete p99
+  family: cleanup
   sentence: Nearly all deletes are acknowledged quickly.
   junit_name: Nearly all deletes are acknowledged quickly.
   source: "performance benchmarking guide: service delete p99 < 1 s"
@@ -1261,6 +1398,7 @@
 
 - id: manager-cpu
   label: Manager CPU
+  family: cpu
   sentence: The mean CPU use of every manager is within its target.
   junit_name: The mean CPU use of every manager is within its target.
   source: "performance benchmarking guide: manager CPU < 50 %"
@@ -1279,6 +1417,7 @@
 
 - id: worker-cpu
   label: Worker CPU
+  family: cpu
   sentence: The mean CPU use of every worker, without its containers, is within its target.
   junit_name: The mean CPU use of every worker, without its containers, is within its target.
   source: "performance benchmarking guide: worker CPU < 30 %"
@@ -1299,6 +1438,7 @@
 
 - id: raft-apply-p99
   label: Raft apply p99
+  family: raft
   sentence: Nearly all Raft log entries are applied quickly.
   junit_name: Nearly all Raft log entries are applied quickly.
   source: "performance benchmarking guide: Raft apply p99 < 200 ms"
@@ -1316,6 +1456,7 @@
 
 - id: reconciliation-p99
   label: Reconciliation p99
+  family: reconciler
   sentence: Nearly all reconciliation cycles finish quickly.
   junit_name: Nearly all reconciliation cycles finish quickly.
   source: "performance benchmarking guide: reconciliation cycle p99 < 20 s"

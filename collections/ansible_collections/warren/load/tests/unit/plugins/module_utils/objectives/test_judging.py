@@ -263,9 +263,7 @@ def test_the_audit_voids_what_went_through_the_generator_s_clock():
     assert [entry["verdict"] for entry in result["judgements"]] == ["invalid", "pass"]
     assert result["verdict"] == "invalid"
     assert not result["green"]
-    assert result["summary"] == (
-        "invalid: something other than Warren may have affected the result: P99 is 900 ms (limit < 500 ms)"
-    )
+    assert result["summary"] == ("invalid: something other than Warren may have affected P99")
     assert "send lag p99 80 ms" in result["judgements"][0]["note"]
     assert audit_reasons({"valid": True, "reasons": ["x"]}) == []
     assert audit_reasons([{"valid": False}]) == ["the audit gives no reason"]
@@ -444,10 +442,9 @@ def test_a_run_that_broke_is_never_green():
     assert conclude(passed)["green"]
     told = conclude(passed, broken=broken)
     assert (told["verdict"], told["green"]) == ("error", False)
-    assert told["summary"] == "error: the phase await failed; 1 of 1 objectives passed"
+    assert told["summary"] == "error: the phase await failed"
     told = conclude(failed, broken=broken)
     assert (told["verdict"], told["green"]) == ("fail", False)
-    assert told["summary"].endswith("; and the phase await failed")
     assert conclude([], unjudged="it was refused")["summary"] == "not judged: it was refused"
     assert not conclude([])["green"]
 
@@ -458,10 +455,10 @@ def test_overall_order_and_green():
     assert judged(passing)["green"]
     assert judged(failing)["verdict"] == "fail"
     assert not judged(failing)["green"]
-    assert judged(failing)["summary"] == "fail: P99 is 900 ms (limit < 500 ms)"
+    assert judged(failing)["summary"] == "fail: P99 is 900 ms, but should be below 500 ms"
     mixed = judged({**open_, "create": {"failed": 0}}, [LATENCY, FAILED])
     assert (mixed["verdict"], mixed["green"]) == ("inconclusive", True)
-    assert mixed["summary"] == "inconclusive: more samples are needed: P99 is 450 ms (limit < 500 ms)"
+    assert mixed["summary"] == "inconclusive: more samples are needed to judge P99"
     assert not judged(open_)["green"]
     beyond = judged({**latency(510, 450, 600, 1000), "create": {"failed": 0}}, [LATENCY, FAILED])
     assert (beyond["verdict"], beyond["green"]) == ("inconclusive", False)

@@ -47,5 +47,5 @@ def test_a_node_that_died_before_it_was_measured_is_the_first_problem(run, fails
     tasks.load_test()
     results = tasks.host.results
     assert results["judgement"]["verdict"] == "error"
-    assert content(results).problems[0].evidence == (f"in {FRAME}",)
+    assert content(results).problems[0].stack == [f"in {FRAME}"]
     assert [one.name for one in junit.document_cases(results) if FRAME in one.text] == ["start-up"]

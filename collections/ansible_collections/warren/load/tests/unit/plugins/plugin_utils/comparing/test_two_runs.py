@@ -102,8 +102,8 @@ def test_objectives_that_only_one_run_has_are_shown(runs):
     partial["judgement"]["objectives"] = [
         entry for entry in partial["judgement"]["objectives"] if entry["id"] != "no-leftover"
     ]
-    assert row(compare(whole, partial), "Leftover records").verdicts == "✓ → ·"
-    assert row(compare(partial, whole), "Leftover records").verdicts == "· → ✓"
+    assert row(compare(whole, partial), "Left after cleanup").verdicts == "✓ → ·"
+    assert row(compare(partial, whole), "Left after cleanup").verdicts == "· → ✓"
 
 
 @pytest.mark.parametrize(

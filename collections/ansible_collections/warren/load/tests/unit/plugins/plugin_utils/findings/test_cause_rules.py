@@ -15,7 +15,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings import cause_
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.report.problems import MAX_NEXT_STEPS
 from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import COMMIT
 
@@ -80,21 +79,18 @@ def test_misses_with_the_same_cause_are_one_entry(small, verdict):
     miss(small, "api-latency-p50")
     miss(small, "scheduler-latency", verdict)
     (problem,) = report(small, [site(kind="cpu", families=["calls", "containers"])]).problems
-    assert problem.objectives == ("api-latency-p50", "scheduler-latency")
+    assert problem.objectives == ["api-latency-p50", "scheduler-latency"]
 
 
-def test_a_report_has_at_most_three_next_steps(small):
-    for name in ("api-latency-p50", "manager-memory"):
-        miss(small, name)
-    steps = [problem.next_steps for problem in report(small).problems]
-    assert sum(map(len, steps)) == MAX_NEXT_STEPS
-    assert all(steps)
+def test_a_profile_does_not_explain_a_wrong_count(small):
+    miss(small, "containers-stable")
+    assert "api.slow" not in render(summary(report(small, [site(kind="cpu", families=["containers"])])))
 
 
 def test_the_command_keeps_a_path_with_spaces_whole(small):
     miss(small, "api-latency-p50")
     (problem,) = report(small, [site("api.(*Server).Slow", kind="cpu", profile="my results/a.pb.gz")]).problems
-    assert shlex.split(problem.next_steps[0].partition(": ")[2])[2:] == [
+    assert shlex.split(problem.command)[2:] == [
         *("-e", '{"file": "my results/a.pb.gz"}', "-e", "view=list", "-e", "function=Server..Slow")
     ]
 
@@ -105,7 +101,7 @@ def test_a_slow_disk_comes_before_the_code_that_waits_for_it(small):
     waiting = site(kind="scheduler", state="raft", families=["containers"])
     (problem,) = report(small, [waiting], disk={"sync_p50": 40.0}, metrics=metrics).problems
     assert problem.evidence[0].endswith("(limit 10 ms), and a Raft commit took 100 ms on average.")
-    assert problem.next_steps == ("Put the managers' data on a faster disk.",)
+    assert problem.advice == "Put the managers' data on a faster disk."
 
 
 @pytest.mark.parametrize(
@@ -115,8 +111,8 @@ def test_a_slow_disk_comes_before_the_code_that_waits_for_it(small):
         ({"round_trips": {"manager-2": 35.0}}, "to manager-2 took 35 ms"),
     ],
 )
-def test_slow_hardware_leads_the_summary_of_a_passing_run(small, manager, words):
-    assert words in top(report(small, **manager))
+def test_slow_hardware_leads_the_warnings_of_a_passing_run(small, manager, words):
+    assert words in report(small, **manager).warnings[0].sentence
 
 
 def test_fast_hardware_is_no_finding(small):
@@ -141,11 +137,10 @@ def test_a_phase_that_fails_as_a_consequence_is_no_entry(small, objective, phase
     assert "✗ The phase" not in render(summary(found))
 
 
-def test_a_busy_host_gets_one_line_if_the_run_fails_anyway(small):
+def test_a_busy_host_gets_no_advice_if_the_run_fails_anyway(small):
     miss(small, "manager-memory")
     miss(small, "api-latency-p50", "invalid")
     text = render(summary(report(small)))
-    assert "? Invalid: API latency p50: 900 ms (limit < 100)\n\n" in text
     assert "Run again" not in text
 
 
@@ -161,7 +156,7 @@ def test_a_slow_disk_does_not_hide_a_sleep(small):
     sleeping = site(kind="scheduler", state="sleeping", families=["containers"])
     (problem,) = report(small, [sleeping], disk={"sync_p50": 11.0}).problems
     assert "api.slow" in problem.evidence[0]
-    assert problem.next_steps[0].endswith("-e view=stacks -e function=api.slow")
+    assert problem.command.endswith("-e view=stacks -e function=api.slow")
 
 
 def test_ordinary_heartbeats_do_not_displace_a_slow_timer(small):
@@ -176,16 +171,14 @@ def test_a_sleep_leads_even_on_a_busy_host(small):
     next(row for row in small["judgement"]["judgements"] if row["id"] == "api-latency-p50")["note"] = "a busy host"
     (problem,) = report(small, [site("api.Pad[go.shape.[]uint8]", **SLEEP)]).problems
     assert "were sleeping in api.Pad" in problem.evidence[0]
-    assert problem.next_steps[0].endswith("function=Pad")
+    assert problem.command.endswith("function=Pad")
 
 
 def test_the_cleanup_command_has_the_run_s_inventory(small):
     miss(small, "no-leftover")
-    next(row for row in small["judgement"]["judgements"] if row["id"] == "no-leftover")["advice"] = [
-        "Remove them: ansible-playbook warren.load.cleanup"
-    ]
+    small["measurements"]["cleanup"]["containers_left"] = 3
     small["run"]["command"] = {"inventory": ["my hosts.yml"], "playbooks": ["load.yml"], "settings": {}}
-    assert report(small).problems[0].next_steps[0].endswith("warren.load.cleanup -i 'my hosts.yml'")
+    assert report(small).problems[0].command.endswith("warren.load.cleanup -i 'my hosts.yml'")
 
 
 def probed(options, median, longest):
@@ -226,8 +219,7 @@ def test_memory_is_blamed_on_the_raft_log_s_writer_or_on_the_heap(small, mapped,
     writer = site("manager.Apply", ["memory"], kind="calls", rpc="Heartbeat", state="raft")
     reader = site("api.List", ["memory"], kind="calls", rpc="ListContainers", state="running")
     (problem,) = report(small, [heap, writer, reader], rss_peak=556.0, mapped_at_peak=mapped).problems
-    (step,) = problem.next_steps
-    assert step.endswith(f"function=manager.{blamed}")
+    assert problem.command.endswith(f"function=manager.{blamed}")
     assert not [line for line in problem.evidence if spared in line or "api.List" in line]
     assert ("were mapped files" in problem.evidence[0]) == (blamed == "Apply")
 
@@ -238,7 +230,6 @@ def test_the_cause_of_the_first_miss_precedes_that_of_a_consequence(small):
     waiting = site("api.wait", **SLEEP | {"state": "lock", "share": 100.0})
     (problem,) = report(small, [waiting, site("api.scan", ["containers"], kind="cpu")]).problems
     assert "api.scan" in problem.evidence[0]
-    assert "api.wait" in problem.evidence[1]
 
 
 @pytest.mark.parametrize(("sync", "late", "named"), [(5.0, 3, True), (5.0, 0, False), (1.0, 3, False)])

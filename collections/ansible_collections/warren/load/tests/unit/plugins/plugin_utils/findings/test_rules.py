@@ -291,10 +291,7 @@ def test_a_periodic_stall_has_its_period_and_names_no_cause(period, factor, sche
     stalls = {"period": period, "length": 0.9, "first": 4.25, "slower": 31.0, "seen": 4, "cycles": 4}
     latency = {"started": 1767225600.0, "stalls": stalls, **probed(scheduler)}
     found = find({"measurements": {"latency": latency}, "environment": {"clock_factor": factor}})[0]
-    assert (
-        found.sentence
-        == f"Every {period:g} s, calls planned within a window of 0.9 s took 31 times longer, in 4 of 4 cycles."
-    )
+    assert found.sentence == f"Every {period:g} s, for about 900 ms, calls took 31 times longer, in 4 of 4 cycles."
     assert because in found.because
     assert found.because.endswith("The first stall was at 00:00:04.2 UTC.")
 

@@ -48,15 +48,14 @@ def said(small):
 def test_the_count_and_the_most_frequent_reason_come_first(said, started):
     first, second = worker("w1", reason("404", 11), reason("no runc", 9)), worker("w2", reason("no runc", 7))
     text = said(first, second, started=started)
-    assert text.startswith(f"✗ {started} of 9 containers started. Evidence: - w1, w2 logged 16 times: no runc.")
-    assert "With it: Containers running, Replaced or extra" in text
+    assert text.startswith(f"✗ {started} of 9 containers started. - w1, w2 logged 16 times: no runc.")
     assert "goroutine" not in text
     assert "Replaced" not in text.partition("Verdict")[2]
 
 
 def test_replacements_that_started_do_not_hide_the_failures(said):
     text = said(worker("w1", reason("busy", 2)), started=9, failed=2)
-    assert text.startswith("✗ 9 of 9 containers started, after 2 failed attempts. Evidence: - w1 logged 2 times: busy.")
+    assert text.startswith("✗ 9 of 9 containers started, after 2 failed attempts. - w1 logged 2 times: busy.")
 
 
 def test_other_containers_and_vague_lines_do_not_outvote_the_reason(said):
@@ -111,4 +110,4 @@ def test_the_log_s_errors_are_repeated_only_if_there_are_others(said, errors):
 def test_the_count_also_leads_an_invalid_run(said, small):
     small["measurements"]["await"]["cpu_shortage"] = "the hosts had too little CPU"
     small["phases"] = [{"name": "await", "status": "failed", "error": "it gave up"}]
-    assert said(worker("w1", reason("timeout", 27))).startswith("? Invalid: 0 of 9 containers started")
+    assert said(worker("w1", reason("timeout", 27))).startswith("! 0 of 9 containers started")

@@ -109,7 +109,7 @@ def burst(options, ticks=2):
 
 def test_a_burst_is_shown_tick_by_tick(small):
     text = text_of(burst(small))
-    section = text[text.index("Scheduler Burst:") : text.index("Cost:")]
+    section = text[text.index("Scheduler Burst:") : text.index("Memory Usage:")]
     assert section.splitlines()[1:] == [
         "  Burst: 50 creates, 100 at a time, took 0.233s",
         "  Scheduled: 150 of 150 containers after 7.91s, in 2 scheduler ticks",
@@ -182,6 +182,7 @@ def test_every_report_says_what_a_number_is_worth(small, tmp_path):
     document = assemble(small)
     p99 = next(entry for entry in document["judgement"]["objectives"] if entry["id"] == "api-latency-p99")
     p99.update(shown="164 ms (96 to –, worth 102 calls)", value=164.0, low=96.0, high=None)
+    p99["basis"] = {"interval": "96 to –", "worth": "worth 102 calls"}
     made = files(document, tmp_path)
     assert set(made) == {"report.txt", "report.md", "report.html", "junit.xml"}
     assert "96 to –" in made.pop("report.html").decode()

@@ -36,7 +36,7 @@ def test_a_table_s_rows_have_as_many_cells_as_its_head(small, large):
 def test_a_failed_run_says_why(large):
     text = markdown(assemble(large))
     assert text.startswith("### ❌ Warren load test: FAIL\n\n**")
-    assert "Manager memory is 611 MB (limit &lt; 512 MB)" in text.splitlines()[2]
+    assert "1931 of 2988 containers ran" in text.splitlines()[2]
     assert "- ❌ " in text
 
 

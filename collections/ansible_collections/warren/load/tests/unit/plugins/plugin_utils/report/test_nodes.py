@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import shlex
 from pathlib import Path
 
@@ -17,9 +16,9 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import a
 from ansible_collections.warren.load.plugins.plugin_utils.report import nodes, reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import GLOBAL_EXAMPLE
-from ansible_collections.warren.load.plugins.plugin_utils.report.content import Fact, Section, content
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import SCREEN_LINES, summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
 from ansible_collections.warren.load.tests.support import documented
 
 NAMES = [f"worker-{number}" for number in range(1, 101)]
@@ -109,21 +108,6 @@ def test_nothing_is_offered_if_the_run_s_inventory_and_binary_are_unknown(piled)
     assert not nodes.offer(assemble(piled))
 
 
-@pytest.mark.parametrize("load", ["piled", "spread"])
-@pytest.mark.parametrize("lines", range(7, 15))
-def test_the_offer_and_the_nodes_give_way_on_a_full_screen(load, lines, request):
-    report = content(assemble(request.getfixturevalue(load)))
-    faults = Section("faults", "Faults", (Fact("New Leader", "manager-2"),) * lines)
-    report = dataclasses.replace(report, figures=(*report.figures, faults))
-    plain = dataclasses.replace(
-        report,
-        figures=tuple(one for one in report.figures if one.id != "nodes"),
-        findings=tuple(dataclasses.replace(one, command="") for one in report.findings),
-    )
-    assert len(screen(report)) <= SCREEN_LINES
-    assert ("Faults:" in screen(report)) == ("Faults:" in screen(plain))
-
-
 def test_the_spread_counts_nodes_without_containers(piled):
     assert facts(piled) == {"Spread": "10 nodes with 0 to 150 containers (median 0), 9 with none"}
 
@@ -131,8 +115,6 @@ def test_the_spread_counts_nodes_without_containers(piled):
 def test_every_format_has_the_spread_and_the_slowest_node(spread, tmp_path):
     spread["measurements"]["await"]["start_by_node"]["worker-42"] = 31.0
     texts = every_format(spread, tmp_path)
-    assert len(texts[0].splitlines()) <= SCREEN_LINES
-    assert "\n  100 nodes with 3 containers each; slowest: worker-42 (31s, median 10s)\n" in texts[0]
     assert "Replicas per Service: 1 on each node" in texts[0]
     for text in texts:
         assert "100 nodes with 3 containers each" in text

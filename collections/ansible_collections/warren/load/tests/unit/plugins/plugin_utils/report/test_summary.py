@@ -10,13 +10,17 @@ import shlex
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.causes import group_by_cause
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import command, settings
-from ansible_collections.warren.load.plugins.plugin_utils.report.content import Fact, Finding, Section, content
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import Finding, content
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped, markdown
 from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 
 def lines_of(report, columns=78):
@@ -29,60 +33,27 @@ def miss(options, name, value, **more):
     return row
 
 
-def test_a_passing_run_fits_one_screen_with_every_judged_objective(small):
-    report = content(assemble(small))
-    lines = lines_of(report)
-    assert len(lines) <= 40
-    assert lines[-3:] == ["Verdict: ✓ PASS", f"  {report.sentence}", "Report: results/1/report.html"]
-    assert {"  Scale: small", "  Total Duration: 28s", "  Failed Creations: 0", "Memory Usage:"} <= set(lines)
-    text = " ".join(" ".join(lines).replace("*", "").split())
-    for row in report.objectives:
-        shown = f"{row.label} {row.value} {row.limit}" + (f" ({row.interval})" if row.interval else "")
-        assert (shown in text) == (row.kind == "judged"), shown
-
-
 @pytest.mark.parametrize(
     ("entry", "basis"),
     [
-        ({"low": 2.06, "high": None, "largest": 7.1, "shown": "2.38 ms (2.06 to –)"}, "(2.06 to –, largest 7.1)"),
-        ({"n": 2, "shown": "2.38 ms (of 2 reads)"}, "(of 2 reads)"),
+        ({"low": 2.06, "high": None, "largest": 7.1, "shown": "2.38 ms (2.06 to –)"}, "2.06 or more, largest 7.1"),
+        ({"n": 2, "shown": "2.38 ms (of 2 reads)"}, "of 2 reads"),
         ({"n": 20, "shown": "2.38 ms (of 20 reads)"}, "< 500"),
         ({"n": 1, "shown": "2.38 ms (1 of 1 manager)"}, "< 500"),
     ],
 )
 def test_a_line_says_if_it_rests_on_few_samples_or_on_the_largest(small, entry, basis):
     row = next(row for row in small["judgement"]["judgements"] if row["id"] == "api-latency-p99")
+    row.pop("basis", None)  # as in stored results
     row.update({"value": 2.38, "low": None, "high": None} | entry)
     line = next(line for line in lines_of(content(assemble(small))) if row["label"] in line)
     assert line.partition(row["label"])[2].partition("✓")[0].strip().endswith(basis)
 
 
 def test_findings_that_do_not_fit_are_counted(small):
-    findings = tuple(Finding("x", "warning", f"Warning {number}.", "", True) for number in range(30))
-    lines = lines_of(dataclasses.replace(content(assemble(small)), findings=findings))
-    assert len(lines) == 40
-    assert f"  and {30 - sum(line.startswith('! Warning') for line in lines)} more in the report" in lines
-
-
-def test_a_scenario_s_figures_give_way_on_a_full_screen(small):
-    report = content(assemble(small))
-    for count in (1, 30):
-        rates = Section("throughput", "Throughput", (Fact("Highest Rate", "900/s"),) * count)
-        lines = lines_of(dataclasses.replace(report, figures=(*report.figures, rates)))
-        assert len(lines) <= 40
-        assert ("Throughput:" in lines) == (count == 1)
-
-
-@pytest.mark.parametrize("count", [1, 2, 30])
-def test_what_the_faults_did_never_gives_way(small, count):
-    report = content(assemble(small))
-    facts = (Fact("Fault", "pause of w1; w1 goes on"), Fact("Workers", "1 down"), Fact("Containers", "3 replaced"))
-    rates = Section("throughput", "Throughput", (Fact("Highest Rate", "900/s"),) * 30)
-    figures = (*report.figures, rates, Section("faults", "Faults", facts * count))
-    lines = lines_of(dataclasses.replace(report, figures=figures))
-    assert lines.count("  Fault: pause of w1") == lines.count("  Containers: 3 replaced") == min(count, 4)
-    assert ("  and more in the report" in lines) == (count > 4)
-    assert len(lines) <= 40
+    findings = tuple(Finding("x", "warning", f"Warning {number}.") for number in range(30))
+    lines = lines_of(dataclasses.replace(content(assemble(small)), warnings=findings))
+    assert f"  The report has {30 - sum(line.startswith('! Warning') for line in lines)} more findings." in lines
 
 
 @pytest.mark.parametrize("verdict", ["pass", "fail", "invalid"])
@@ -90,11 +61,11 @@ def test_a_busy_host_is_said_once(small, verdict):
     small["audit"]["generator"] |= {"valid": False, "reasons": ["it waited 258 ms of each second for a CPU"]}
     small["audit"]["managers"] = {"disturbed": 0.5, "disturbance": "manager-1 waited 534 ms of each second for a CPU"}
     if verdict != "pass":
-        miss(small, "api-latency-p99", 900.0).update(verdict=verdict)
+        miss(small, "api-latency-p99", 900.0).update(verdict=verdict, failing=True)
     report = content(assemble(small))
     assert {"audit-void", "manager-disturbed"} <= {one.id for one in report.findings}
     text = " ".join(" ".join(lines_of(report)).split())
-    assert [text.count(words) for words in ("for a CPU", "host was busy", "not fit to measure")] == [1, 1, 1]
+    assert [text.count(words) for words in ("for a CPU", "host was busy")] == [1, 1]
 
 
 @pytest.mark.parametrize("columns", [40, 59, 78])
@@ -107,11 +78,43 @@ def test_a_failing_run_starts_with_the_cause_and_not_its_symptom(small):
     miss(small, "api-latency-p50", 10000.0, at_least=True)
     miss(small, "wrong-replies", 1000)
     document = assemble(small)
-    assert document["judgement"]["summary"].startswith("fail: Wrong replies")
-    lines = lines_of(content(document))
-    assert lines[1:3] == ["✗ Wrong replies: 1000 (limit = 0)", "  With it: API latency p50"]
-    assert "  - Look at wrong-replies." in lines
-    assert "  - Look at api-latency-p50." not in lines
+    (problem,) = content(document).problems
+    assert (problem.objectives, problem.advice) == (["wrong-replies", "api-latency-p50"], "Look at wrong-replies.")
+    assert document["judgement"]["summary"] == f"fail: {problem.brief}"
+
+
+@pytest.mark.parametrize(
+    ("name", "declared", "blocks"), [("mine", {"family": "calls"}, 1), ("api-latency-mine", {}, 1), ("mine", {}, 2)]
+)
+def test_a_user_s_objective_joins_the_family_that_it_declares_or_starts_with(small, name, declared, blocks):
+    own = {
+        "id": name,
+        "sentence": "s",
+        "source": "s",
+        "statistic": "max",
+        "path": "latency.response_time.max",
+        "unit": "ms",
+    }
+    own |= {"direction": "below", "limits": {"target": 0.001}, **declared}
+    changes = [own, {"id": "list-average", "limits": {"target": 0.001}}, {"id": "calls-answered", "label": "Answered"}]
+    changes.append({"id": "api-latency-p50", "limits": {"target": 0.001, "acceptable": 0.001}})
+    rows = load_rows(merge(built_in_objectives(), changes))
+    report = content(assemble(small | {"judgement": judge(small["measurements"], {}, rows, scale="small")}))
+    assert sum(one.verdict == "fail" for one in report.problems) == blocks
+    assert "Answered" in [row.label for row in report.objectives if row.listed]
+
+
+def test_every_built_in_objective_declares_its_family():
+    assert [row["id"] for row in built_in_objectives() if "family" not in row] == []
+
+
+def test_a_listed_defect_takes_what_it_explains(small):
+    small["run"]["fixed"] = ["records"]
+    small["measurements"]["cleanup"]["fates"] = {"untouched": 30}
+    miss(small, "no-leftover", 3).update(id="leaked-records", family="leaks")
+    miss(small, "failed-creations", 3).update(id="leaked-heap", family="leaks")
+    found = [one.objectives for one in content(assemble(small)).problems]
+    assert found == [["fixed-records", "leaked-records"], ["leaked-heap"]]
 
 
 def test_a_failed_phase_is_a_problem(small):
@@ -120,7 +123,7 @@ def test_a_failed_phase_is_a_problem(small):
     assert "no leader" in problem.title
 
 
-UNANSWERED = {"id": "calls-answered", "value": 400, "limit": 1000}
+UNANSWERED = {"id": "calls-answered", "value": 400, "limit": 1000, "direction": "equal"}
 SLOW = {"id": "api-latency-p99", "value": 900}
 WRONG = {"id": "wrong-replies", "value": 1}
 MEMORY = {"id": "manager-memory", "value": 900}
@@ -190,8 +193,8 @@ def test_processes_that_were_not_found_are_reported_once_with_the_objectives(sma
     small["measurements"]["resources"]["not_found"] = missing
     miss(small, "process-stability", None).update(verdict="not judged", level=None)
     report = content(assemble(small))
-    others = tuple(Finding("x", "warning", f"Warning {number}.", "", True) for number in range(30))
-    text = " ".join(" ".join(lines_of(dataclasses.replace(report, findings=(*others, *report.findings)))).split())
+    others = tuple(Finding("x", "warning", f"Warning {number}.") for number in range(30))
+    text = " ".join(" ".join(lines_of(dataclasses.replace(report, warnings=(*others, *report.warnings)))).split())
     assert text.count("was not found") == 1
     assert f"for w0, w1 and {hosts - 2} more (w0: it is gone). Not judged: Worker memory" in text
     assert "Crashed or restarted" in text.partition("Not judged: ")[2].partition(". Check that Warren runs")[0]

@@ -50,8 +50,8 @@ def test_missing_containers_are_excused_only_by_a_wait_that_can_explain_them(kin
 def test_the_note_names_who_starved_most():
     resources = {"managers": [process("manager-1", 100, 200, 800), process("manager-2", 90, 210)]}
     assert judged({"await": STUCK}, resources)["containers-running"]["note"] == (
-        "the hosts had too little CPU (2 processes starved): the threads of manager-2 waited 2000 ms of each second "
-        "for a CPU that other programs used, during that phase"
+        "the hosts had too little CPU (2 processes starved): other programs kept manager-2 waiting "
+        "for a CPU most of the time during that phase"
     )
 
 
@@ -97,7 +97,7 @@ def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict
     empty = {"marks": [], "findings": [], "audit": {}, "environment": {}, "plan": {}, "files": {}}
     found = assembly.assemble(empty | options)["judgement"]
     assert (found["verdict"], found["green"]) == (verdict, False)
-    assert ("the hosts had too little CPU" in found["summary"]) == (verdict == "invalid")
+    assert ("too busy" in found["summary"]) == (verdict == "invalid")
 
 
 def test_a_step_of_the_user_with_the_same_keys_is_left_alone():

@@ -92,4 +92,4 @@ def test_the_verdict(small, fault, failed, measured, verdict):
 def test_a_failed_undo_is_one_problem_with_its_remedy(small):
     document, _text = judged(small, STUCK, ["faults", "recovery", "probe"], **REPLACED)
     (problem,) = content(document).problems
-    assert (problem.verdict, problem.next_steps) == ("error", (STUCK["error"],))
+    assert (problem.verdict, problem.advice) == ("error", STUCK["error"])

@@ -103,7 +103,7 @@ def test_a_failed_phase_is_never_green(small):
     document = assemble({**small, "phases": [{"name": "latency", "status": "failed", "error": "x"}]})
     assert not document["judgement"]["green"]
     assert document["judgement"]["verdict"] == "error"
-    assert document["judgement"]["summary"].startswith("error: the phase latency failed; ")
+    assert document["judgement"]["summary"] == "error: the phase latency failed"
     assert "pass:" not in document["judgement"]["summary"]
     VALIDATOR.validate(document)
     small["judgement"]["judgements"][0]["verdict"] = "fail"
@@ -111,7 +111,7 @@ def test_a_failed_phase_is_never_green(small):
         {**small, "phases": [{"name": name, "status": "failed", "error": "x"} for name in ("await", "cleanup")]}
     )
     assert document["judgement"]["verdict"] == "fail"
-    assert document["judgement"]["summary"].endswith("; and the phases await and cleanup failed")
+    assert document["judgement"]["summary"].endswith(" more failures")
 
 
 def test_times_and_duration(small):

@@ -1,0 +1,112 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Infer what users' objectives and the results of earlier releases do not declare. PRIVATE to the collection.
+
+Only this file reads the prefix of an id, or takes a stored sentence apart. New objectives and findings need no entry.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+# For each family, the id prefixes of its objectives and of its findings.
+_PREFIXES = {
+    "crash": ("process-stability", "process-|log-|start-crash|worker-errors|retries"),
+    "writes": ("writes-applied|lost-writes", "writes-"),
+    "replies": ("wrong-replies", "wrong-replies"),
+    "refusals": ("calls-refused", "rpc-refused"),
+    "failover": (
+        "writes-recovered|failover-|write-outage|read-outage|wrong-target",
+        "writes-never|write-outage|later-outage|leader|wrong-target|slow-",
+    ),
+    "calls": (
+        "calls-answered|api-latency|write-latency|list-average|request-rate|looks-answered",
+        "latency-|throughput-errors|periodic-stall|rpc-slow",
+    ),
+    "reads": ("reads-during", "reads-"),
+    "creates": ("failed-creations|service-creation|create-p99|churn-failures", "create-|churn-(slow|late)|slow-"),
+    "workers": (
+        "worker-undetected|worker-detection|replicas-|workers-back",
+        "start-reason|workers-|placed-on-lost|containers-missing",
+    ),
+    "containers": (
+        "containerd-|containers-(died|stable|running|stopped)|load-held|schedule|start-p99",
+        "container|start-reason|starts-|nodes-skipped|not-running|load-short|heartbeats-|schedul|burst-|slow-",
+    ),
+    "rollout": ("scale-converged|update-", "start-reason|unconverged-|downtime-|not-stopped-|slow-"),
+    "memory": ("(manager|worker)-memory|memory-|(goroutines|files)-plateau", "memory-|rising-memory|measuring-was"),
+    "leaks": ("leaked-|failed-records", "leak|failed-records"),
+    "capacity": ("capacity-", "slow-"),
+    "cleanup": ("no-leftover|left-on-hosts|delete-p99", "records-(left|stuck)|services-left|left-on-hosts|slow-"),
+}
+_ROLES = {
+    "code": r"cause-.*-sleeping$",
+    "commits": r"cause-.*-(raft|disk)$",
+    "cause": r"cause-.*-(reply-size|stop-reports|reconnect)$|start-reason",
+    "profile": "cause-",
+    "hardware": "slow-",
+    "busy": "audit-void|less-offered|send-lag|manager-disturbed|host-floor",
+    "notice": "waste-|not-found-|fault-not-as-planned",
+}
+_STATED = {
+    "process-stability": "process-",
+    "calls-answered": "latency-errors|less-offered",
+    "wrong-replies": "wrong-replies",
+    "containers-running": "starts-failed|not-running$|phase-failed-await",
+    "containers-stable": "containers-(bystanders|changed)",
+    "replicas-missing": "workers-lost",
+}
+_ROUTINE = (
+    "reads-during|failed-creations|list-average|calls-(answered|refused)|wrong-(replies|target)|writes-applied|"
+    "containers-(died|stable|running|stopped)|containerd-|workers-kept|process-stability|no-leftover|left-on-hosts"
+)
+
+
+def family(name: str) -> str:
+    """Return the family of the objective with this id. One that has no known prefix is its own family."""
+    return next((found for found, (own, _findings) in _PREFIXES.items() if re.match(own, name)), name)
+
+
+def is_folded(entry: t.Mapping[str, object]) -> bool:
+    return bool(entry.get("folded") if "family" in entry else re.match(_ROUTINE, str(entry["id"])))
+
+
+def basis(entry: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """Return the ``basis`` of a judgement."""
+    if "basis" in entry:
+        return dict(entry["basis"])
+    text = str(entry.get("shown") or "").partition("(")[2].removesuffix(")")
+    found = re.match(r"(?P<interval>\S+ to [^ ,]+)?(?P<samples>of [^,]+)?(, )?(?P<rest>.*)", text)
+    return {name: part for name, part in found.groupdict().items() if part} if found else {}
+
+
+def reason(judgement: t.Mapping[str, object]) -> str:
+    """Return the ``reason`` for a run's verdict."""
+    return str(judgement.get("reason") or str(judgement["summary"]).split(": ", 1)[-1])
+
+
+def advice_and_command(text: str) -> tuple[str, str]:
+    found = re.fullmatch(r"(.*?): ((?:ansible-playbook|sudo) .*)", text)
+    return (found[1], found[2]) if found else (text, "")
+
+
+def finding(row: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return a stored finding with the keys that link it to its cause."""
+    if "families" in row:
+        return dict(row)
+    name = str(row.get("id"))
+    families = [found for found, (_objectives, own) in _PREFIXES.items() if re.match(own, name)]
+    role = next((found for found, pattern in _ROLES.items() if re.match(pattern, name)), "")
+    advice, command = advice_and_command(row["because"])
+    return {
+        **row,
+        "id": name,
+        "families": name.split("-")[1].split("+") if name.startswith("cause-") else families,
+        "role": role,
+        "phase": name.partition("phase-failed-")[2],
+        "objective": next((found for found, pattern in _STATED.items() if re.match(pattern, name)), ""),
+        "advice": advice if command or role in ("cause", "hardware") else "",
+        "command": command,
+    }

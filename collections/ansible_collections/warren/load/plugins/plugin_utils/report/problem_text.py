@@ -1,0 +1,220 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Choose the title, the evidence and the next step of one problem. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANUAL
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
+from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, some
+from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
+    BUSY,
+    CAUSE,
+    CODE,
+    COMMITS,
+    HARDWARE,
+    PREMISE,
+    PROFILES,
+    Finding,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
+from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import shortages_by_phase
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+
+from .model import Problem
+from .wording import sentence
+
+MAX_LABELS = 8
+MAX_BRIEF = 100  # the characters of the longest title that the verdict repeats
+_LATE_WORK = ("containers-running", "calls-answered")  # the counts that fall short if Warren is slow
+_TIMED_WRITES = ("write-latency-p50", "write-latency-p99")
+# For each family, the setting that gives it more samples.
+_SAMPLES = {"calls": "latency_calls", "memory": "latency_seconds", "leaks": "rounds"}
+_SAMPLES |= dict.fromkeys(("reads", "creates", "containers", "cleanup"), "services")
+
+
+@dataclasses.dataclass
+class Group:
+    """The objectives and findings that have one cause. The first objective, or else the first finding, leads."""
+
+    verdict: str
+    rows: list[Judgement]
+    findings: list[Finding]
+    test_bed: Finding | None = None
+    in_doubt: bool = False
+    """Whether this is the group that says why objectives are invalid."""
+
+    @property
+    def is_crash(self) -> bool:
+        return "crash" in map(causes.family, self.rows[:1]) or start_crashes.FINDING in (
+            one.id for one in self.findings
+        )
+
+
+def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding]) -> list[Finding]:
+    """Return the findings that name a cause of these misses, best first."""
+    if causes.is_root_cause(rows[0]):
+        return []
+    families = set(map(causes.family, rows))
+    if certain := [one for one in findings if one.role == CAUSE and families.intersection(one.families)]:
+        return certain
+    slow = {causes.family(row) for row in rows if row["direction"] != "equal" or causes.objective(row) in _LATE_WORK}
+    writes = any(causes.objective(row) in _TIMED_WRITES for row in rows)
+    hardware = [one for one in findings if one.role == HARDWARE and (writes or families.intersection(one.families))]
+    sites = [one for one in findings if one.role in PROFILES and slow.intersection(one.families)]
+    sites.sort(key=lambda one: causes.family(rows[0]) not in one.families)
+    return hardware + sites[:1] if all(one.role == COMMITS for one in sites[:1]) else sites[:1] + hardware
+
+
+def busy_host(findings: Sequence[Finding]) -> Finding | None:
+    """Return the one finding that speaks for all those about a busy host or generator."""
+    busy = (one for one in findings if one.role == BUSY)
+    return min(busy, key=lambda one: one.id != "manager-disturbed", default=None)
+
+
+def describe(group: Group, document: Results) -> Problem:
+    if group.test_bed or not group.rows:
+        lead = group.test_bed or group.findings[0]
+        brief = "" if group.test_bed or lead.phase else lead.sentence.rstrip(".")
+        effects, (advice, command) = _effects(group.rows, group.findings, [lead]), _remedy([lead])
+        found = Problem(group.verdict, lead.sentence, _details(lead), (), effects, advice, command, brief)
+    elif group.verdict == "not judged":
+        evidence = [one.sentence for one in group.findings if one.severity == "problem"]
+        evidence += [f"{row['label']}: {row['note']}." for row in group.rows]
+        found = Problem(group.verdict, "Required objectives could not be judged", evidence=evidence)
+    else:
+        found = (_listed_defect if group.rows[0].get("defect") in DEFECTS else _miss)(group, document)
+    return dataclasses.replace(
+        found,
+        title=sentence(found.title, capital=bool(group.test_bed)),
+        effects=[*found.effects, *_doubt(group)],
+        objectives=[row["id"] for row in group.rows],
+        findings=group.findings,
+    )
+
+
+def _listed_defect(group: Group, document: Results) -> Problem:
+    listed = [DEFECTS[row["defect"]] for row in group.rows if "defect" in row]
+    names, several, quoted = all_of([one.id for one in listed]), len(listed) > 1, group.findings[:1]
+    subject = f"The defects {names} are" if several else f"The defect {names} is"
+    title = f"{subject} listed as fixed, but {', and '.join(one.symptom for one in listed)}"
+    evidence = [text for one in quoted for text in (one.sentence, *one.details)]
+    evidence = evidence or [sentence(text_at(document, f"measurements.defects.{one.id}.note")) for one in listed]
+    return Problem(
+        "fail",
+        title,
+        stack=evidence if group.is_crash else (),
+        evidence=() if group.is_crash else evidence,
+        effects=_effects(group.rows[len(listed) :], group.findings, quoted),
+        advice=f"Repair it ({MANUAL}#{listed[0].section}), or remove {names} from warren_load_fixed.",
+        brief=title,
+    )
+
+
+def _miss(group: Group, document: Results) -> Problem:
+    lead, named = group.rows[0], named_causes(group.rows, group.findings)
+    stating = [
+        one for one in group.findings if one.objective == causes.objective(lead) and not one.phase and one.role != BUSY
+    ]
+    head = stating[:1] if group.verdict != "inconclusive" else []
+    title, details = (head[0].sentence, _details(head[0])) if head else (miss_text(lead), ())
+    stack, details = (details, ()) if group.is_crash else ((), details)
+    # Next to a stack or a certain cause, the symptoms add nothing.
+    symptoms = stating if stack else [] if any(one.role == CAUSE for one in named) else _symptoms(group)
+    evidence = [
+        *([sentence(lead["note"], capital=True)] if lead["note"] and not head and group.verdict != "invalid" else []),
+        *(f"{one.sentence} {one.because}".strip() for one in group.findings if one.role == PREMISE),
+        *(one.sentence for one in named if one not in head),
+        *details,
+        *(one.sentence for one in symptoms if one not in head),
+    ]
+    brief = ""
+    if group.verdict == "fail":
+        brief = title.rstrip(".") if len(title) <= MAX_BRIEF else miss_text(lead)
+    elif group.verdict == "inconclusive":
+        title = f"{lead['label']} may or may not meet its limit"
+    elif lead.get("failing") and (
+        text_at(document, "audit.managers.disturbance") or shortages_by_phase(document["measurements"])
+    ):
+        brief = f"The host was too busy to judge {many(len(group.rows), 'objective')}"
+    own = [one for one in symptoms if causes.family(lead) in one.families and one.advice]
+    step = _next_step(group, [*named, *head, *own], document)
+    effects = _effects(group.rows[1:], group.findings, symptoms)
+    return Problem(group.verdict, title, stack, list(dict.fromkeys(evidence)), effects, *step, brief)
+
+
+def _symptoms(group: Group) -> list[Finding]:
+    """Return the symptoms to quote, best first. A failed phase is only named if its error says nothing new."""
+    lead = group.rows[0]
+    found = [
+        one
+        for one in group.findings
+        if not one.role and not (one.phase and (one.objective or causes.blocks_later_steps(lead)))
+        if group.verdict != "invalid" or one.severity == "problem" or one.advice
+    ]
+    return sorted(
+        found, key=lambda one: (not one.phase, one.severity != "problem", causes.family(lead) not in one.families)
+    )
+
+
+def _details(finding: Finding) -> Sequence[str]:
+    """Return a finding's own evidence. Its ``because`` is evidence, unless it gives advice or names a defect."""
+    return finding.details or [finding.because] * bool(finding.because and not (finding.advice or finding.defects))
+
+
+def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Sequence[Finding]) -> list[str]:
+    failed = [row["label"] for row in rows if row["verdict"] == "fail"]
+    failed += [f"the phase {one.phase}" for one in findings if one.phase and one not in quoted]
+    parts = {"Also failed": failed, "Also in doubt": [row["label"] for row in rows if row["verdict"] != "fail"]}
+    return [f"{name}: {some(labels, MAX_LABELS)}." for name, labels in parts.items() if labels]
+
+
+def _doubt(group: Group) -> Iterator[str]:
+    if group.in_doubt:
+        row, busy = next(row for row in group.rows if row["verdict"] == "invalid"), busy_host(group.findings)
+        what = "this" if group.verdict == "invalid" else "what is in doubt"
+        note, why = sentence(row["note"], capital=True), busy.sentence if busy else ""
+        if row.get("failing"):
+            yield f"Warren may not be to blame for {what}. {why or note}"
+        else:  # it passed, but under less load than planned
+            yield f"{note} {why}" if busy and busy.id == "manager-disturbed" else note
+
+
+def _remedy(findings: Sequence[Finding]) -> tuple[str, str]:
+    """Return the advice and the command of the first finding that has any."""
+    for one in findings:
+        if one.advice:
+            return one.advice, one.command
+        for name in filter(DEFECTS.__contains__, one.defects):
+            return f"Read about this known defect in {MANUAL}#{DEFECTS[name].section}.", ""
+    return "", ""
+
+
+def _next_step(group: Group, findings: Sequence[Finding], document: Results) -> tuple[str, str]:
+    lead, family = group.rows[0], causes.family(group.rows[0])
+    # Running again cannot change a failed verdict, or a sleep in Warren's code.
+    if document["judgement"]["verdict"] == "fail" or (findings and findings[0].role in (CODE, CAUSE)):
+        found = _remedy(findings)
+        if found[0] or group.verdict != "fail":
+            return found
+        profile = "To find the code, run again with -e profile=true." * (lead["direction"] != "equal")
+        return undeclared.advice_and_command(next(iter(lead["advice"]), profile))
+    if family == "capacity":
+        return capacity.undecided_advice(document["measurements"]), ""
+    if group.verdict == "invalid":
+        busy = busy_host(group.findings)
+        return (busy and busy.advice) or "Run again when no other program uses the host.", ""
+    setting = _SAMPLES.get(family)
+    if family in ("calls", "memory") and "hold" in document["measurements"]:
+        setting = "hold"
+    elif family == "containers" and lead.get("at_least"):
+        setting = "await_deadline"
+    return f"Run again with a higher warren_load_{setting}." if setting else "Run again with more samples.", ""
