@@ -26,9 +26,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import raise_on_signals
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, one_set, sizes, two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import SetReport, write_all
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import (
+    SetReport,
+    printed_lines,
+    write_all,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
-from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
@@ -262,7 +265,7 @@ def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
 
 def _publish(series: Series, report: SetReport) -> dict[str, object]:
     """Print and write the report, and return the task's result."""
-    show(report_lines(report, display_path(series.folder / PAGE)))
+    show(printed_lines(report, display_path(series.folder / PAGE)))
     write_all(report, series.folder)
     sudo_owner.hand_over(series.folder)
     if not (junit.MISSING or junit.callback_writes()):

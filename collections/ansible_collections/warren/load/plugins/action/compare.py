@@ -51,7 +51,7 @@ class ActionModule(ControllerAction):
         folder = new[-1].parent / f"compare-{stored_id(base[0].parent)}"
         with reporting_damaged_results(base[0].parent.parent, new[0].parent.parent):
             found = two_sets.report(read_set(base), read_set(new), threshold)
-            show(report_lines(found, "" if self._task.check_mode else display_path(folder / PAGE)))
+            show(set_report.printed_lines(found, "" if self._task.check_mode else display_path(folder / PAGE)))
             if not self._task.check_mode:
                 set_report.write_all(found, folder)
         return {

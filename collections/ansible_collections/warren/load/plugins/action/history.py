@@ -41,15 +41,15 @@ class ActionModule(ControllerAction):
             if not self._task.check_mode:
                 write(mark, b"")
         found = group_runs(runs.records)
+        newest = judge_newest_runs(runs, found)
         page, files = home / "history/history.html", []
         try:
             if not self._task.check_mode:
                 exports = write_records(page.parent, runs.records)
-                write(page, report_page(full_report(runs, found), page.parent))
+                write(page, report_page(full_report(runs, found, newest), page.parent))
                 files = [page, *exports]
         finally:  # print the summary even if the folder is read-only
-            show(report_lines(short_report(runs, found), display_path(page) if files else "", "Charts:"))
-        newest = judge_newest_runs(runs, found)
+            show(report_lines(short_report(runs, found, newest), display_path(page) if files else "", "Charts:"))
         return {
             **({"failed": True, "msg": newest.sentence} if options["gate"] and not newest.green else {}),
             "changed": bool(files),

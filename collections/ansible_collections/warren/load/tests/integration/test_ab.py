@@ -102,7 +102,7 @@ def test_a_manager_that_dies_in_a_round_fails_the_comparison(place):
     assert play.wait() == 2
     summary = read(place, "latest-ab/summary.json")
     assert (summary["verdict"], [len(runs) for runs in summary["runs"].values()]) == ("fails", [2, 2])
-    assert "Crashed or restarted failed in 1 of 3 new runs" in summary["summary"]
+    assert "Warren crashed or restarted in 1 of 3 new runs" in summary["summary"]
 
 
 @pytest.mark.long
@@ -144,7 +144,7 @@ def test_sets_of_stored_runs_set_the_exit_code(place):
     place.variables = {"warren_load_results_dir": str(place.results)}
     play = place.start("compare", base="main", new="branch")
     assert play.wait() == 2
-    assert "slower: API latency p50 +20 %" in play.output
+    assert "API latency p50 rose by 20 %" in play.output
     ids = sorted(path.name for path in (place.results / "main").iterdir())
     place.run("compare", base=[f"main/{name}" for name in ids], new="branch", threshold="30%")
 

@@ -7,23 +7,48 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANUAL
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
-from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case
 
-from .defects import NOT_FIXED, RELAPSED, REPAIRED, UNDECIDED, DefectChange
+from .causes import Block, at_size
+from .defects import NOT_FIXED, RARER, RELAPSED, REPAIRED, UNDECIDED, DefectChange
+from .set_report import with_blocks
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
 JUNIT_CLASS = "warren.load.defects"
 _PREDICATES = {RELAPSED: "is back", NOT_FIXED: "is listed as fixed, but was seen"}
 
 
-def failure_text(change: DefectChange) -> str:
-    """Return a clause on a defect that fails the comparison, without its article."""
-    predicate = _PREDICATES.get(change.verdict, f"is {change.verdict}")
-    return f"defect {change.defect.id} {predicate}: {change.defect.symptom}"
+def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]:
+    for one in (one for one in changes if one.fails):
+        defect, predicate = one.defect, _PREDICATES.get(one.verdict, f"is {one.verdict}")
+        brief = at_size(size, f"{'the' if size else 'The'} defect {defect.id} {predicate}")
+        unlist = f", or remove {defect.id} from warren_load_fixed" * (one.verdict == NOT_FIXED)
+        yield Block(
+            "fail",
+            f"{brief}: {defect.symptom}.",
+            evidence=[f"It was {_counts(one)}.", *[f"In the last such run: {one.note}."] * bool(one.note)],
+            advice=f"Repair it ({MANUAL}#{defect.section}){unlist}.",
+            brief=brief,
+            cause=defect,
+            again=at_size(size, f"it was also {one.new.text('new')}."),
+        )
+
+
+def repairs(changes: Sequence[DefectChange]) -> list[Block]:
+    """Return one block for all repaired defects, with the setting that keeps them out."""
+    if not (repaired := [one for one in changes if one.verdict == REPAIRED]):
+        return []
+    names = all_of([one.defect.id for one in repaired])
+    ids = ",".join(one.defect.id for one in changes if one.listed or one in repaired)
+    advice = f"To fail any run that shows a relapse, set warren_load_fixed={ids}"
+    title = f"The defects {names} are repaired." if repaired[1:] else f"The defect {names} is repaired."
+    evidence = [f"Only in the base, {one.defect.symptom} ({one.base.text('base')})." for one in repaired]
+    return [Block("pass", title, evidence=evidence, advice="" if all(one.listed for one in repaired) else advice)]
 
 
 def most_telling(changes: Iterable[DefectChange]) -> list[DefectChange]:
@@ -40,15 +65,10 @@ def most_telling(changes: Iterable[DefectChange]) -> list[DefectChange]:
     ]
 
 
-def repairs_sentence(changes: Sequence[DefectChange]) -> str:
-    repaired = [one.defect.id for one in changes if one.verdict == REPAIRED]
-    return f"Repaired: {all_of(repaired)}." if repaired else ""
-
-
-def sections(changes: Sequence[DefectChange]) -> list[Section]:
-    """Return the section on known defects, if there is anything to say."""
+def remarks(changes: Sequence[DefectChange]) -> list[Note]:
+    """Return what there is to say about the defects that are neither back nor repaired."""
     shared = [one for one in changes if one.base.seen and one.new.seen and not one.differs]
-    items = [Note(_line(one), "fail" if one.fails else "pass") for one in changes if one.differs]
+    items = [Note(_line(one)) for one in changes if one.verdict == RARER]
     items += [Note(_line(one)) for one in changes if one.verdict == UNDECIDED and one.new.seen and one not in shared]
     unseen = [one for one in changes if one.listed and not one.differs]
     for title, group in (
@@ -57,16 +77,14 @@ def sections(changes: Sequence[DefectChange]) -> list[Section]:
         ("Listed as fixed, but not tested", [one for one in unseen if not one.new.absent]),
     ):
         items += [Note(f"{title}: {all_of([one.defect.id for one in group])}.")] if group else []
-    if any(one.verdict == REPAIRED and not one.listed for one in changes):
-        ids = ",".join(one.defect.id for one in changes if one.listed or one.verdict == REPAIRED)
-        items.append(Note(f"To fail any run that shows a relapse, set warren_load_fixed={ids}"))
-    return [Section("defects", "Known defects", items=items)] if items else []
+    return items
 
 
 def case(change: DefectChange) -> Case:
     decided = change.new.absent or change.differs if change.listed else change.verdict != UNDECIDED
     state, text = "failure" if change.fails else "passed" if decided else "skipped", _line(change)
-    return Case(JUNIT_CLASS, f"{change.defect.id}: no relapse", state, kind=change.verdict, message=text, output=text)
+    found = Case(JUNIT_CLASS, f"{change.defect.id}: no relapse", state, kind=change.verdict, output=text)
+    return with_blocks(found, text, list(relapses([change])))
 
 
 def data(change: DefectChange) -> dict[str, object]:
@@ -75,4 +93,8 @@ def data(change: DefectChange) -> dict[str, object]:
 
 
 def _line(change: DefectChange) -> str:
-    return f"{change.defect.id}: {change.verdict} (base: {change.base}; new: {change.new})."
+    return f"{change.defect.id}: {change.verdict} ({_counts(change)})."
+
+
+def _counts(change: DefectChange) -> str:
+    return f"{change.base.text('base')}, and {change.new.text('new')}"

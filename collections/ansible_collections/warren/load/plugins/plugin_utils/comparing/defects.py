@@ -55,11 +55,11 @@ class Tally(t.NamedTuple):
     def mostly_seen(self) -> bool:
         return 2 * self.seen > self.trials
 
-    def __str__(self) -> str:
+    def text(self, side: str) -> str:
         if not self.trials:
-            return NOT_TESTED
+            return f"{NOT_TESTED} in the {side} runs"
         state, count = (ABSENT, self.absent) if self.absent and not self.seen else (SEEN, self.seen)
-        return f"{state} in {count} of {many(self.trials, self.unit)}"
+        return f"{state} in {count} of {many(self.trials, f'{side} {self.unit}')}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -71,6 +71,7 @@ class DefectChange:
     new: Tally
     verdict: str
     listed: bool
+    note: str = ""  # what the last new run that showed it saw
 
     @property
     def fails(self) -> bool:
@@ -102,7 +103,9 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
         if defect.id in listed and after.seen and verdict != RELAPSED:
             verdict = NOT_FIXED
         if before.trials or after.trials or defect.id in listed:
-            found.append(DefectChange(defect, before, after, verdict, defect.id in listed))
+            seen = (one for one in reversed([*new.broken, *new.documents]) if state_in(one, defect) == SEEN)
+            note = next((text_at(_row(one, defect), "note") for one in seen), "")
+            found.append(DefectChange(defect, before, after, verdict, defect.id in listed, note))
     return found
 
 

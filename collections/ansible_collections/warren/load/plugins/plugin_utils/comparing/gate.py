@@ -10,12 +10,10 @@ import dataclasses
 import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from . import crashes, outcomes
-from .changes import FASTER, MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes
-from .defect_report import failure_text
+from .changes import FASTER, NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes
 from .defects import DefectChange, compare_defects
 from .sets import paired_values
 
@@ -35,14 +33,13 @@ _STALL_FACTOR = 10
 
 @dataclasses.dataclass(frozen=True)
 class Gate:
-    """The outcome of a comparison. ``failures`` has a message for each failure attributed to the new program."""
+    """The outcome of a comparison. ``undecided`` has the changes that may hide a loss."""
 
     verdict: str
     green: bool
-    sentence: str
-    threshold: float
     changes: list[Change]
-    failures: list[str]
+    undecided: list[Change]
+    excesses: list[outcomes.Excess]
     defects: Sequence[DefectChange] = ()
     gains_at_scale: bool = False
 
@@ -75,40 +72,31 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
         before[measure], after[measure] = values
     found = compute_changes(before, after, threshold, paired)
     defects = compare_defects(base, new)
-    relapses = " ".join(f"The {failure_text(one)}." for one in defects if one.fails)
-    failures = list(filter(None, (relapses, *outcomes.failure_messages(base, new))))
-    verdict, green, sentence = conclude(found)
-    if crashed := crashes.start_failures(new):  # it explains the runs' errors, and a series that stopped for them
-        failures = [*crashed, *failures]
-        verdict, green, sentence = BROKEN, False, " ".join([*crashed, relapses]).strip()
+    excesses = list(outcomes.failures(base, new))
+    verdict, green, undecided = conclude(found)
+    if crashes.crashed_at_start(new):  # it explains the runs' errors, and a series that stopped for them
+        verdict, green = BROKEN, False
     elif error:
-        verdict, green, sentence = ERROR, False, " ".join([error, *failures[:3]])
-    elif failures:
-        verdict, green, sentence = BROKEN, False, " ".join(failures[:3])
-    elif doubts := " ".join(list(outcomes.doubt_messages(base, new))[:3]):
-        verdict, green, sentence = (INVALID, False, doubts) if green else (verdict, False, f"{sentence} {doubts}")
-    return Gate(verdict, green, sentence, threshold, found, failures, defects)
+        verdict, green = ERROR, False
+    elif excesses or any(one.fails for one in defects):
+        verdict, green = BROKEN, False
+    elif (excesses := list(outcomes.doubts(base, new))) or any(outcomes.missing_measures(base, new)):
+        verdict, green = INVALID if green else verdict, False
+    return Gate(verdict, green, found, undecided, excesses, defects)
 
 
-def conclude(found: Sequence[Change]) -> tuple[str, bool, str]:
-    """Return (verdict, whether the comparison passes, reason) for the given changes."""
+def conclude(found: Sequence[Change]) -> tuple[str, bool, list[Change]]:
+    """Return (verdict, whether the comparison passes, the undecided changes that may hide a loss)."""
     found = [one for one in found if one.measure.part_of not in {each.measure.id for each in found}]
-    if worse := [one for one in found if one.verdict == SLOWER]:
-        return SLOWER, False, f"{_listed(worse)}: beyond the tolerance."
+    if any(one.verdict == SLOWER for one in found):
+        return SLOWER, False, []
     deciding = [one for one in found if one.measure.primary] or found
     unknown = [one for one in deciding if one.looks_worse or one.worst_loss > _MAX_POSSIBLE_LOSS_FACTOR * one.tolerance]
-    if unknown:
-        return UNKNOWN, False, _undecided(unknown)
-    if not deciding:
-        return UNKNOWN, False, "The runs have no measurement to compare."
-    likely = [one for one in found if is_likely_loss(one)]
-    doubt = f"{_listed(likely)}, but that may be noise. {_undecided(likely)}" if likely else ""
-    if any(map(_is_large_loss, likely)):
-        return UNKNOWN, False, doubt
-    better = [one for one in found if one.verdict == FASTER]
-    bounds = [f"{bound_text(one)} in {one.measure.label}" for one in deciding if one not in (*better, *likely)]
-    sentences = (better and f"{_listed(better)}.", bounds and f"No change beyond {all_of(bounds)}.", doubt)
-    return UNKNOWN if likely else FASTER if better else NO_CHANGE, True, " ".join(one for one in sentences if one)
+    if unknown or not deciding:
+        return UNKNOWN, False, unknown
+    if likely := [one for one in found if is_likely_loss(one)]:
+        return UNKNOWN, not any(map(_is_large_loss, likely)), likely
+    return FASTER if any(one.verdict == FASTER for one in found) else NO_CHANGE, True, []
 
 
 def is_likely_loss(change: Change) -> bool:
@@ -124,35 +112,3 @@ def _is_large_loss(change: Change) -> bool:
     worst = max(change.base)
     beyond = change.measure.higher_is_better or min(change.new) > worst or max(change.new) >= _STALL_FACTOR * worst
     return beyond and round(change.loss) >= max(_LARGE_LOSS, 2 * change.tolerance)
-
-
-def size_text(change: Change) -> str:
-    """Format the estimate of a change, such as ``+4.2 %``, or ``up by 3 MB/min`` if it is a difference."""
-    if change.difference is None:
-        return f"{percent_text(change.percent or 0)} %"
-    way = "down" if change.difference < 0 else "up"
-    return f"{way} by {quantity(abs(change.difference), change.measure.unit)}" if change.difference else "equal"
-
-
-def percent_text(value: float) -> str:
-    """Format a percentage with its sign, such as ``+4.2`` or ``-35``. Very large values become ``>999``."""
-    return ">999" if value > 999 else f"{value:+.{int(abs(value) < 9.95)}f}"
-
-
-def bound_text(change: Change) -> str:
-    """Format the largest change within the confidence interval, such as ``±4.2 %``."""
-    if change.scale:
-        return f"±{quantity(change.bound * change.scale / 100, change.measure.unit)}"
-    return f"±{percent_text(change.bound)[1:]} %"
-
-
-def _listed(found: Sequence[Change]) -> str:
-    return ", ".join(f"{one.measure.label} {size_text(one)}" for one in found)
-
-
-def _undecided(unknown: Sequence[Change]) -> str:
-    more = [one.more_runs for one in unknown if one.more_runs]
-    needed = f": about {max(more)} more per side are needed" if more else ""
-    if all(max(len(one.base), len(one.new)) < MIN_RUNS for one in unknown):
-        needed = f": a verdict needs at least {MIN_RUNS} runs on each side"
-    return f"Not enough runs for {all_of([one.measure.label for one in unknown])}{needed}."

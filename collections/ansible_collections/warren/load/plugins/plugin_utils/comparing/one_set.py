@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import collections
+import dataclasses
 import math
 import statistics
 import typing as t
@@ -16,9 +17,11 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case, objective_case
 
+from .causes import merged, named
 from .changes import is_ratio_comparable
 from .conditions import changed_settings_error
-from .set_report import GATE, SetReport, build_set_report, condition_differences, describe_programs, remarks
+from .failed_runs import all_failures
+from .set_report import GATE, SetReport, Story, build_set_report, condition_differences, describe_programs, remarks
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -58,6 +61,8 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
     passed = sum(bool(one["green"]) for one in judgements)
     green = verdict != "error" and passed == runs.attempts
     sentence = error or f"{passed} of {many(runs.attempts, 'run')} passed."
+    if green and verdict == "inconclusive":
+        sentence = f"No run failed, but {verdicts.count(verdict)} of {runs.attempts} had too few samples to be sure."
     values = runs.values()
     rows = [_row(measure, found) for measure, found in values.items()]
     state = "passed" if green else "error" if verdict == "error" else "failure"
@@ -68,13 +73,19 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
         numeric=(1, 2, 3),
         plots=[{"run": row["values"]} for row in rows],
     )
+    differing = condition_differences(runs.documents)
+    story = Story(sentence, merged(all_failures(runs)), caveats=differing)
+    story.sections = [Section("measurements", "Measurements", tables=[table])] if rows else []
+    if error and story.problems:
+        story.sentence += f" {named(story.problems[:1])}"
     return build_set_report(
         "Warren Load Test, Repeated",
-        (verdict, green, sentence),
+        (verdict, green),
+        story,
         {"run": runs},
-        [Section("measurements", "Measurements", tables=[table], footnote=METHOD)] if rows else [],
-        notes=[*condition_differences(runs.documents), *remarks({"": runs})],
-        cases=[*_objective_cases(runs), Case(GATE, "Every run passes", state, kind=verdict, message=sentence)],
+        [dataclasses.replace(one, footnote=METHOD) for one in story.sections],
+        notes=[*differing, *remarks({"": runs})],
+        cases=[*_objective_cases(runs), Case(GATE, "Every run passes", state, kind=verdict)],
         data={"measurements": rows},
     )
 

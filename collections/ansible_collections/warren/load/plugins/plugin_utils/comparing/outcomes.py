@@ -14,7 +14,6 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fisher
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 from .changes import MIN_RUNS
@@ -40,22 +39,31 @@ class Objective(t.NamedTuple):
     exact: bool
 
 
-def failure_messages(base: RunSet, new: RunSet) -> Iterator[str]:
-    """Yield a message for each error or failed objective that makes the new program fail the comparison."""
+class Excess(t.NamedTuple):
+    """Something that went wrong in ``new`` of the new runs, and in ``base`` of the base runs."""
+
+    kind: t.Literal["error", "fail", "not judged", "red"]
+    base: int
+    new: int
+    objective: Objective | None = None
+
+
+def failures(base: RunSet, new: RunSet) -> Iterator[Excess]:
+    """Yield each error or failed objective that makes the new program fail the comparison."""
     if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _SIGNIFICANCE:
-        yield _errors_text(base, new)
+        yield Excess("error", len(base.errors), len(new.errors))
     before, after = failed_objectives(base), failed_objectives(new)
     for one, count in after.items():
         chance = fisher(before[one], _judged(base), count, _judged(new))
         first_miss = one.exact and not before[one] and _judged(base)
         if first_miss or derives_from(one.id, NEVER_ACCEPTED) or chance <= _SIGNIFICANCE / len({*before, *after}):
-            yield _how_often(f"{one.label} failed", before[one], count, new)
+            yield Excess("fail", before[one], count, one)
 
 
-def doubt_messages(base: RunSet, new: RunSet) -> Iterator[str]:
-    """Yield a message for each problem that prevents a pass, but does not prove that the new program is worse."""
+def doubts(base: RunSet, new: RunSet) -> Iterator[Excess]:
+    """Yield each problem that prevents a pass, but does not prove that the new program is worse."""
     if fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _DOUBT_P_VALUE:
-        yield _errors_text(base, new)
+        yield Excess("error", len(base.errors), len(new.errors))
 
     def more_often(earlier: int, count: int) -> bool:
         return count * _judged(base) > earlier * _judged(new)
@@ -64,16 +72,14 @@ def doubt_messages(base: RunSet, new: RunSet) -> Iterator[str]:
     for one, count in failed_objectives(new).items():
         chance = fisher(before[one], _judged(base), count, _judged(new))
         if chance <= _DOUBT_P_VALUE or (one.exact and more_often(before[one], count)):
-            yield _how_often(f"{one.label} failed", before[one], count, new)
+            yield Excess("fail", before[one], count, one)
     before = _count(base, _lacks_evidence)
     for one, count in _count(new, _lacks_evidence).items():
         if count == _judged(new) or more_often(before[one], count):
-            yield _how_often(f"{one.label} was not judged", before[one], count, new)
-    if missing := [one.label for one in missing_measures(base, new)]:
-        yield f"New runs lack values that the base runs have: {some(missing)}."
+            yield Excess("not judged", before[one], count, one)
     red = [sum(not one["judgement"]["green"] for one in runs.documents) for runs in (base, new)]
     if fisher(red[0], len(base.documents), red[1], len(new.documents)) <= _SIGNIFICANCE:
-        yield _how_often("The load test did not pass", red[0], red[1], new)
+        yield Excess("red", red[0], red[1])
 
 
 def missing_measures(base: RunSet, new: RunSet) -> Iterator[Measure]:
@@ -117,16 +123,6 @@ def _count(runs: RunSet, wanted: Callable[[Judgement], bool]) -> collections.Cou
 
 def _judged(runs: RunSet) -> int:
     return len(runs.documents) + len(runs.broken)
-
-
-def _how_often(what: str, earlier: int, count: int, new: RunSet) -> str:
-    return f"{what} in {count} of {many(_judged(new), 'new run')}, and in {earlier} of the base runs."
-
-
-def _errors_text(base: RunSet, new: RunSet) -> str:
-    return (
-        f"{len(new.errors)} of {many(new.attempts, 'new run')} ended with an error, and {len(base.errors)} of the base."
-    )
 
 
 def _label(entry: Judgement) -> str:

@@ -60,7 +60,7 @@ class Record:
     conditions: dict[str, str]
     readings: dict[Measure, float]
     green: bool
-    summary: str
+    error: str  # why the run broke off
     hosts: tuple[Machine, ...]
 
 
@@ -84,7 +84,7 @@ def record(document: Results) -> Record:
         program=Program(*(_text(program.get(name), name) for name in Program._fields)),
         group=_digest(found),
         green=bool(document["judgement"].get("green")),
-        summary=_text(abort_reason(document) if was_aborted(document) else document["judgement"].get("summary")),
+        error=_text(abort_reason(document)) if was_aborted(document) else "",
         hosts=machines(document),
         conditions=found,
         readings={

@@ -7,17 +7,25 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, with_command
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
-from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import (
+    problem_lines,
+    render,
+    report_lines,
+    section_lines,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
-from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Report
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem, Report
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import COLUMNS, verbose
+from ansible_collections.warren.load.plugins.plugin_utils.report.summary import MAX_EVIDENCE
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import (
     MARK_SENTENCES,
     SIGNS,
@@ -28,6 +36,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import R
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, prepare, write
 
 from . import crashes
+from .causes import named
 from .conditions import differences
 from .exports import write_exports
 from .measures import compared_objectives
@@ -38,10 +47,28 @@ SCHEMA = 1  # the schema version of summary.json
 GATE = "warren.load.gate"  # the JUnit class of the case that holds the verdict
 
 
+@dataclasses.dataclass
+class Story:
+    """What the summary says. The full report has all of it too."""
+
+    sentence: str
+    problems: Sequence[Problem] = ()
+    news: Sequence[Problem] = ()
+    """The gains, repairs and doubts, none of which turns the verdict red."""
+    sections: Sequence[Section] = ()
+    tolerated: Sequence[Problem] = ()
+    """The failed runs that do not count towards the verdict."""
+    caveats: list[str] = dataclasses.field(default_factory=list)
+    postscript: str = ""
+    """Follows the sentence wherever that is read without the caveats."""
+
+
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class SetReport(Report):
     """A report on sets of runs, with the data for the files that are written next to it."""
 
+    story: Story
+    sides: Mapping[str, RunSet]
     summary: Mapping[str, object]
     """The content of summary.json."""
     documents: Sequence[Results]
@@ -51,7 +78,8 @@ class SetReport(Report):
 
 def build_set_report(
     title: str,
-    outcome: tuple[str, bool, str],
+    outcome: tuple[str, bool],
+    story: Story,
     sides: Mapping[str, RunSet],
     sections: Sequence[Section],
     *,
@@ -64,20 +92,23 @@ def build_set_report(
 ) -> SetReport:
     """Build a report from ``sections``, and append sections for the runs and the notes.
 
-    ``outcome`` is (verdict, whether it passes, summary). ``headline`` is printed in place of the verdict.
-    ``large`` has the runs of the large rounds, with their sides. Their crashes are shown too.
+    ``outcome`` is (verdict, whether it passes). ``headline`` is printed in place of the verdict.
+    ``large`` has the runs of the large rounds, with their sides. Their crashes are recorded too.
     """
-    verdict, green, sentence = outcome
+    verdict, green = outcome
+    sentence = f"{story.sentence} {story.postscript}".strip()
     headline = headline or verdict
     doubtful = headline in ("not enough runs", "inconclusive")
     style = "fail" if not green else "inconclusive" if doubtful else "pass"
     listed = [Section("notes", "Notes", items=[Note(text) for text in notes], folded=True)] if notes else []
     head = {"schema": SCHEMA, "verdict": verdict, "green": green, "summary": sentence}
     ids = {side: [document["run"]["id"] for document in runs.documents] for side, runs in sides.items()}
-    stacks = crashes.stacks([*sides.items(), *large])
-    if stacks:
+    if stacks := crashes.stacks([*sides.items(), *large]):
         data = {**data, "crashes": stacks}
-        cases = [dataclasses.replace(one, text=crashes.text(stacks)) if one.classname == GATE else one for one in cases]
+    cases = [with_blocks(one, story.sentence, story.problems) if one.classname == GATE else one for one in cases]
+    told = [one for one in story.sections if all(one.id != full.id for full in sections)]
+    news = [_block_section(f"news-{at}", one) for at, one in enumerate(story.news, 1)]
+    tolerated = [_block_section(f"tolerated-{at}", one) for at, one in enumerate(story.tolerated, 1)]
     return SetReport(
         title=title,
         verdict=verdict,
@@ -85,12 +116,50 @@ def build_set_report(
         style=style,
         headline=f"{SIGNS[style]} {headline.upper()}",
         sentence=sentence,
-        sections=[*crashes.sections(stacks), *sections, _runs_section(sides), *listed],
+        problems=tuple(story.problems),
+        story=story,
+        sides=sides,
+        sections=[*news, *sections[:1], *told, *sections[1:], *tolerated, _runs_section(sides), *listed],
         suite=current_suite(cases, verdict=verdict),
         summary={**head, **data, "notes": notes, "runs": ids},
         documents=[document for runs in sides.values() for document in runs.documents],
         pages=pages or {},
     )
+
+
+def with_blocks(case: Case, message: str, problems: Sequence[Problem]) -> Case:
+    text = "\n\n".join(render(list(problem_lines(one))) for one in problems)
+    return dataclasses.replace(case, message=message, text=text)
+
+
+def _block_section(name: str, block: Problem) -> Section:
+    """Return a block that does not belong under "What went wrong"."""
+    texts = [*block.stack, *block.evidence, *block.effects]
+    texts += [f"Next: {block.advice}"] * bool(block.advice and not block.command)
+    title = {"pass": "Better", "inconclusive": "Undecided"}.get(block.verdict, "Not part of the verdict")
+    return Section(name, title, paragraphs=[Note(block.title, block.verdict)], items=list(map(Note, texts)))
+
+
+def printed_lines(report: SetReport, path: str) -> list[Line]:
+    """Return the summary, or the full report with -v."""
+    return report_lines(report, path) if verbose() else summary(report, path, COLUMNS)
+
+
+def summary(report: SetReport, path: str, columns: int = WIDTH) -> list[Line]:
+    story = report.story
+    caveats = [f"{named([one])} That does not count towards the verdict." for one in story.tolerated]
+    caveats += [*story.caveats, *_mark_sentences(report.documents, ("simulator", "hollow"))]
+    facts = _runs_section(report.sides, verdicts=False).facts
+    blocks = [
+        [line for one in facts for line in with_command(one.text, "", f"{one.name}:".ljust(6), columns)],
+        *(problem_lines(one, columns, MAX_EVIDENCE) for one in (*story.problems, *story.news)),
+        *map(section_lines, story.sections),
+        [line for text in caveats for line in with_command(text, "", "! ", columns, "warning")],
+        [[("Verdict: ", ""), (report.headline, report.style)], *with_command(story.sentence, "", "  ", columns)],
+    ]
+    lines: list[Line] = [[(f"━━ {report.title} ".ljust(columns, "━"), "title")]]
+    lines += [line for block in map(list, blocks) if block for line in ([], *block)]
+    return [*lines, [(f"Report: {clean(path)}", "")]] if path else lines
 
 
 def write_all(report: SetReport, folder: Path) -> None:
@@ -104,11 +173,13 @@ def write_all(report: SetReport, folder: Path) -> None:
     write_exports(folder, report.documents)
 
 
-def _runs_section(sides: Mapping[str, RunSet]) -> Section:
+def _runs_section(sides: Mapping[str, RunSet], *, verdicts: bool = True) -> Section:
     """Return the section with the programs, the load, and a link to each run."""
     two = len(sides) > 1
-    facts = [Fact(side.capitalize() if two else "Runs", _describe(runs)) for side, runs in sides.items()]
-    if run := next((document["run"] for runs in sides.values() for document in runs.documents), None):
+    facts = [
+        Fact(side.capitalize() if two else "Runs", _describe(runs, verdicts=verdicts)) for side, runs in sides.items()
+    ]
+    if run := next((document["run"] for runs in sides.values() for document in (*runs.documents, *runs.broken)), None):
         size = f"{run.get('services')} services of {run.get('replicas')} replicas"
         facts.append(Fact("Load", f"scenario {run.get('scenario')}, {size}"))
     links = [
@@ -125,12 +196,15 @@ def describe_programs(runs: RunSet) -> list[str]:
     return list(dict.fromkeys(program_text(document["environment"]) for document in runs.documents))
 
 
-def _describe(runs: RunSet) -> str:
+def _describe(runs: RunSet, *, verdicts: bool) -> str:
     """Describe a set of runs, such as ``warren v1.6.0, sha256 9f86d081884c; 10 runs: 9 pass, 1 error``."""
     counts = collections.Counter(str(document["judgement"]["verdict"]) for document in runs.documents)
     counts.update(["error"] * len(runs.errors))
-    verdicts = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
-    return "; ".join([*describe_programs(runs), many(runs.attempts, "run") + (f": {verdicts}" if verdicts else "")])
+    listed = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
+    programs = describe_programs(RunSet(runs.documents or runs.broken))
+    return (
+        "; ".join([*programs, many(runs.attempts, "run") + f": {listed}" * verdicts]) if counts else "no run finished"
+    )
 
 
 def condition_differences(documents: Sequence[Results]) -> list[str]:
@@ -143,12 +217,16 @@ def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
     for side, runs in sides.items():
         kind = f"{side} run".strip()
         if runs.errors:
-            reasons = some([error.rstrip(".") for error in runs.errors], 2, "; ")
+            reasons = some([error.rstrip(".") for error in dict.fromkeys(runs.errors)], 2, "; ")
             yield f"No values from {many(len(runs.errors), kind)} that ended with an error: {reasons}."
         if failed := [f"{one.label} ({count})" for one, count in failed_objectives(runs).most_common()]:
             yield f"Objectives that failed in {kind}s, and how often: {some(failed)}."
         entries = (entry for one in runs.documents for entry in compared_objectives(one))
         if missing := {str(one["label"]) for one in entries if one.get("required") and one["verdict"] == "not judged"}:
             yield f"Required objectives that were not judged in some {kind}s: {some(sorted(missing))}."
-    marks = {mark: one for runs in sides.values() for one in runs.documents for mark in one["run"].get("marks") or ()}
-    yield from (mark_sentence(mark, marks[mark]) for mark in MARK_SENTENCES if mark in marks)
+    yield from _mark_sentences([one for runs in sides.values() for one in runs.documents], MARK_SENTENCES)
+
+
+def _mark_sentences(documents: Sequence[Results], wanted: Iterable[str]) -> list[str]:
+    marks = {mark: one for one in documents for mark in one["run"].get("marks") or ()}
+    return [mark_sentence(mark, marks[mark]) for mark in wanted if mark in marks]

@@ -6,18 +6,17 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import os
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import verdict_parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import series_folder, stored_id
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
-    ResultsError,
     find_run,
     load,
     reporting_damaged_results,
@@ -40,12 +39,18 @@ class RunSet:
     ``documents`` and ``folders`` hold the results and the folder of each completed run.
     ``errors`` has an error message for each aborted run.
     ``broken`` has the partial results of aborted runs. Their verdicts are compared, but their measurements are not.
+    ``logs`` has, for an error message, the output of the last run that had it.
     """
 
     documents: list[Results] = dataclasses.field(default_factory=list)
     folders: list[Path] = dataclasses.field(default_factory=list)
     errors: list[str] = dataclasses.field(default_factory=list)
     broken: list[Results] = dataclasses.field(default_factory=list)
+    logs: dict[str, Path] = dataclasses.field(default_factory=dict)
+
+    def __add__(self, other: RunSet) -> RunSet:
+        finished = self.documents + other.documents, self.folders + other.folders
+        return RunSet(*finished, self.errors + other.errors, self.broken + other.broken, self.logs | other.logs)
 
     @property
     def attempts(self) -> int:
@@ -110,22 +115,11 @@ def was_aborted(document: Results) -> bool:
 
 
 def abort_reason(document: Results) -> str:
-    """Return why a run was aborted: the error of its first failed phase, and any objectives that failed."""
-    run, judgement = document["run"], document["judgement"]
-    failed = next((phase for phase in run.get("phases") or () if phase["status"] == "failed"), None)
-    if not (failed and failed.get("error")):
-        return str(run.get("incomplete") or judgement["summary"])
-    cause = f"the phase {failed['name']} failed: {' '.join(str(failed['error']).split())[:_MAX_ERROR_LENGTH]}"
-    return f"{judgement['summary']}; {cause}" if judgement["verdict"] == "fail" else cause
-
-
-def with_aborted_runs(runs: RunSet, folders: Iterable[Path]) -> RunSet:
-    """Return a copy of the set that includes the results of the aborted runs in ``folders``."""
-    broken: list[Results] = []
-    for folder in folders:
-        with contextlib.suppress(ResultsError):  # unreadable runs are already reported in ``errors``
-            broken += read_set([folder / "results.json"]).broken
-    return dataclasses.replace(runs, broken=broken)
+    """Return why a run was aborted, which is usually the error of its first failed phase."""
+    run = document["run"]
+    errors = (phase.get("error") for phase in run.get("phases") or () if phase["status"] == "failed")
+    reason = next(errors, "") or run.get("incomplete") or verdict_parts(document)[1]
+    return " ".join(str(reason).split())[:_MAX_ERROR_LENGTH]
 
 
 def read_set(paths: Iterable[Path]) -> RunSet:
@@ -135,7 +129,8 @@ def read_set(paths: Iterable[Path]) -> RunSet:
         document = load(path)
         with reporting_damaged_results(path):
             if was_aborted(document):
-                found.errors.append(f"{document['run']['id']}: {abort_reason(document)}")
+                found.errors.append(abort_reason(document))
+                found.logs[found.errors[-1]] = path.with_name("report.txt")
                 found.broken.append(document)
             else:
                 found.documents.append(document)

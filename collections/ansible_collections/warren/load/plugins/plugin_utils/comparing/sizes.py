@@ -1,26 +1,23 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Judge the rounds of a comparison in which one thing is large. Each size gets a verdict and one sentence."""
+"""Judge the rounds of a comparison in which one thing is large. Each size gets a verdict."""
 
 from __future__ import annotations
 
 import dataclasses
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
-
 from .call_traces import trace_gains
-from .changes import FASTER, NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes, is_speed
-from .crashes import start_failures
-from .defect_report import failure_text
+from .changes import FASTER, NO_CHANGE, SLOWER, Change, compute_changes
+from .crashes import crashed_at_start
 from .defects import DefectChange, compare_defects
-from .gate import BROKEN, size_text
+from .gate import BROKEN
 from .measures import compared_objectives, derives_from
 from .outcomes import NEVER_ACCEPTED
 from .profile_gains import Gain, profile_gains
 from .profile_usage import ALLOCATIONS, CPU, HEAP
-from .sets import abort_reason, paired_values
+from .sets import paired_values
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -38,8 +35,8 @@ TOLERANCE_FACTOR = 4  # a size has few rounds, and its managers are busy
 WRITE_FACTOR = 10
 _WRITES = ("create", "delete", "update-service", "heartbeat", "reads-during-create", "reads-during-delete")
 # An overloaded machine cannot explain these, so one failure is enough. Any other must happen twice.
-_CERTAIN_FAILURES = (*NEVER_ACCEPTED, "wrong-replies")
-_PROFILE_OF_MEASURE = {"allocated-per-call": ALLOCATIONS, "manager-memory": HEAP}
+CERTAIN_FAILURES = (*NEVER_ACCEPTED, "wrong-replies")
+PROFILE_OF_MEASURE = {"allocated-per-call": ALLOCATIONS, "manager-memory": HEAP}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -58,23 +55,23 @@ class SizeRounds:
     has_all: bool
 
     @property
-    def base_failures(self) -> list[str]:
+    def base_failures(self) -> int:
         return _failures(self.base) + _failures(self.control)
 
     @property
     def new_fails(self) -> bool:
         failed = (entry for one in (*self.new.documents, *self.new.broken) for entry in _failed_objectives(one))
-        return len(_failures(self.new)) > 1 or any(derives_from(one["id"], _CERTAIN_FAILURES) for one in failed)
+        return _failures(self.new) > 1 or any(derives_from(one["id"], CERTAIN_FAILURES) for one in failed)
 
     @property
     def has_failure(self) -> bool:
         """Whether more rounds cannot change the verdict."""
-        return bool(self.base_failures or start_failures(self.new)) or self.new_fails
+        return bool(self.base_failures or crashed_at_start(self.new)) or self.new_fails
 
     @property
     def needs_control(self) -> bool:
         """Whether the new program fails, and no run says if the base can carry the size."""
-        return self.new_fails and not (self.base.attempts or self.control.attempts or start_failures(self.new))
+        return self.new_fails and not (self.base.attempts or self.control.attempts or crashed_at_start(self.new))
 
     @property
     def defects(self) -> list[DefectChange]:
@@ -92,16 +89,14 @@ class SizeRounds:
 class SizeOutcome:
     """The verdict on one size: `fails`, `slower`, `skipped`, `faster` or `no change`.
 
-    ``gains`` explain a loss, and ``savings`` an improvement. ``headline`` is a short form of a `faster` sentence.
+    ``gains`` explain a loss, and ``savings`` an improvement.
     """
 
     rounds: SizeRounds
     verdict: str
-    sentence: str
     changes: Sequence[Change] = ()
     gains: Sequence[Gain] = ()
     savings: Sequence[Gain] = ()
-    headline: str = ""
 
     @property
     def green(self) -> bool:
@@ -113,43 +108,20 @@ def tolerance_factor(measure: Measure) -> float:
 
 
 def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
-    start, failures = f"With {rounds.label},", _failures(rounds.new)
-    if crashed := start_failures(rounds.new):
-        return SizeOutcome(rounds, BROKEN, f"{start} {crashed[0]}")
-    if relapses := [f"the {failure_text(one)}" for one in rounds.defects if one.fails]:
-        relapses += [f"the new program also fails ({one})" for one in failures[:1]]
-        return SizeOutcome(rounds, BROKEN, f"{start} {'; '.join(relapses)}.", rounds.changes(threshold))
-    if rounds.base_failures:
-        return SizeOutcome(
-            rounds, SKIPPED, f"{start} nothing was compared: the base fails ({rounds.base_failures[0]})."
-        )
-    if rounds.needs_control or not (rounds.has_all or rounds.new_fails):
-        return SizeOutcome(rounds, SKIPPED, f"{start} the rounds did not finish.")
+    if crashed_at_start(rounds.new):
+        return SizeOutcome(rounds, BROKEN)
+    if any(one.fails for one in rounds.defects):
+        return SizeOutcome(rounds, BROKEN, rounds.changes(threshold))
+    if rounds.base_failures or rounds.needs_control or not (rounds.has_all or rounds.new_fails):
+        return SizeOutcome(rounds, SKIPPED)
     if rounds.new_fails:
-        return SizeOutcome(rounds, BROKEN, f"{start} only the new program fails ({failures[0]}).")
+        return SizeOutcome(rounds, BROKEN)
     changes = rounds.changes(threshold)
     if first := main_loss(changes):
-        gains = _gains(rounds, first)
-        text = _loss_text(first) + "".join(f", in {one.function}" for one in gains[:1])
-        return SizeOutcome(rounds, SLOWER, f"{start} {text}.", changes, gains)
-    doubts = _undecided_text(changes) + (f"; one new run failed ({failures[0]})" if failures else "")
-    if not (better := improvements(changes)):
-        return SizeOutcome(rounds, NO_CHANGE, f"{start} no loss was found{doubts}.", changes)
-    savings = _gains(rounds, better[0])
-    main, *others = (f"{one.measure.label} {size_text(one)}" for one in better)
-    text = main + "".join(f", in {one.function}" for one in savings[:1])
-    text += f"; also {some(others, 2)}" if others else ""
-    return SizeOutcome(
-        rounds, FASTER, f"{start} {text}{doubts}.", changes, savings=savings, headline=f"{start} {main}."
-    )
-
-
-def _undecided_text(changes: Sequence[Change]) -> str:
-    own = [one for one in changes if not one.measure.part_of]
-    undecided = [one for one in own if one.verdict == UNKNOWN]
-    likely = [f"{one.measure.label} {size_text(one)}" for one in undecided if one.looks_worse and not one.measure.tail]
-    text = f"; {len(undecided)} of {many(len(own), 'measurement')} undecided" if undecided else ""
-    return text + (f", such as {some(likely, 2)}" if likely else "")
+        return SizeOutcome(rounds, SLOWER, changes, _gains(rounds, first))
+    if better := improvements(changes):
+        return SizeOutcome(rounds, FASTER, changes, savings=_gains(rounds, better[0]))
+    return SizeOutcome(rounds, NO_CHANGE, changes)
 
 
 def improvements(changes: Sequence[Change]) -> list[Change]:
@@ -182,30 +154,18 @@ def _percents(change: Change) -> list[float]:
     return [0.0] if change.percent is None else [100 * (new / base - 1) for base, new in pairs]
 
 
-def _loss_text(change: Change) -> str:
-    measure = change.measure
-    if change.scale or measure.higher_is_better:
-        return f"{measure.label} is {size_text(change)}"
-    name = measure.rpc if measure.rpc and not measure.tail else measure.label
-    factor, what = 1 + change.loss / 100, "slow" if is_speed(measure) else "high"
-    return f"{name} is {factor:.{int(factor < 10)}f} times as {what}"
-
-
 def _gains(rounds: SizeRounds, change: Change) -> list[Gain]:
     """Return the functions that explain a loss or an improvement, the likeliest first."""
     if traced := trace_gains(rounds.traces, [change]) if change.measure.rpc else []:
         return traced
-    kind = _PROFILE_OF_MEASURE.get(change.measure.id, CPU)
+    kind = PROFILE_OF_MEASURE.get(change.measure.id, CPU)
     found = profile_gains(rounds.base.folders, rounds.new.folders, heap=kind == HEAP, corrected=False)
     return [one for one in (found.savings if change.verdict == FASTER else found.gains) if one.kind == kind][:1]
 
 
-def _failures(runs: RunSet) -> list[str]:
-    """Return why each run failed that broke off or missed an exact objective. Limits are for the small load."""
-    finished = (_failed_objectives(one) for one in runs.documents)
-    reasons = [f"{one['label']}: {number(one['value'] or 0)}" for failed in finished for one in failed[:1]]
-    broken = [abort_reason(one) for one in runs.broken]
-    return [text.rstrip(".") for text in (*reasons, *broken, *runs.errors[len(broken) :])]
+def _failures(runs: RunSet) -> int:
+    """Count the runs that broke off or missed an exact objective. Limits are for the small load."""
+    return len(runs.errors) + sum(bool(_failed_objectives(one)) for one in runs.documents)
 
 
 def _failed_objectives(document: Results) -> list[Judgement]:

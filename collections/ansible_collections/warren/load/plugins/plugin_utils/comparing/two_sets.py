@@ -8,16 +8,17 @@ from __future__ import annotations
 
 import dataclasses
 import math
-import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
-from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
-from . import defect_report
+from . import defect_report, size_report
 from .call_traces import trace_gains, worth_tracing
+from .causes import Block
+from .change_text import bound_text, mean_text, percent_text, size_text
 from .changes import (
     FASTER,
     MAX_SUGGESTED_RUNS,
@@ -27,15 +28,24 @@ from .changes import (
     TAIL_TOLERANCE,
     UNKNOWN,
     Change,
-    is_ratio_comparable,
     is_speed,
 )
 from .conditions import changed_settings_error, hollow_worker_notes
-from .gate import BROKEN, ERROR, Gate, bound_text, decide, is_likely_loss, percent_text, size_text
+from .gate import BROKEN, ERROR, Gate, decide, is_likely_loss
 from .profile_gains import Gain, Gains, profile_gains
-from .set_report import GATE, SetReport, build_set_report, condition_differences, describe_programs, remarks
+from .set_report import (
+    GATE,
+    SetReport,
+    Story,
+    build_set_report,
+    condition_differences,
+    describe_programs,
+    remarks,
+    with_blocks,
+)
 from .sets import paired_values
 from .sizes import SKIPPED, TOLERANCE_FACTOR, WRITE_FACTOR, SizeOutcome
+from .story import tell
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -50,6 +60,7 @@ METHOD = (
     "and {} %."
 )
 HOLLOW = "Changed worker code did not run, because the workers were hollow."
+UNLIKE = "These runs had different test conditions, so their values cannot be compared."
 AT_LEAST = "Some searches ended before they found Warren's limit, so their largest size held is only a lower bound."
 APART = (
     "The two sides ran at different times, so a busier machine can look like a slower program. ab.yml alternates the "
@@ -60,8 +71,7 @@ PAIRED = (
     "of ListServices. CPU per call and Background CPU are the two parts of Manager CPU."
 )
 LARGE = "For these, the tolerance is {} %, for writes {} %, and for tails {} %."
-MAX_SAVINGS = 2  # of each kind, in the summary
-NO_GAIN = "No function gained more CPU or allocations than chance explains."
+NO_GAIN = "No function uses more CPU or allocates more than chance explains."
 
 
 def report(
@@ -91,18 +101,18 @@ def report(
     differing += [
         f"The {side} runs tested several programs." for side, runs in sides.items() if len(describe_programs(runs)) > 1
     ]
+    unlike: list[str] = []
     if differing and not (same_settings or error):
-        error = "These runs had different test conditions, so their values cannot be compared."
+        error, unlike = UNLIKE, differing
     # The runs of a round have the same settings, so it does not matter if those of the rounds differ.
     error = error or (changed_settings_error(documents) if same_settings and not paired_values(base, new) else "")
     gate = _with_sizes(decide(base, new, threshold, error), sizes)
     paired = any(change.paired for change in gate.changes)
-    notes = [*([f"The programs ran {method}."] if method else []), *[PAIRED] * paired, *differing, *remarks(sides)]
-    notes += [] if same_settings or paired or _overlap_in_time(base, new) else [APART]
-    notes += hollow_worker_notes(documents)
-    hollow = any("hollow" in (one["run"].get("marks") or ()) for one in documents)
     searches = [tree_at(one["measurements"], "capacity") for one in documents]
-    notes += [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
+    caveats = [] if same_settings or paired or _overlap_in_time(base, new) else [APART]
+    caveats += hollow_worker_notes(documents)
+    caveats += [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
+    notes = [*[f"The programs ran {method}."] * bool(method), *[PAIRED] * paired, *differing, *remarks(sides), *caveats]
     shown = [one for one in gate.changes if _deserves_row(one, gate.changes)]
     hidden = [one for one in gate.changes if one not in shown]
     if noisy := [one.measure.label for one in hidden if one.verdict == UNKNOWN and not one.measure.part_of]:
@@ -110,37 +120,41 @@ def report(
     sections = [_measurements(shown, hidden, threshold)] if gate.changes else []
     data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
     data |= {"method": method} if method else {}
-    pages: dict[str, str] = {}
+    gains = None
     if any(document["run"].get("profiling") for document in documents):
         gains = _profile_changes(base, new, gate.changes, traces)
-        pages = gains.pages
         sections += _functions(gains, " in the small rounds" * bool(sizes))
         data |= _function_data(gains.gains, gains.savings)
         notes += gains.notes
-    elif gate.verdict in (SLOWER, FASTER):
-        what = "gained CPU or allocations" if gate.verdict == SLOWER else "became cheaper"
-        notes.append(f"To see which functions {what}, run both sides with -e profile=true.")
+    elif gate.verdict == FASTER:
+        notes.append("To see which functions cost less, run both programs with -e profile=true.")
     if sizes:
         sections.append(_sizes(sizes, threshold))
         data["sizes"] = list(map(_size_data, sizes))
-    if series and gate.verdict == UNKNOWN:
-        notes.append(f"To add runs, repeat the command with -e resume={series} and a higher -e runs.")
     defects = defect_report.most_telling([*gate.defects, *(one for size in sizes for one in size.rounds.defects)])
-    sections += defect_report.sections(defects)
     data["defects"] = list(map(defect_report.data, defects))
-    if gate.verdict != ERROR and (repairs := defect_report.repairs_sentence(defects)):
-        gate = dataclasses.replace(gate, sentence=f"{gate.sentence} {repairs}")
-    cases = [*map(_case, gate.changes), *map(defect_report.case, defects), *map(_size_case, sizes), _gate_case(gate)]
-    outcome = gate.verdict, gate.green, gate.sentence + f" {HOLLOW}" * (hollow and gate.green)
+    if unlike:
+        advice = "Repeat one side under the conditions of the other, or use ab.yml."
+        story = Story(UNLIKE, [Block("error", UNLIKE, evidence=unlike, advice=advice)])
+    else:
+        story = tell(gate, sides, sizes, gains, defects, error=error, series=series)
+        story.caveats += [*differing, *caveats]
+    if gate.green and any("hollow" in (one["run"].get("marks") or ()) for one in documents):
+        story.postscript = HOLLOW
+    state = "passed" if gate.green else "error" if gate.verdict == ERROR else "failure"
+    cases = [_case(one, story.problems) for one in gate.changes]
+    cases += [*map(defect_report.case, defects), *map(_size_case, sizes)]
+    cases.append(Case(GATE, "The new program passes", state, kind=gate.verdict, output=story.sentence))
     return build_set_report(
         "Warren A/B Comparison",
-        outcome,
+        (gate.verdict, gate.green),
+        story,
         sides,
         sections,
         notes=notes,
         cases=cases,
         data=data,
-        pages=pages,
+        pages=gains.pages if gains else {},
         headline=gate.headline,
         large=[
             pair
@@ -156,11 +170,10 @@ def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
         return gate
     if red := [one for one in sizes if not one.green]:
         verdict = BROKEN if any(one.verdict == BROKEN for one in red) else SLOWER
-        return dataclasses.replace(gate, verdict=verdict, green=False, sentence=" ".join(one.sentence for one in red))
-    if better := " ".join(one.headline for one in sizes if one.verdict == FASTER):
+        return dataclasses.replace(gate, verdict=verdict, green=False)
+    if any(one.verdict == FASTER for one in sizes):
         verdict = FASTER if gate.verdict == NO_CHANGE else gate.verdict
-        sentence = f"{better} In the small cluster: {gate.sentence}"
-        return dataclasses.replace(gate, verdict=verdict, sentence=sentence, gains_at_scale=True)
+        return dataclasses.replace(gate, verdict=verdict, gains_at_scale=True)
     return gate
 
 
@@ -190,7 +203,7 @@ def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
     ]
     tail = TOLERANCE_FACTOR * max(threshold, TAIL_TOLERANCE)
     tolerances = map(number, (TOLERANCE_FACTOR * threshold, WRITE_FACTOR * threshold, tail))
-    items = [Note(one.sentence, styles.get(one.verdict, "")) for one in sizes]
+    items = [Note(size_report.sentence(one), styles.get(one.verdict, "")) for one in sizes]
     return Section("sizes", "Large clusters", items=items, footnote=LARGE.format(*tolerances), details=details)
 
 
@@ -225,20 +238,15 @@ def _table(changes: Sequence[Change]) -> Table:
 
 
 def _functions(gains: Gains, where: str) -> Iterator[Section]:
-    """Yield the functions that cost more, and those that cost less. Only the page has all of the latter."""
+    """Yield the functions that cost more, and those that cost less."""
     links = [Note(name, link=name) for name in gains.pages]
     details = [Section("flame-graphs", "Differential flame graphs", items=links)]
     if gains.gains or (gains.pages and not gains.savings):
         texts = [gain.sentence for gain in gains.gains] or [NO_GAIN]
-        yield Section("functions", f"Functions that gained{where}", items=list(map(Note, texts)), details=details)
+        yield Section("functions", f"Functions that cost more{where}", items=list(map(Note, texts)), details=details)
         details = []
-    by_kind: dict[str, list[Note]] = {}
-    for one in gains.savings:
-        by_kind.setdefault(one.kind, []).append(Note(one.sentence))
-    if more := [note for notes in by_kind.values() for note in notes[MAX_SAVINGS:]]:
-        details.insert(0, Section("other-savings", "Smaller savings", items=more))
-    if shown := [note for notes in by_kind.values() for note in notes[:MAX_SAVINGS]]:
-        yield Section("cheaper-functions", f"Functions that became cheaper{where}", items=shown, details=details)
+    if items := [Note(one.sentence) for one in gains.savings]:
+        yield Section("cheaper-functions", f"Functions that cost less{where}", items=items, details=details)
 
 
 def _function_data(gains: Sequence[Gain], savings: Sequence[Gain]) -> dict[str, object]:
@@ -264,13 +272,6 @@ def _overlap_in_time(base: RunSet, new: RunSet) -> bool:
     return not all(ids) or (ids[0][0] < ids[1][-1] and ids[1][0] < ids[0][-1])
 
 
-def _mean_text(change: Change, values: Sequence[float]) -> str:
-    mean = (
-        statistics.geometric_mean if is_ratio_comparable(change.measure, change.base, change.new) else statistics.fmean
-    )
-    return quantity(mean(values), change.measure.unit) if values else "–"
-
-
 def _change_text(change: Change) -> str:
     if change.scale:
         return size_text(change)
@@ -282,35 +283,32 @@ def _change_text(change: Change) -> str:
 def _row(change: Change) -> tuple[str | Note, ...]:
     measure = change.measure
     style = {SLOWER: "fail", FASTER: "pass", NO_CHANGE: "", UNKNOWN: "not judged"}[change.verdict]
-    means = (_mean_text(change, values) for values in (change.base, change.new))
+    means = (mean_text(change, values) for values in (change.base, change.new))
     verdict = NO_CHANGE if change.verdict == NO_CHANGE and not change.scale else verdict_text(change)
     return measure.label, *means, _change_text(change), Note(verdict, style)
 
 
-def _case(change: Change) -> Case:
+def _case(change: Change, problems: Sequence[Problem]) -> Case:
     label, base, new, moved, _verdict = _row(change)
     moved = moved and (f", {moved}" if change.scale else f", change in % {moved}")
     text = f"{label}: {base}, now {new}{moved}: {verdict_text(change)}"
     state = {SLOWER: "failure", UNKNOWN: "skipped"}.get(change.verdict, "passed")
     name = f"{change.measure.id}: not worse than the base"
-    return Case(CHANGES, name, state, kind=change.verdict, message=text, output=text)
+    own = [one for one in problems if state == "failure" and change.measure.id in one.objectives]
+    return with_blocks(Case(CHANGES, name, state, kind=change.verdict, output=text), text, own)
 
 
 def _size_case(size: SizeOutcome) -> Case:
     state = "skipped" if size.verdict == SKIPPED else "passed" if size.green else "failure"
     name = f"many {size.rounds.id}: not worse than the base"
-    return Case(CHANGES, name, state, kind=size.verdict, message=size.sentence, output=size.sentence)
+    text = size_report.sentence(size)
+    return with_blocks(Case(CHANGES, name, state, kind=size.verdict, output=text), text, size_report.problems(size))
 
 
 def _size_data(size: SizeOutcome) -> dict[str, object]:
-    found = {"id": size.rounds.id, "label": size.rounds.label, "verdict": size.verdict, "summary": size.sentence}
+    found = {"id": size.rounds.id, "label": size.rounds.label, "verdict": size.verdict}
     lists = {"changes": list(map(_data, size.changes)), "defects": list(map(defect_report.data, size.rounds.defects))}
-    return {**found, **lists, **_function_data(size.gains, size.savings)}
-
-
-def _gate_case(gate: Gate) -> Case:
-    state = "passed" if gate.green else "error" if gate.verdict == "error" else "failure"
-    return Case(GATE, "The new program passes", state, kind=gate.verdict, message=gate.sentence, output=gate.sentence)
+    return {**found, "summary": size_report.sentence(size), **lists, **_function_data(size.gains, size.savings)}
 
 
 def _data(change: Change) -> dict[str, object]:

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.model import Re
 from . import charts, wording
 from .folder import Runs
 from .groups import Change, Group, sort_groups
-from .newest import judge_newest_runs
+from .newest import State
 
 MAX_SHORT_REPORT_ITEMS = 5  # the maximum length of each list (groups, change points, files) in the short report
 MAX_CHARTED_GROUPS = 8  # the maximum number of groups with charts, so that the page loads quickly
@@ -26,7 +26,7 @@ _MAX_NAMED_BUILDS = 8  # the maximum number of Warren builds that are listed in 
 _EXPORTS = {"CSV": "runs.csv", "Go benchmarks": "benchmarks.txt", "OpenMetrics": "openmetrics.txt"}
 
 
-def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
+def full_report(runs: Runs, groups: Sequence[Group], newest: State) -> Report:
     """Return the full history report, with the charts and the table of runs for each group of comparable runs."""
     charted = [group.id for group in sort_groups(groups) if len(group.runs) > 1][:MAX_CHARTED_GROUPS]
     sections = [_full_section(group, groups, runs, charted=group.id in charted) for group in sort_groups(groups)]
@@ -38,7 +38,8 @@ def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
     return Report(
         title="History of Warren load tests",
         subject=wording.overview(runs, groups),
-        sections=[_newest_section(runs, groups), *sections],
+        problems=tuple(newest.problems),
+        sections=[*_newest_section(newest), *sections],
         links=links,
         chart_legend=charts.LEGEND,
         playbook="history",
@@ -46,13 +47,15 @@ def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
     )
 
 
-def short_report(runs: Runs, groups: Sequence[Group]) -> Report:
+def short_report(runs: Runs, groups: Sequence[Group], newest: State) -> Report:
     """Return the report with only the first few groups and change points. Groups with changes come first."""
     omitted = (
         [Fact("Not shown", f"{many(len(groups) - MAX_SHORT_REPORT_ITEMS, 'more group')}.")]
         if groups[MAX_SHORT_REPORT_ITEMS:]
         else []
     )
+    if hidden := newest.problems[MAX_SHORT_REPORT_ITEMS:]:
+        omitted.append(Fact("Not shown", f"{many(len(hidden), 'more problem')}."))
     if runs.unfinished:
         omitted.append(Fact("Left out", f"{wording.describe_unfinished(runs)}."))
     more = (
@@ -64,16 +67,13 @@ def short_report(runs: Runs, groups: Sequence[Group]) -> Report:
     sections = [_short_section(group, groups) for group in sort_groups(groups)[:MAX_SHORT_REPORT_ITEMS]]
     return Report(
         title=f"History: {wording.overview(runs, groups)}",
-        sections=[_newest_section(runs, groups, MAX_SHORT_REPORT_ITEMS), *sections, Section("left-out", "", omitted)],
+        problems=tuple(newest.problems[:MAX_SHORT_REPORT_ITEMS]),
+        sections=[*_newest_section(newest), *sections, Section("left-out", "", omitted)],
     )
 
 
-def _newest_section(runs: Runs, groups: Sequence[Group], most: int | None = None) -> Section:
-    found = judge_newest_runs(runs, groups)
-    notes = [Note(text, "fail") for text in found.problems[:most]] or [Note(found.sentence, "pass")]
-    if more := len(found.problems) - len(notes) if found.problems else 0:
-        notes.append(Note(f"Not shown: {many(more, 'more problem')}."))
-    return Section("newest", "Newest runs", items=notes)
+def _newest_section(newest: State) -> list[Section]:
+    return [Section("newest", "Newest runs", items=[Note(newest.sentence, "pass")])] if newest.green else []
 
 
 def _introduction(group: Group, differences: str) -> list[Note]:

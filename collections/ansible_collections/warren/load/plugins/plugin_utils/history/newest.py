@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import datetime
 import itertools
@@ -14,10 +15,14 @@ import statistics
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.causes import Block, merged, named
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import tolerance_of
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import sentence
+from ansible_collections.warren.load.plugins.plugin_utils.results import storage
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 from . import wording
@@ -35,14 +40,15 @@ IN_A_ROW = 3  # a regression needs this many bad runs in a row, and as many runs
 MAX_EARLIER_RUNS = 20
 DEVIATIONS = 3
 USUAL = 0.85  # the quantile of the earlier runs to which the tolerance is added
+_READ_LOG = "Read the output of that run, and repeat it."
 _OF_THE_TEST_BED = ("hosts", "warren.load", "measuring method")
 
 
 @dataclasses.dataclass(frozen=True)
 class State:
-    """The verdict on the newest runs. ``problems`` has a message for each failure, and ``sentence`` is the summary."""
+    """The verdict on the newest runs. ``sentence`` is its reason."""
 
-    problems: list[str]
+    problems: list[Block]
     sentence: str
 
     @property
@@ -54,24 +60,26 @@ def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
     """Judge whether the newest runs failed or regressed. There must be at least one finished run."""
     newest = max((*runs.records, *runs.broken), key=lambda one: (one.started, one.id))
     current = [group for group in groups if newest.started - group.runs[-1].started < CURRENT_WINDOW]
-    problems, unjudged = list(_unfinished_run_messages(runs, newest)), []
+    problems, unjudged = list(_unfinished_runs(runs, newest)), []
     for group in current:
         load = f"{group.runs[-1].scenario} (group {group.id}): " if len(current) > 1 else ""
         own = _compared_runs(group, runs)
-        problems += [load + text for text in (*_failed(group.runs), *(text for _run, text in _regressions(own)))]
+        regressions = [block for _first, block in _regressions(own, load)]
+        problems += [*_failed(group.runs, runs, load), *regressions]
         others = [one for one in groups if one not in current and _load(one) == _load(group)]
         for earlier in (one for one in others if newest.started - one.runs[-1].started < OTHER_HOSTS_WINDOW):
+            unlike = f"The newest run cannot be compared with these runs, which had {_differences(earlier, group)}."
             problems += [
-                f"{load}With {_differences(earlier, group)}, which the newest run cannot be compared with: {text}"
-                for first, text in _regressions(_compared_runs(earlier, runs))
+                dataclasses.replace(block, evidence=[unlike, *block.evidence])
+                for first, block in _regressions(_compared_runs(earlier, runs), load)
                 if sum(one.started < first.started for one in own) < IN_A_ROW
             ]
         if len(own) < 2 * IN_A_ROW:
             why = f", because earlier runs had {_differences(others[0], group)}" if others else ""
             unjudged.append(f"{load}{many(len(own), 'comparable run')} of the {2 * IN_A_ROW} needed{why}")
     if problems:
-        accept = " To accept the new level, add -e accept=latest." * any(" before run " in one for one in problems)
-        return State(problems, " ".join(problems[:3]) + accept)
+        problems = merged(problems)
+        return State(problems, named(problems))
     if unjudged:
         return State([], f"Run {newest.id} passed. Finding a regression needs more runs: {'; '.join(unjudged)}.")
     return State([], f"Run {newest.id} passed, and shows no regression.")
@@ -92,32 +100,49 @@ def _compared_runs(group: Group, runs: Runs) -> list[Record]:
     return valid[max(0, accepted - IN_A_ROW) :]
 
 
-def _unfinished_run_messages(runs: Runs, newest: Record) -> Iterator[str]:
-    """Yield a message for each recent unfinished run, unless a later run of the same scenario and scale finished."""
+def _unfinished_runs(runs: Runs, newest: Record) -> Iterator[Block]:
+    """Yield a block for each recent unfinished run, unless a later run of the same scenario and scale finished."""
     finished = {(one.scenario, one.scale): one.started for one in runs.records}
     for one in sorted(runs.broken, key=lambda run: run.started, reverse=True):
         last = finished.get((one.scenario, one.scale))
         if newest.started - one.started < CURRENT_WINDOW and (last is None or last <= one.started):
-            yield f"Run {one.id} broke off: {one.summary.rstrip('.')}."
+            title, again = sentence(f"Run {one.id} broke off: {one.error}"), f"Run {one.id} broke off too."
+            yield Block("error", title, advice=_READ_LOG, cause=one.error, again=again)
     if lost := [name for name in runs.lost if name[:15] > f"{newest.started:%Y%m%d-%H%M%S}"]:
-        yield f"Run {lost[-1]} has no usable results."
+        yield Block("error", f"Run {lost[-1]} has no usable results.", advice=_READ_LOG)
 
 
-def _failed(runs: Sequence[Record]) -> Iterator[str]:
-    if failed := list(itertools.takewhile(lambda one: not one.green, reversed(runs))):
+def _failed(own: Sequence[Record], runs: Runs, load: str) -> Iterator[Block]:
+    """Yield a block if the newest runs are red, with the main problem of the last one."""
+    if failed := list(itertools.takewhile(lambda one: not one.green, reversed(own))):
         which = f"The newest {len(failed)} runs, from {failed[-1].id} on," if failed[1:] else f"Run {failed[0].id}"
-        yield f"{which} failed ({failed[0].summary.rstrip('.')})."
+        block = Block("fail", f"{load}{which} did not pass.")
+        with contextlib.suppress(storage.ResultsError), storage.reporting_damaged_results():
+            for one in run_problems(storage.load(runs.folders[failed[0].id] / "results.json"))[:1]:
+                title = f"{block.title} {one.title}"
+                block = Block(one.verdict, title, one.stack, one.evidence[:2], one.effects, one.advice, one.command)
+        yield block
 
 
-def _regressions(runs: Sequence[Record]) -> Iterator[tuple[Record, str]]:
-    """Yield (first bad run, message) for each measure that has an open regression."""
+def _regressions(runs: Sequence[Record], load: str) -> Iterator[tuple[Record, Block]]:
+    """Yield each run at which open regressions began, with one block for all of them."""
+    starts: dict[int, list[Measure]] = {}
     for measure in (one for one in measures_of(runs) if one != SEND_LAG and not one.part_of):
-        if (at := _regression_start(measure, runs)) is None:
-            continue
-        first = runs[at]
-        before, now = (_median_text(measure, part) for part in (runs[:at][-MAX_EARLIER_RUNS:], runs[-IN_A_ROW:]))
-        same = " The program is unchanged, so suspect the hosts." * (runs[at - 1].program == runs[-1].program)
-        yield first, f"{measure.label} is {now}, and was {before} before run {first.id}.{same}"
+        if (at := _regression_start(measure, runs)) is not None:
+            starts.setdefault(at, []).append(measure)
+    for at, (main, *others) in starts.items():
+        first, earlier = runs[at], runs[at - 1].program
+        before, now = (_median_text(main, part) for part in (runs[:at][-MAX_EARLIER_RUNS:], runs[-IN_A_ROW:]))
+        same = earlier.identity == runs[-1].program.identity
+        change = f"The program was {earlier}, and is now {runs[-1].program}."
+        block = Block(
+            "fail",
+            f"{load}{main.label} is {now}, and was {before} before run {first.id}.",
+            evidence=["The program is unchanged, so suspect the hosts." if same else change],
+            effects=[f"Also worse: {some([one.label for one in others])}."] if others else [],
+            advice="If the new level is expected, add -e accept=latest.",
+        )
+        yield first, block
 
 
 def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:

@@ -14,7 +14,6 @@ import xml.etree.ElementTree as ET
 
 from ansible_collections.warren.load.plugins.module_utils.node.supervision import log_tail
 from ansible_collections.warren.load.plugins.module_utils.units import clock
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, prepare, runs_in
 
@@ -29,6 +28,7 @@ if t.TYPE_CHECKING:
 # The series stops after this many consecutive errors on one side (base or new) of a comparison.
 # If that side has had no successful run yet, the series stops one error earlier.
 MAX_CONSECUTIVE_ERRORS = 3
+STOPPED = "Stopped early, after {} errors in a row."
 
 
 class StoppedError(Exception):
@@ -109,13 +109,11 @@ class Driver:
                 failed[side] = failed[side] + 1 if attempt.error else 0
                 worked = any(one.side == side and one.run and not one.error for one in series.attempts)
                 if failed[side] >= MAX_CONSECUTIVE_ERRORS - (not worked) and not self.is_decided():
-                    runs = f"{side} runs".strip()
-                    return f"Stopped because {failed[side]} {runs} in a row ended with an error: {attempt.error}"
+                    return STOPPED.format(failed[side])
         return ""
 
     def _next_starts(self) -> list[RunSpec]:
         series, starts = self.series, []
-        number = len(series.attempts) // series.at_once + 1
         for side in series.pending()[: series.at_once]:
             variables: dict[str, object] = {
                 "warren_load_results_dir": str(series.folder / side),
@@ -123,8 +121,7 @@ class Driver:
                 "load_series": True,
             }
             variables |= self.programs[side].variables() if side in self.programs else {}
-            name = f"{number:02d}-{'round' if series.method == SIDE_BY_SIDE else side}".rstrip("-")
-            starts.append(RunSpec(side, variables, series.folder / "logs" / f"{name}.log"))
+            starts.append(RunSpec(side, variables, series.log(len(series.attempts), side)))
         return starts
 
     def _execute(self, starts: list[RunSpec], progress: Progress) -> list[tuple[Attempt, str]]:
@@ -143,7 +140,9 @@ class Driver:
             # If a round exits with 0, a side has no results only because the other side broke off.
             if runs[side] or code or not any(runs.values()):
                 verdict, error = _outcome(self.series.folder / side, runs[side], code, log)
-            text = f"error: {error} See {display_path(log)}" if error else verdict
+            text = f"error: {error}" if error else verdict
+            if error and any(one.error == error for one in self.series.attempts):
+                text = "error, as before"
             ended.append((Attempt(side, runs[side], error, seconds), text))
         return ended
 
@@ -151,7 +150,9 @@ class Driver:
         name = progress._replace(total=len(self.series.order()) // len(ended)).name()
         texts = sorted(f"{attempt.side} {text}" if len(ended) > 1 else text for attempt, text in ended)
         coming = self._progress()
-        self.say(", ".join(filter(None, (f"{name}: {', '.join(texts)}", coming and coming.format_time_left()))))
+        self.say(
+            ", ".join(filter(None, (f"{name}: {', '.join(texts).rstrip('.')}", coming and coming.format_time_left())))
+        )
 
     def _progress(self) -> Progress | None:
         """Return the progress at the start of the next run or round, or None if the series is complete."""

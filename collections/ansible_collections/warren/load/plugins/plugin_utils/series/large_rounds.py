@@ -9,7 +9,6 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet
 
 from .rounds import TRACES, Batch
 from .sides import RoundLoad
@@ -59,12 +58,7 @@ class LargeRounds:
                 yield cls(name, label, Batch(series.part(name, ROUNDS), load), control)
 
     def results(self) -> sizes.SizeRounds:
-        series, sides = self.batch.series, [self.control.series.results(side) for side in ("base", "new")]
-        control = RunSet(
-            documents=[one for side in sides for one in side.documents],
-            errors=[one for side in sides for one in side.errors],
-            broken=[one for side in sides for one in side.broken],
-        )
+        series, control = self.batch.series, self.control.series.results("base") + self.control.series.results("new")
         base, new = series.results("base"), series.results("new")
         return sizes.SizeRounds(self.name, self.label, base, new, control, series.folder / TRACES, not series.pending())
 

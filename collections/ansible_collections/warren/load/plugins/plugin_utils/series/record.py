@@ -14,7 +14,7 @@ import statistics
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, read_set, with_aborted_runs
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, read_set
 from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import series_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
@@ -181,18 +181,22 @@ class Series:
         """Return the next run's random seed. Both runs of an A/B pair share a seed, so their call schedules match."""
         return (self.seed + len(self.counted()) // len(SIDES[self.kind])) % SEED_LIMIT
 
+    def log(self, index: int, side: str) -> Path:
+        """Return the file for the output of the attempt that has this index."""
+        name = f"{index // self.at_once + 1:02d}-{'round' if self.method == SIDE_BY_SIDE else side}"
+        return self.folder / "logs" / f"{name.rstrip('-')}.log"
+
     def results(self, side: str) -> RunSet:
         """Load the runs of one side. A run whose files are missing or damaged counts as an error."""
         found = RunSet()
-        for number, attempt in enumerate(self.attempts, 1):
+        for index, attempt in enumerate(self.attempts):
             if attempt.side != side or not (attempt.run or attempt.error):
                 continue
             try:
-                if attempt.error:
-                    raise ResultsError(attempt.error)
-                one = read_set([self.folder / side / attempt.run / "results.json"])
+                one = read_set([self.folder / side / attempt.run / "results.json"] if attempt.run else [])
             except ResultsError as error:
-                one = RunSet(errors=[f"run {number}: {error}"])
-            found = RunSet(found.documents + one.documents, found.folders + one.folders, found.errors + one.errors)
-        failed = (self.folder / side / one.run for one in self.attempts if one.side == side and one.error and one.run)
-        return with_aborted_runs(found, failed)
+                one = RunSet(errors=[attempt.error or error.problem])
+            if attempt.error and not one.errors:
+                one = RunSet(errors=[attempt.error])
+            found += dataclasses.replace(one, logs=dict.fromkeys(one.errors, self.log(index, side)))
+        return found

@@ -218,7 +218,7 @@ def nights(*levels):
         ([(1, 2)], "passed. Finding a regression needs more runs: 1 comparable run of the 6 needed."),
         ([(12, 2)], "passed, and shows no regression"),
         ([(6, 2), (1, 200)], "passed, and shows no regression"),
-        ([(4, 2), (3, 2.4)], "before run 20261105-020000-0004. The program is unchanged, so suspect the hosts."),
+        ([(4, 2), (3, 2.4)], "before run 20261105-020000-0004."),
         ([(12, 2), (2, 200), (1, 2)], "shows no regression"),
         ([(12, 2), (3, 1)], "shows no regression"),
         ([(12, 2), (12, 2.2), (2, 2)], "shows no regression"),
@@ -278,7 +278,8 @@ def test_invalid_runs_are_no_baseline(shown, tmp_path):
 def test_a_person_accepts_a_level_once(shown, tmp_path):
     runs = nights((8, 2), (4, 3), (3, 4))
     store(tmp_path, *runs[:12])
-    assert "add -e accept=latest" in act(tmp_path, gate=True)["msg"]
+    assert act(tmp_path, gate=True)["failed"]
+    assert "so suspect the hosts. Next: If the new level is expected, add -e accept=latest" in printed(shown)
     assert act(tmp_path, accept="latest", check=True)["green"]
     assert not act(tmp_path)["green"]
     assert act(tmp_path, accept="latest")["green"]
@@ -298,7 +299,8 @@ def test_other_hosts_do_not_hide_an_open_regression(shown, tmp_path):
     runs = nights((7, 2), (10, 4))
     on_other_cpus(runs[10:])
     store(tmp_path, *runs)
-    assert "which the newest run cannot be compared with: API latency p50 is 4" in act(tmp_path, gate=True)["msg"]
+    assert "API latency p50 is 4" in act(tmp_path, gate=True)["msg"]
+    assert "cannot be compared with these runs, which had hosts: " in printed(shown)
     assert act(tmp_path, accept="latest")["green"]
 
 

@@ -112,9 +112,9 @@ def test_rare_defects_share_one_percent(monkeypatch, names, base, new, verdict):
 
 def test_the_verdict_names_relapses_and_repairs():
     old, repaired = (side(states, ("placement", "heartbeats")) for states in ("SSS", "AAA"))
-    assert two_sets.report(repaired, old, 5).sentence.startswith("The defect placement is back: all new replicas")
+    assert two_sets.report(repaired, old, 5).sentence.startswith("The defect placement is back.")
     report = two_sets.report(old, repaired, 5)
-    assert "Repaired: placement and heartbeats." in report.sentence
+    assert "placement and heartbeats are repaired" in report.sentence
     assert "warren_load_fixed=placement,heartbeats " in text(report)
 
 

@@ -118,17 +118,14 @@ def test_a_noisy_tail_does_not_decide_the_verdict(factor, verdict):
 def test_a_gain_is_not_stored_as_faster_beside_a_likely_loss():
     report = compare(side("base"), side("new", 0.5, create=[3, 6, 2.5]))
     assert outcome(report) == ("not enough runs", True)
-    assert (report.headline, report.sentence[:22]) == ("✓ FASTER", "API latency p50 -50 %.")
+    assert report.headline == "✓ FASTER"
     assert outcome(compare(side("base"), side("new", 0.5))) == ("faster", True)
 
 
 def test_an_undecided_secondary_measurement_does_not_set_the_headline():
     report = compare(side("base"), side("new", create=[3, 6, 2.5]))
     assert (report.headline, report.style) == ("✓ NO CHANGE", "pass")
-    assert report.sentence.startswith(
-        "No change beyond ±0.3 % in API latency p50 and ±0.3 % in Manager CPU. Create p50"
-    )
-    assert "Create p50 +19 %, but that may be noise." in report.sentence
+    assert "whether Create p50 got worse" in report.sentence
     assert (report.summary["verdict"], report.suite.cases[-1].kind) == ("not enough runs", "not enough runs")
 
 
@@ -148,4 +145,4 @@ def test_the_cpu_of_real_workers_is_compared():
     for runs, cpu in ((base, 2.0), (new, 40.0)):
         for document in runs.documents:
             document["measurements"]["published"] = {"worker_cpu": {"value": cpu, "unit": "%"}}
-    assert compare(base, new).sentence.startswith("Worker CPU >999 %")
+    assert compare(base, new).sentence.startswith("Worker CPU is 20 times as high")

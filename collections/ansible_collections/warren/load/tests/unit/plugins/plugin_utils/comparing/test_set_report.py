@@ -4,6 +4,7 @@
 
 """Two sets of runs, and one: verdicts, the gate, and every format."""
 
+import html
 import json
 import random
 import shutil
@@ -24,7 +25,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import 
     RunSet,
     find_set,
     read_set,
-    with_aborted_runs,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
@@ -271,7 +271,9 @@ def test_all_formats_say_the_same(tmp_path):
     report = two_sets.report(*sides(1.5), 5)
     set_report.write_all(report, tmp_path)
     for name in ("report.txt", "report.md", "report.html", "junit.xml", "summary.json"):
-        assert "API latency p50 +50 %" in (tmp_path / name).read_text(encoding="utf-8").replace("\\", "")
+        text = " ".join(html.unescape((tmp_path / name).read_text(encoding="utf-8")).replace("\\", "").split())
+        assert "API latency p50 rose by 50 %" in text
+        assert name == "summary.json" or report.problems[0].advice in text
     red = [case.get("name") for case in ET.parse(tmp_path / "junit.xml").iter("testcase") if case.findall("failure")]
     assert red == ["api-latency-p50: not worse than the base", "The new program passes"]
     change = json.loads((tmp_path / "summary.json").read_bytes())["changes"][0]
@@ -291,7 +293,7 @@ def test_any_number_of_runs_and_any_text(tmp_path, count):
     report = two_sets.report(base, new, 5)
     set_report.write_all(report, tmp_path)
     assert not report.green
-    assert max(map(width, render(report_lines(report)).splitlines())) <= 80
+    assert max(map(width, render(report_lines(report) + set_report.summary(report, "")).splitlines())) <= 80
     for name in ("report.html", "report.md"):
         assert "<img" not in (tmp_path / name).read_text(encoding="utf-8").replace("\\<", "")
     assert "\x1b" not in (tmp_path / "report.txt").read_text(encoding="utf-8")
@@ -326,7 +328,7 @@ def test_repeated_runs_give_an_interval_and_the_worst_verdict():
 
 
 @pytest.mark.parametrize("sentences", [["ListServices uses 1 ms more CPU per call."], []])
-def test_functions_that_gained_are_in_every_report_and_the_page_links_their_graph(tmp_path, monkeypatch, sentences):
+def test_functions_that_cost_more_are_in_every_report_and_the_page_links_their_graph(tmp_path, monkeypatch, sentences):
     gains = [Mock(sentence=sentence, function="ListServices", kind="CPU") for sentence in sentences]
     monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides, heap: Gains(gains, {"cpu-change.html": "graph"}, []))
     set_report.write_all(two_sets.report(*sides(), 5), tmp_path)
@@ -346,8 +348,8 @@ def test_a_cheaper_function_is_named_only_if_a_measurement_got_better(monkeypatc
 
 
 def test_an_undecided_series_says_how_to_add_runs():
-    assert "-e resume=ab-1 " in two_sets.report(*sides(count=1), 5, series="ab-1").summary["notes"][-1]
-    assert "resume" not in " ".join(two_sets.report(*sides(), 5, series="ab-1").summary["notes"])
+    assert "-e resume=ab-1 " in two_sets.report(*sides(count=1), 5, series="ab-1").problems[0].advice
+    assert not two_sets.report(*sides(), 5, series="ab-1").problems
 
 
 def entry(document, name):
@@ -423,11 +425,21 @@ def test_a_run_that_broke_off_names_its_cause_and_keeps_its_verdicts(tmp_path):
     crashed = run(20, phases=[{"name": "cluster", "status": "failed", "error": "it is not\na Warren program"}])
     fail([crashed], "process-stability")
     store(tmp_path, crashed)
-    (error,) = read_set(tmp_path.glob("*/results.json")).errors
-    assert error.endswith("the phase cluster failed: it is not a Warren program")
+    broken = read_set(tmp_path.glob("*/results.json"))
+    assert broken.errors == ["it is not a Warren program"]
     base, new = sides()
-    base.errors = new.errors = [error]
-    assert two_sets.report(base, with_aborted_runs(new, [*tmp_path.iterdir(), tmp_path / "gone"]), 5).verdict == "fails"
+    base.errors = broken.errors
+    assert two_sets.report(base, new + broken, 5).verdict == "fails"
+
+
+def test_an_objective_that_also_fails_without_the_error_is_a_problem_of_its_own():
+    base, new = sides()
+    new.broken = [run(20, phases=[{"name": "create", "status": "failed", "error": "full"}])]
+    new.errors = ["full"]
+    fail(new.broken, "failed-creations")
+    assert [one.cause for one in two_sets.report(base, new, 5).problems] == ["full"]
+    fail(new.documents, "failed-creations")
+    assert "failed in 6 of 6 new runs" in two_sets.report(base, new, 5).sentence
 
 
 def test_a_green_verdict_says_that_hollow_workers_ran_no_worker_code():

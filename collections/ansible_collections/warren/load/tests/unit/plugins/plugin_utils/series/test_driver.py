@@ -92,7 +92,7 @@ def test_rounds_swap_sides_resume_and_are_repeated_if_they_break_off(tmp_path):
     assert all(sorted(batch) == ["base", "new"] for batch in bench.batches)
     assert [bench.batches[0], bench.batches[3]] == [bench.batches[1][::-1], bench.batches[4][::-1]]
     assert [one["warren_load_seed"] for one in bench.given[::2]] == [7, 8, 9, 9, 10]
-    assert ("Port in use." in bench.said[2], " stopped" in bench.said[2]) == (True, True)
+    assert ("Port in use" in bench.said[2], " stopped" in bench.said[2]) == (True, True)
     sides = [bench.series.results(side) for side in ("base", "new")]
     assert sorted((len(one.documents), len(one.errors)) for one in sides) == [(4, 0), (4, 1)]
     assert bench.said[-1] == "round 4 of 4: base pass, new pass"
@@ -117,12 +117,13 @@ def test_a_failed_run_is_named_and_repeated(tmp_path):
     bench = Bench(tmp_path, failing=[1])
     assert bench.run() == ""
     found = bench.series.results(bench.series.order()[0])
-    assert (len(bench.given), len(found.documents), found.errors) == (7, 3, ["run 1: Port in use."])
+    assert (len(bench.given), len(found.documents), found.errors) == (7, 3, ["Port in use."])
 
 
 def test_a_program_that_never_works_stops_the_series(tmp_path):
     bench = Bench(tmp_path, runs=10, failing=["new"])
-    assert bench.run() == "Stopped because 2 new runs in a row ended with an error: Port in use."
+    assert bench.run() == "Stopped early, after 2 errors in a row."
+    assert sum("Port in use" in line for line in bench.said) == 1
     assert len(bench.given) <= 4
 
 

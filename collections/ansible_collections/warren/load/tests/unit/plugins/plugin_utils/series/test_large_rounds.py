@@ -10,9 +10,10 @@ import json
 import pytest
 
 from ansible_collections.warren.load.plugins.action._series import _build_report
-from ansible_collections.warren.load.plugins.plugin_utils.comparing import sets
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import set_report, sets
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.series import record
 from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import SIZES
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import has_pending_rounds
@@ -110,15 +111,15 @@ def test_the_large_rounds_follow_the_small_ones_and_are_kept_apart(compare):
 @pytest.mark.parametrize(
     ("factors", "line"),
     [
-        ([2.1], "ListServices is 2.1 times as slow"),
+        ([2.1], "API latency p50 is 2.1 times as high"),
         ([1.15], "no loss was found"),
-        ([1.0, 2.0, 1.7], "no loss was found; 1 of "),
+        ([1.0, 2.0, 1.7], "no loss was found. With 1000 services, this may be a loss or noise"),
     ],
     ids=["certain", "within the wider tolerance", "undecided"],
 )
 def test_a_size_is_red_only_if_a_loss_is_large_and_certain(compare, factors, line):
     report = finish(compare(services=list(map(slower, factors))))
-    red = "slow" in line
+    red = "high" in line
     assert lines(report)[0].startswith(f"With 1000 services, {line}")
     assert (report.verdict, report.green) == (("slower", False) if red else ("no change", True))
     assert (report.sentence == lines(report)[0]) == red
@@ -157,7 +158,7 @@ def test_a_size_that_the_base_cannot_carry_is_skipped_and_named(compare):
     comparison = compare(("services", "nodes"), services=[breaks("base")])
     report = finish(comparison)
     assert rounds_of(comparison)[SMALL:] == ["services", "nodes", "nodes", "nodes"]
-    assert lines(report)[0].startswith("With 1000 services, nothing was compared: the base fails (")
+    assert lines(report)[0].startswith("With 1000 services, nothing was compared, because the base")
     assert "ListServices timed out" in lines(report)[0]
     assert (report.green, report.suite.cases[-3].state) == (True, "skipped")
 
@@ -178,7 +179,7 @@ def test_a_failure_counts_if_only_the_new_program_has_it(compare, new, control, 
     report = finish(comparison)
     assert (rounds_of(comparison)[SMALL:], report.summary["sizes"][0]["verdict"]) == (played, verdict)
     assert (report.verdict, report.green) == (("fails", False) if verdict == "fails" else ("no change", True))
-    assert "ListServices timed out" in lines(report)[0]
+    assert " ".join(render(set_report.summary(report, "")).split()).partition("Verdict:")[0].count("timed out") == 1
     assert not has_pending_rounds(comparison.series, 5.0)
 
 
@@ -188,7 +189,7 @@ def test_an_interrupted_size_is_no_pass_and_resumes(compare):
     report = finish(comparison)
     assert (report.verdict, report.green) == ("error", False)
     assert report.sentence.endswith(f"resume={comparison.series.folder.name}.")
-    assert lines(report) == ["With 1000 services, the rounds did not finish."]
+    assert lines(report) == ["With 1000 services, nothing was compared, because the rounds did not finish."]
     comparison.series = record.Series.find(comparison.series.folder.parent, "ab", "latest")
     assert has_pending_rounds(comparison.series, 5.0)
     assert finish(comparison).green
@@ -216,12 +217,18 @@ def test_more_small_rounds_do_not_hide_a_red_size(compare):
 def test_a_gain_in_a_large_cluster_reaches_the_headline(compare, factor, verdict):
     report = finish(compare(services=[slower(factor)]))
     assert (report.verdict, report.headline, report.green) == (verdict, f"✓ {verdict.upper()}", True)
-    assert report.sentence.startswith("With 1000 services, API latency p50 -54 %. ") == (verdict == "faster")
+    assert report.sentence.startswith("With 1000 services, API latency p50 fell by 54 %. ") == (verdict == "faster")
 
 
 def test_an_unproven_gain_in_every_round_gets_two_more(compare):
     comparison = compare(services=list(map(slower, [0.4, 0.7, 0.5])))
     assert (finish(comparison).verdict, rounds_of(comparison).count("services")) == ("faster", 5)
+
+
+def test_one_error_at_two_sizes_is_one_problem(compare):
+    failing = [same, breaks("new")]
+    (problem,) = finish(compare(("services", "nodes"), services=failing, nodes=failing)).problems
+    assert ("1000 services" in problem.title, "100 nodes" in problem.effects[-1]) == (True, True)
 
 
 def test_a_gain_hides_no_loss(compare):

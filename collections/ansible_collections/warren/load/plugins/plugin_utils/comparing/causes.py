@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The blocks of a report on several runs, of which each cause gets one. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Hashable, Iterable, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+
+MAX_NAMED = 2  # problems in the sentence of a verdict
+
+
+@dataclasses.dataclass(frozen=True)
+class Block(Problem):
+    """A problem or a gain. If an earlier block has the same ``cause``, that one gets the sentence ``again`` instead."""
+
+    cause: Hashable = None
+    again: str = ""
+
+
+def at_size(size: str, clause: str) -> str:
+    return f"With {size}, {clause}" if size else clause
+
+
+def merged(blocks: Iterable[Block]) -> list[Block]:
+    """Return one block for each cause, and give no advice twice."""
+    found: dict[Hashable, Block] = {}
+    for place, one in enumerate(blocks):
+        if first := found.get(one.cause):
+            found[one.cause] = dataclasses.replace(first, effects=[*first.effects, one.again])
+        else:
+            repeated = any(one.advice == other.advice for other in found.values())
+            found[one.cause or place] = dataclasses.replace(one, advice="", command="") if repeated else one
+    return list(found.values())
+
+
+def named(problems: Sequence[Problem]) -> str:
+    """Return a sentence for each of the first problems."""
+    texts = [f"{one.brief}." if one.brief else one.title for one in problems[:MAX_NAMED]]
+    more = len(problems) - len(texts)
+    return " ".join(texts) + f" There {'is' if more == 1 else 'are'} {many(more, 'more problem')}." * bool(more)

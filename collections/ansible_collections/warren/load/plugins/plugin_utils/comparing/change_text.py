@@ -1,0 +1,141 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Word the measurements that changed, and the losses that were ruled out. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import math
+import statistics
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity, some
+
+from .causes import Block, at_size
+from .changes import MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, is_ratio_comparable
+from .sizes import PROFILE_OF_MEASURE, improvements, main_loss
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from .profile_gains import Gain
+
+MAX_FUNCTIONS = 2
+_MAX_USEFUL_BOUND = 100  # percent
+
+
+def moved(
+    changes: Sequence[Change], verdict: str, functions: Sequence[Gain], size: str = "", step: tuple[str, str] = ("", "")
+) -> list[Block]:
+    """Return one block for the changes with this verdict. ``step`` is the advice if no function explains a loss."""
+    worse, measured = verdict == SLOWER, {one.measure.id for one in changes}
+    own = [one for one in changes if one.verdict == verdict and one.measure.part_of not in measured]
+    if not own:
+        return []
+    main = (main_loss(own) if worse else next(iter(improvements(own)), None)) or own[0]
+    if convert(1, main.measure.unit, "1") and not main.measure.primary:  # no profile explains a count of errors
+        functions, step = [], ("Compare the single runs, which the report links.", "")
+    best = sorted(functions, key=lambda one: one.kind != PROFILE_OF_MEASURE.get(main.measure.id, one.kind))
+    headline = at_size(size, _movement(main))
+    others = [one for one in own if one is not main]
+    advice, command = ("Review what changed in this code.", "") if best else step
+    return [
+        Block(
+            "fail" if worse else "pass",
+            f"{headline}, from {mean_text(main, main.base)} to {mean_text(main, main.new)}.",
+            evidence=[one.sentence for one in best[: MAX_FUNCTIONS if worse else 1]],
+            effects=[f"Also {'worse' if worse else 'better'}: {listed(others)}."] if others else [],
+            advice=advice * worse,
+            command=command * worse,
+            brief=headline + "".join(f", in {one.function}" for one in best[:1]),
+            cause=best[0].function if best else None,
+            again=f"{headline}, in the same function.",
+            objectives=[] if size else [one.measure.id for one in own],
+        )
+    ]
+
+
+def _movement(change: Change) -> str:
+    percent = change.percent or 0.0
+    if change.difference is None and percent >= 100:
+        return f"{change.measure.label} is {1 + percent / 100:.{int(percent < 900)}f} times as high"
+    amount = f"{percent_text(percent)[1:]} %"
+    if change.difference is not None:
+        amount = quantity(abs(change.difference), change.measure.unit)
+    return f"{change.measure.label} {'rose' if percent > 0 else 'fell'} by {amount}"
+
+
+def undecided(changes: Sequence[Change], series: str) -> Block:
+    """Describe the changes that may hide a loss. ``series`` is the id with which the comparison can be resumed."""
+    if not changes:
+        return Block("inconclusive", "The runs have no measurement to compare.")
+    runs = max(len(side) for one in changes for side in (one.base, one.new))
+    labels = all_of([one.measure.label for one in changes])
+    title = f"The runs are too few to tell whether {labels} got worse."
+    if runs < MIN_RUNS:
+        title = f"A verdict needs at least {MIN_RUNS} runs on each side."
+    more = max(one.more_runs or 0 for one in changes)
+    advice = f"Add {f'about {more} ' * bool(more)}runs to each side."
+    if series:
+        advice = f"Repeat the command with -e resume={series} -e runs={runs + (more or runs)}"
+    evidence = [
+        f"{_movement(one)}, but that may be noise."
+        if one.scale
+        else f"{one.measure.label} changed by anything from {percent_text(one.low)} % to {percent_text(one.high)} %."
+        for one in changes
+        if one.low is not None and one.high is not None
+    ]
+    return Block("inconclusive", title, evidence=evidence, advice=advice)
+
+
+def ruled_out(changes: Sequence[Change]) -> str:
+    """Return a phrase such as ``a loss of more than 3 % in Manager CPU``, or "". Noisy tails are left out."""
+    own = [one for one in changes if _is_bounded(one) and not (one.scale or one.measure.tail or one.measure.part_of)]
+    bounds = {one.measure.label: one.worst_loss for one in own if one.measure.primary}
+    if rest := [one for one in own if not one.measure.primary]:
+        name = many(len(rest), "other measurement") if rest[2:] else all_of([one.measure.label for one in rest])
+        bounds[name] = max(one.worst_loss for one in rest)
+    texts = [f"{max(1, math.ceil(bound))} % in {name}" for name, bound in bounds.items()]
+    return f"a loss of more than {all_of(texts)}" if texts else ""
+
+
+def too_noisy(changes: Sequence[Change]) -> int:
+    """Count the undecided measurements for which ruled_out() gives no bound."""
+    return sum(one.verdict == UNKNOWN and not (_is_bounded(one) or one.measure.part_of) for one in changes)
+
+
+def _is_bounded(change: Change) -> bool:
+    if change.verdict == UNKNOWN:
+        return change.measure.primary and not change.looks_worse and change.worst_loss < _MAX_USEFUL_BOUND
+    return change.verdict == NO_CHANGE
+
+
+def listed(changes: Sequence[Change]) -> str:
+    return some([f"{one.measure.label} {size_text(one)}" for one in changes], 4)
+
+
+def size_text(change: Change) -> str:
+    """Format the estimate of a change, such as ``+4.2 %``, or ``up by 3 MB/min`` if it is a difference."""
+    if change.difference is None:
+        return f"{percent_text(change.percent or 0)} %"
+    way = "down" if change.difference < 0 else "up"
+    return f"{way} by {quantity(abs(change.difference), change.measure.unit)}" if change.difference else "equal"
+
+
+def percent_text(value: float) -> str:
+    """Format a percentage with its sign, such as ``+4.2`` or ``-35``. Very large values become ``>999``."""
+    return ">999" if value > 999 else f"{value:+.{int(abs(value) < 9.95)}f}"
+
+
+def bound_text(change: Change) -> str:
+    """Format the largest change within the confidence interval, such as ``±4.2 %``."""
+    if change.scale:
+        return f"±{quantity(change.bound * change.scale / 100, change.measure.unit)}"
+    return f"±{percent_text(change.bound)[1:]} %"
+
+
+def mean_text(change: Change, values: Sequence[float]) -> str:
+    mean = (
+        statistics.geometric_mean if is_ratio_comparable(change.measure, change.base, change.new) else statistics.fmean
+    )
+    return quantity(mean(values), change.measure.unit) if values else "–"

@@ -1,0 +1,149 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describe the crashes, errors and missed objectives in a set of runs, by cause. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import collections
+import shlex
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import sentence
+from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at, value_at
+
+from . import crashes
+from .causes import Block, at_size
+from .measures import derives_from
+from .outcomes import Excess, failed_objectives
+from .sets import RunSet, abort_reason
+from .sizes import CERTAIN_FAILURES
+
+if t.TYPE_CHECKING:
+    from collections.abc import Hashable, Iterator, Sequence
+
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+
+_STABILITY = "process-stability"
+_PREDICATES = {"fail": "failed", "not judged": "could not be judged", "red": "did not pass"}
+
+
+class _Ending(t.NamedTuple):
+    """How a run crashed, broke off, or both."""
+
+    document: Results | None
+    error: str
+    crash: crashes.Crash | None = None
+
+    @property
+    def cause(self) -> Hashable:
+        """Errors have ids and times in them, so those of one phase count as one."""
+        if self.crash:
+            return tuple(self.crash.stack[1:]) or self.crash.what
+        phases = self.document["run"].get("phases") or () if self.document else ()
+        return next((one["name"] for one in phases if one["status"] == "failed"), "")
+
+
+def endings(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
+    """Return a block for each way in which runs crashed or broke off, crashes first."""
+    found = [_Ending(one, abort_reason(one), _crash(one)) for one in runs.broken]
+    without_results = collections.Counter(runs.errors) - collections.Counter(one.error for one in found)
+    found += [_Ending(None, error) for error in without_results.elements()]
+    finished = [_Ending(one, "", _crash(one)) for one in runs.documents]
+    alike: dict[Hashable, list[_Ending]] = {}
+    for one in sorted((*found, *(one for one in finished if one.crash)), key=lambda one: not one.crash):
+        alike.setdefault(one.cause, []).append(one)
+    elsewhere = failed_objectives(RunSet([one.document for one in finished if one.document and not one.crash]))
+    return [_ending_block(own, runs, side, size, {one.id for one in elsewhere}) for own in alike.values()]
+
+
+def _crash(document: Results) -> crashes.Crash | None:
+    if tree_at(document, "audit.test_bed"):
+        return None
+    found = next(crashes.of_run(document), None)
+    if not found and any(one.id == _STABILITY for one in failed_objectives(RunSet([document]))):
+        return crashes.Crash("Warren crashed or restarted", [], "", [_own_problem([document], _STABILITY).title])
+    return found
+
+
+def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, elsewhere: set[str]) -> Block:
+    document, error, crash = alike[-1]
+    share = f"{len(alike)} of {many(runs.attempts, f'{side} run'.strip())}"
+    failed = failed_objectives(RunSet([one.document for one in alike if one.document]))
+    effects = [one for one in failed if one.id not in elsewhere and not derives_from(one.id, CERTAIN_FAILURES)]
+    log = runs.logs.get(error)
+    advice = "Read the log of the last such run" if log else ""
+    stack, evidence, brief = list[str](), list[str](), ""
+    if crash:
+        title = at_size(size, f"{crash.what} in {share}")
+        brief = ", ".join([title, *start_crashes.frames(crash.stack)[:1]])
+        if crash.stack[1:]:
+            stack, advice, log = [crash.stack[0], *crash.lines], start_crashes.advice(crash.stack), None
+        else:
+            evidence = [error] if error and crash.title else list(filter(None, (*crash.stack, *crash.lines, error)))
+    else:
+        title = at_size(size, f"{share} ended with an error: {error}")
+        made, wanted = (value_at(document, f"measurements.create.{key}") for key in ("created", "services"))
+        if made is not None and wanted and made < wanted:
+            evidence.append(f"By then, {made:.0f} of {wanted:.0f} services had been created.")
+        evidence += [sentence(f"Another run ended with: {one.error}") for one in alike if one.error != error][:1]
+    return Block(
+        "fail",
+        sentence(title),
+        stack,
+        evidence,
+        [f"Checks that failed with it: {some([one.label for one in effects])}."] if effects else [],
+        advice,
+        f"less {shlex.quote(display_path(log))}" if log else "",
+        brief,
+        [one.id for one in effects] + [_STABILITY] * bool(crash),
+        cause=alike[-1].cause if crash else error,
+        again=at_size(size, f"the same happened in {share}."),
+    )
+
+
+def misses(
+    runs: RunSet, excesses: Sequence[Excess], told: Sequence[Problem], side: str = "", size: str = ""
+) -> Iterator[Block]:
+    """Yield a block for each cause of ``excesses`` that ``told`` lacks. The last run that had it gives the evidence."""
+    covered = {name for one in told for name in one.objectives}
+    red = [one for one in (*runs.broken, *runs.documents) if not one["judgement"]["green"]]
+    found = [(one, _own_problem(red, one.objective and one.objective.id)) for one in excesses if one.kind != "error"]
+    # The objective that leads a run's own block goes first, because the others are its effects.
+    found.sort(key=lambda pair: not (pair[0].objective and pair[0].objective.id in pair[1].objectives[:1]))
+    for (kind, base, new, objective), own in found:
+        names = [objective.id] if objective else own.objectives
+        if not covered.isdisjoint(names):
+            continue
+        covered.update(own.objectives)
+        subject = f"{'the' if size else 'The'} " + (f'check "{objective.label}"' if objective else "load test")
+        title = f"{subject} {_PREDICATES[kind]} in {new} of {many(runs.attempts, f'{side} run'.strip())}"
+        title += f", and in {base or 'none'} of the base runs" * (side == "new" and not size)
+        evidence = list(filter(None, (own.title, *own.evidence)))
+        yield Block(
+            "invalid" if kind == "not judged" else own.verdict,
+            at_size(size, f"{title}."),
+            *(own.stack, evidence, own.effects, own.advice, own.command),
+            objectives=[*names, *own.objectives],
+            cause=(kind, objective),
+            again=at_size(size, f"it also failed in {many(new, 'run')}."),
+        )
+
+
+def all_failures(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
+    """Describe every failure, whatever another set did. At a large size, only exact objectives count."""
+    failed = [Excess("fail", 0, count, one) for one, count in failed_objectives(runs).items() if one.exact or not size]
+    red = 0 if size else sum(not one["judgement"]["green"] for one in runs.documents)
+    ended = endings(runs, side, size)
+    return [*ended, *misses(runs, failed + [Excess("red", 0, red)] * bool(red), ended, side, size)]
+
+
+def _own_problem(documents: Sequence[Results], name: str | None) -> Problem:
+    """Return the last run's block on the objective ``name``, or without a name, its first block."""
+    found = (one for document in reversed(documents) for one in run_problems(document))
+    return next((one for one in found if not name or name in one.objectives), Problem("fail", ""))

@@ -1,0 +1,63 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a comparison says about the rounds of one large size. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
+
+from . import change_text, defect_report, failed_runs
+from .causes import Block, named
+from .changes import FASTER, SLOWER
+from .gate import BROKEN
+from .sizes import SKIPPED, SizeOutcome
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+TAKE_PROFILES = "To find the function, run both programs with -e profile=true.", ""
+
+
+def problems(size: SizeOutcome) -> list[Block]:
+    rounds, step = size.rounds, TAKE_PROFILES
+    if size.green:
+        return []
+    if any(one["run"].get("profiling") for one in rounds.new.documents):
+        sides = (f"{side}={display_path(rounds.traces.parent / side)}" for side in ("base", "new"))
+        command = " -e ".join(["ansible-playbook warren.load.compare", *map(shlex.quote, sides)])
+        step = "Draw the flame graphs of these rounds", command
+    failures = failed_runs.all_failures(rounds.new, "new", rounds.label) if size.verdict == BROKEN else []
+    losses = change_text.moved(size.changes, SLOWER, size.gains, rounds.label, step)
+    return [*failures, *defect_report.relapses(rounds.defects, rounds.label), *losses]
+
+
+def gains(size: SizeOutcome) -> list[Block]:
+    return change_text.moved(size.changes, FASTER, size.savings, size.rounds.label) if size.verdict == FASTER else []
+
+
+def tolerated(size: SizeOutcome) -> list[Block]:
+    """Return the failures that do not count against the new program."""
+    rounds = size.rounds
+    own = failed_runs.all_failures(rounds.new, "new", rounds.label) if size.verdict != BROKEN else []
+    return [*failed_runs.all_failures(rounds.base + rounds.control, "base", rounds.label), *own]
+
+
+def doubts(size: SizeOutcome) -> Iterator[str]:
+    if size.verdict == SKIPPED:
+        reason = "the base program fails" if size.rounds.base_failures else "the rounds did not finish"
+        yield f"With {size.rounds.label}, nothing was compared, because {reason}."
+    likely = [one for one in size.changes if one.looks_worse and not (one.measure.tail or one.measure.part_of)]
+    if likely and size.green:
+        yield f"With {size.rounds.label}, this may be a loss or noise: {change_text.listed(likely)}."
+
+
+def sentence(size: SizeOutcome) -> str:
+    """Return the size's outcome, for the full report."""
+    outcome = named(problems(size) or gains(size))
+    if not outcome and size.verdict != SKIPPED:
+        outcome = f"With {size.rounds.label}, no loss was found."
+    return " ".join(filter(None, (outcome, *doubts(size), named(tolerated(size)[:1]))))

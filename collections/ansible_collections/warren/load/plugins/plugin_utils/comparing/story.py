@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Choose what the summary of a comparison says: what changed, and what was ruled out. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import sentence
+
+from . import change_text, crashes, defect_report, failed_runs, size_report
+from .causes import Block, at_size, merged, named
+from .changes import FASTER, SLOWER, UNKNOWN
+from .gate import ERROR, Gate
+from .outcomes import failed_objectives, missing_measures
+from .set_report import Story
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from .defects import DefectChange
+    from .profile_gains import Gains
+    from .sets import RunSet
+    from .sizes import SizeOutcome
+
+
+def tell(
+    gate: Gate,
+    sides: Mapping[str, RunSet],
+    sizes: Sequence[SizeOutcome],
+    profiles: Gains | None,
+    defects: Sequence[DefectChange],
+    *,
+    error: str,
+    series: str,
+) -> Story:
+    """``profiles`` is None if the runs took none. ``error`` says why the comparison is incomplete."""
+    base, new = sides["base"], sides["new"]
+    ended, tolerated = failed_runs.endings(new, "new"), failed_runs.endings(base, "base")
+    if gate.verdict == ERROR:
+        ended, tolerated = ended + tolerated, []
+    elif not (crashes.crashed_at_start(new) or any(one.kind == "error" for one in gate.excesses)):
+        counted = {one.objective.id for one in gate.excesses if one.objective}
+        tolerated += [one for one in ended if counted.isdisjoint(one.objectives)]
+        ended = [one for one in ended if one not in tolerated]
+    problems = [*ended, *defect_report.relapses(gate.defects), *failed_runs.misses(new, gate.excesses, ended, "new")]
+    large = [one for size in sizes for one in size_report.problems(size)]
+    tolerated = merged([*tolerated, *(one for size in sizes for one in size_report.tolerated(size))])
+    if gate.verdict == ERROR:
+        problems = merged(problems + large)
+        return Story(f"{error} {named(problems[:1])}".strip(), problems, tolerated=tolerated)
+
+    step = size_report.TAKE_PROFILES
+    if profiles and profiles.pages:
+        step = "No function stands out, so look at the flame graphs in the report.", ""
+    elif profiles:
+        step = "The profiles could not be compared. The report's notes say why.", ""
+    problems += change_text.moved(gate.changes, SLOWER, profiles.gains if profiles else [], step=step) + large
+    if not ended and (missing := [one.label for one in missing_measures(base, new)]):
+        title = f"New runs lack values that the base runs have: {some(missing)}."
+        problems.append(Block("invalid", title, advice="Read the report of a new run to see what it skipped."))
+    doubts = [change_text.undecided(gate.undecided, series)] if gate.verdict == UNKNOWN else []
+    problems = merged(problems if gate.green else problems + doubts)
+
+    small = f"{base.documents[0]['run'].get('services')} services" if sizes and base.documents else ""
+    # The last size is the heaviest, so its gain says the most.
+    gains = [one for size in reversed(sizes) for one in size_report.gains(size)]
+    gains = merged(gains + change_text.moved(gate.changes, FASTER, profiles.savings if profiles else [], small))
+    repairs = defect_report.repairs(defects)
+    reason = named(problems or gains[:1]) or "Nothing got clearly worse or better."
+    doubts = doubts if gate.green else []
+    told = {name for one in (*problems, *tolerated) for name in one.objectives}
+    caveats = [text for size in sizes for text in size_report.doubts(size)]
+    if failed := [one.label for one in failed_objectives(new) if one.id not in told]:
+        caveats.append(f"These checks failed in new runs, but not clearly more often than in the base: {some(failed)}.")
+    return Story(
+        " ".join([reason, *(one.title for one in (*repairs, *doubts))]),
+        problems,
+        [*gains, *repairs, *doubts],
+        list(_unchanged(gate, sizes, small, defects)),
+        tolerated,
+        caveats,
+    )
+
+
+def _unchanged(
+    gate: Gate, sizes: Sequence[SizeOutcome], small: str, defects: Sequence[DefectChange]
+) -> Iterator[Section]:
+    scopes = {small: [one for one in gate.changes if one not in gate.undecided]}
+    scopes |= {one.rounds.label: list(one.changes) for one in sizes}
+    # The few rounds of a large size leave wide bounds, of which only the main ones are worth reading.
+    bounds = {
+        size: change_text.ruled_out([one for one in own if one.measure.primary or size == small])
+        for size, own in scopes.items()
+    }
+    if any(bounds.values()):
+        items = [Note(sentence(at_size(size, text), capital=True)) for size, text in bounds.items() if text]
+        noisy = sum(map(change_text.too_noisy, scopes.values()))
+        footnote = f"{many(noisy, 'more measurement')} varied too much to tell." if noisy else ""
+        yield Section("ruled-out", "Ruled out", items=items, footnote=footnote)
+    if remarks := defect_report.remarks(defects):
+        yield Section("defects", "Known defects", items=remarks)
