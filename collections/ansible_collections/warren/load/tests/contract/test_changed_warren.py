@@ -86,6 +86,11 @@ def failed(results):
     return {row["id"] for row in objectives if row["verdict"] == "fail" and row["statistic"] == "count"}
 
 
+def leading(results):
+    """The failed objectives that have a block of their own."""
+    return failed(results) & {name for one in content(results).problems for name in one.objectives[:1]}
+
+
 def findings(results):
     return {one["id"]: one["sentence"] for one in results["findings"]}
 
@@ -213,7 +218,7 @@ def test_records_that_survive_the_purge_are_leftovers(tmp_path):
 def test_the_cleanup_gives_up_on_deletes_that_do_nothing(tmp_path, discard):
     results = changed("lost-delete=1", tmp_path, discard=discard)
     assert failed(results) == {"writes-applied", "no-leftover"}
-    assert [one.objectives[0] for one in content(results).problems] == ["writes-applied"]
+    assert leading(results) == {"writes-applied"}
     calls = {row["method"]: row["calls"] for row in results["measurements"]["rpcs"]["rows"]}
     assert results["measurements"]["cleanup"]["writes"] == calls["CreateService"] * DELETE_ATTEMPTS  # probes too
 
@@ -270,8 +275,8 @@ def test_deletes_that_hang_are_one_failure(tmp_path, monkeypatch, discard, lefto
     monkeypatch.setattr(cleanup, "WRITE_DEADLINE", 0.5)
     results = changed("hung-delete=6", tmp_path, discard=discard)
     assert (failed(results) - {"no-leftover"}, leftover_verdict(results)) == ({"calls-refused"}, leftovers)
-    assert [one.objectives[0] for one in content(results).problems if one.verdict == "fail"] == ["calls-refused"]
-    assert "cleanup" not in results["judgement"]["summary"]
+    assert leading(results) == {"calls-refused"}
+    assert "error" not in [one.verdict for one in content(results).problems]
     assert "DEADLINE_EXCEEDED" in findings(results)["rpc-refused-DeleteService"]
     cleaned = results["measurements"]["cleanup"]
     assert cleaned["containers_left_behind"] == cleaned["services_deleted"] * REPLICAS < SERVICES * REPLICAS

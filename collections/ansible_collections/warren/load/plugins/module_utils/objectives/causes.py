@@ -51,7 +51,7 @@ def group_by_cause(missed: t.Sequence[Judgement], leading: str = "") -> list[lis
     In each group, the first objective is the cause and the rest are its symptoms. Root causes are listed first.
     The objective with the id ``leading`` is known to be a cause, and follows only a crash or a lost write.
     """
-    before = ({"containers-running": "calls"} if _is_overloaded(missed) else {}) | {leading: "replies"}
+    before = ({"containers-running": "calls"} if is_overloaded(missed) else {}) | {leading: "replies"}
 
     def rank(entry: Judgement) -> tuple[int, ...]:
         name, own = objective(entry), family(entry)
@@ -69,6 +69,12 @@ def group_by_cause(missed: t.Sequence[Judgement], leading: str = "") -> list[lis
     return groups
 
 
+def affected_families(group: t.Sequence[Judgement]) -> set[str]:
+    """Return a group's families. If the manager is overloaded or leaves calls unanswered, add all that need it."""
+    unresponsive = is_overloaded(group) or any(map(_unanswered_calls, group))
+    return {*map(family, group), *(_API_DEPENDENT if unresponsive else ())}
+
+
 def is_root_cause(entry: t.Mapping[str, object]) -> bool:
     """Return whether this objective is a root cause: if it fails, other objectives fail as a result."""
     return family(entry) in ("crash", "replies", "writes")
@@ -79,7 +85,7 @@ def blocks_later_steps(entry: t.Mapping[str, object]) -> bool:
     return family(entry) in ("crash", "writes")
 
 
-def _is_overloaded(missed: t.Sequence[Judgement]) -> bool:
+def is_overloaded(missed: t.Sequence[Judgement]) -> bool:
     """Return whether the manager is overloaded: containers are missing and the scheduler is slow."""
     return {"containers-running", "scheduler-latency"} <= set(map(objective, missed))
 
@@ -92,7 +98,7 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
         return other == "containers"
     if kind == "crash":
         return other in _API_DEPENDENT
-    if kind == "containers" and _is_overloaded(missed):
+    if kind == "containers" and is_overloaded(missed):
         return other in _API_DEPENDENT
     if kind == "writes":
         return other in ("replies", "cleanup") or entry["id"] == "leaked-services"

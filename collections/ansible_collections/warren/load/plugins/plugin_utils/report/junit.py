@@ -289,9 +289,9 @@ def objective_case(judgement: Judgement, problem: Problem | None = None) -> Case
     if judgement.get("marks"):
         lines.append(f"marks      {', '.join(judgement['marks'])}")
     if problem and state in RED:
-        leads = problem.objectives[0] == judgement["id"]
-        message = problem.title if leads else f"{miss_text(judgement)}. It shares its cause with this: {problem.title}"
-        message = message if state == "failure" else f"{verdict}: {message} {sentence(note, capital=True)}"
+        message = problem.title if problem.objectives[0] == judgement["id"] else f"{miss_text(judgement)}."
+        if state != "failure":
+            message = f"{verdict}: {message} {sentence(note, capital=True)}"
         lines = [render_lines(list(problem_lines(problem))), "", *lines]
     else:
         lines += [f"- {advice}" for advice in judgement.get("advice") or []]

@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import R
 from .model import Problem
 from .wording import sentence
 
+MAX_EVIDENCE = 3  # the pieces of evidence that every format shows
 MAX_LABELS = 8
 MAX_BRIEF = 100  # the characters of the longest title that the verdict repeats
 _LATE_WORK = ("containers-running", "calls-answered")  # the counts that fall short if Warren is slow
@@ -70,7 +71,9 @@ def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding]) -> list
     writes = any(causes.objective(row) in _TIMED_WRITES for row in rows)
     hardware = [one for one in findings if one.role == HARDWARE and (writes or families.intersection(one.families))]
     sites = [one for one in findings if one.role in PROFILES and slow.intersection(one.families)]
-    sites.sort(key=lambda one: causes.family(rows[0]) not in one.families)
+    # An overload starts with the containers, even if only its effects are certain enough to fail.
+    first = "containers" if causes.is_overloaded(rows) else causes.family(rows[0])
+    sites.sort(key=lambda one: first not in one.families)
     return hardware + sites[:1] if all(one.role == COMMITS for one in sites[:1]) else sites[:1] + hardware
 
 
@@ -147,7 +150,9 @@ def _miss(group: Group, document: Results) -> Problem:
         brief = f"The host was too busy to judge {many(len(group.rows), 'objective')}"
     own = [one for one in symptoms if causes.family(lead) in one.families and one.advice]
     step = _next_step(group, [*named, *head, *own], document)
-    effects = _effects(group.rows[1:], group.findings, symptoms)
+    effects = _effects(
+        group.rows[1:], group.findings, [one for one in symptoms if one.sentence in evidence[:MAX_EVIDENCE]]
+    )
     return Problem(group.verdict, title, stack, list(dict.fromkeys(evidence)), effects, *step, brief)
 
 
@@ -161,7 +166,13 @@ def _symptoms(group: Group) -> list[Finding]:
         if group.verdict != "invalid" or one.severity == "problem" or one.advice
     ]
     return sorted(
-        found, key=lambda one: (not one.phase, one.severity != "problem", causes.family(lead) not in one.families)
+        found,
+        key=lambda one: (
+            not one.objective,
+            not one.phase,
+            one.severity != "problem",
+            causes.family(lead) not in one.families,
+        ),
     )
 
 

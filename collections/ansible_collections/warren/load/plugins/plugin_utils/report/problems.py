@@ -116,7 +116,9 @@ class _Unsorted:
 
         def belongs(one: Finding) -> bool:
             if one.phase:  # a phase that made the verdict an error is a problem of its own
-                explained = blocking or one.objective in own or not families.isdisjoint(one.families)
+                explained = (
+                    blocking or one.objective in own or not causes.affected_families(rows).isdisjoint(one.families)
+                )
                 return explained and self._document["judgement"]["verdict"] != "error"
             return one in named or one.objective in own or (one.role != BUSY and not families.isdisjoint(one.families))
 
@@ -156,7 +158,7 @@ class _Unsorted:
         return [self._with_undecided(rows) for rows in merged.values()]
 
     def _with_undecided(self, rows: list[Judgement]) -> Group:
-        best, families = named_causes(rows, self._findings)[:1], set(map(causes.family, rows))
+        best, families = named_causes(rows, self._findings)[:1], causes.affected_families(rows)
         shared = (row for row in self._rows if best and named_causes([row], self._findings)[:1] == best)
         families.update(causes.family(row) for row in shared if row.get("failing"))
         more = self._take_rows(lambda row: causes.blocks_later_steps(rows[0]) or causes.family(row) in families)

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import BUSY, HARDWARE, NOTICE
 
 from .banner import problem_lines
+from .problem_text import MAX_EVIDENCE
 from .wording import FINDING_SIGNS
 
 if t.TYPE_CHECKING:
@@ -28,7 +29,6 @@ if t.TYPE_CHECKING:
 
     from .model import Report
 
-MAX_EVIDENCE = 3
 MAX_WARNINGS = 3  # besides those that are always shown
 MAX_FACTS = 16  # in one section; a scenario can repeat a fault many times
 
