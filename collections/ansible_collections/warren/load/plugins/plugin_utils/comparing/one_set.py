@@ -77,7 +77,7 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
     story = Story(sentence, merged(all_failures(runs)), caveats=differing)
     story.sections = [Section("measurements", "Measurements", tables=[table])] if rows else []
     if error and story.problems:
-        story.sentence += f" {named(story.problems[:1])}"
+        story.sentence = f"{named(story.problems[:1])} {error}"
     return build_set_report(
         "Warren Load Test, Repeated",
         (verdict, green),

@@ -51,7 +51,7 @@ def tell(
     tolerated = merged([*tolerated, *(one for size in sizes for one in size_report.tolerated(size))])
     if gate.verdict == ERROR:
         problems = merged(problems + large)
-        return Story(f"{error} {named(problems[:1])}".strip(), problems, tolerated=tolerated)
+        return Story(f"{named(problems[:1])} {error}".strip(), problems, tolerated=tolerated)
 
     step = size_report.TAKE_PROFILES
     if profiles and profiles.pages:

@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
 # The series stops after this many consecutive errors on one side (base or new) of a comparison.
 # If that side has had no successful run yet, the series stops one error earlier.
 MAX_CONSECUTIVE_ERRORS = 3
-STOPPED = "Stopped early, after {} errors in a row."
+STOPPED = "The series stopped after {} errors in a row."
 
 
 class StoppedError(Exception):

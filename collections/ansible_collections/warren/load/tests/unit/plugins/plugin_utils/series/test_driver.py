@@ -122,7 +122,7 @@ def test_a_failed_run_is_named_and_repeated(tmp_path):
 
 def test_a_program_that_never_works_stops_the_series(tmp_path):
     bench = Bench(tmp_path, runs=10, failing=["new"])
-    assert bench.run() == "Stopped early, after 2 errors in a row."
+    assert bench.run() == "The series stopped after 2 errors in a row."
     assert sum("Port in use" in line for line in bench.said) == 1
     assert len(bench.given) <= 4
 
