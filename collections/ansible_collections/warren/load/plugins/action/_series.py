@@ -51,7 +51,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
     DEFAULT_RUNS,
     MAX_ROUNDS,
     MAX_RUNS,
-    MIN_ROUNDS,
     SEQUENTIAL,
     SIDE_BY_SIDE,
     SIDES,
@@ -210,7 +209,7 @@ def _method_text(series: Series) -> str:
 def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterator[str]:
     runs = many(series.runs, "run")
     if series.method == SIDE_BY_SIDE:
-        fitting = f"as many rounds as fit in 5 minutes ({MIN_ROUNDS} to {MAX_ROUNDS})"
+        fitting = f"{series.min_rounds} rounds, or up to {MAX_ROUNDS} if they fit in 5 minutes"
         runs = f"both programs side by side, {many(series.runs, 'round') if series.given_runs else fitting}"
     elif series.kind == "ab":
         runs = runs if series.given_runs else f"as many runs as fit in 20 minutes ({DEFAULT_RUNS} to {MAX_RUNS})"

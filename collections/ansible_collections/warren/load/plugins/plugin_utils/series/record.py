@@ -33,7 +33,9 @@ SEED_LIMIT = 10**9  # exclusive upper bound of warren_load_seed
 DEFAULT_RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MAX_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
 # Default limits of a side-by-side comparison. The budget leaves 30 of 300 s for set-up, tracing and the report.
-MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 6, 20, 270.0
+# The two managers' timers are out of phase, so with fewer rounds, equal builds often end in `not enough runs`.
+MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 12, 20, 270.0
+_EARLIER_MIN_ROUNDS = 6  # of a stored series that does not record its minimum
 SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 
 
@@ -72,11 +74,13 @@ class Series:
     method: str = ""
     reason: str = ""
     sizes: list[str] = dataclasses.field(default_factory=list)
+    min_rounds: int = _EARLIER_MIN_ROUNDS
 
     @classmethod
     def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, object]) -> Series:
         name = f"{kind}-{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
-        return cls(home / name, kind, runs, secrets.randbelow(SEED_LIMIT) if seed is None else seed, identity)
+        seed = secrets.randbelow(SEED_LIMIT) if seed is None else seed
+        return cls(home / name, kind, runs, seed, identity, min_rounds=MIN_ROUNDS)
 
     @classmethod
     def find(cls, home: Path, kind: str, name: str) -> Series:
@@ -102,7 +106,8 @@ class Series:
             numbers = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
             method = str(saved.get("method", "")), str(saved.get("reason", ""))
             sizes = list(map(str, saved.get("sizes", ())))
-            return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts, *method, sizes)
+            least = int(saved.get("min_rounds", _EARLIER_MIN_ROUNDS))
+            return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts, *method, sizes, least)
 
     def part(self, name: str, rounds: int) -> Series:
         """Return the series of large rounds that has this name, with the rounds that it has made so far."""
@@ -156,7 +161,9 @@ class Series:
     def runs(self) -> int:
         """The number of runs per side. The default depends only on how long runs take, never on their results."""
         rounds = self.method == SIDE_BY_SIDE
-        least, most, budget = (MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET) if rounds else (DEFAULT_RUNS, MAX_RUNS, BUDGET)
+        least, most, budget = (
+            (self.min_rounds, MAX_ROUNDS, ROUNDS_BUDGET) if rounds else (DEFAULT_RUNS, MAX_RUNS, BUDGET)
+        )
         if self.given_runs or self.kind != "ab" or not self.mean_run_seconds:
             return self.given_runs or least
         made = len(self.counted())

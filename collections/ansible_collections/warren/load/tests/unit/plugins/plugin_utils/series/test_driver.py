@@ -5,6 +5,7 @@
 """The order of a series, its record, and what it does when runs fail."""
 
 import itertools
+import json
 
 import pytest
 
@@ -73,13 +74,23 @@ def test_the_default_fits_20_minutes_within_limits(tmp_path, seconds, runs):
     assert len(series.attempts) == 2 * runs
 
 
-@pytest.mark.parametrize(("seconds", "rounds"), [(10, 20), (19.5, 13), (21, 12), (600, 6)])
+@pytest.mark.parametrize(("seconds", "rounds"), [(10, 20), (19.5, 13), (21, 12), (600, 12)])
 def test_the_default_rounds_fit_5_minutes_within_limits(tmp_path, seconds, rounds):
     series = Series.new(tmp_path, "ab", None, 1, {})
     series.method = SIDE_BY_SIDE
     while len(series.attempts) < len(order := series.order()):
         series.attempts += [Attempt(side, "run", "", seconds / 2) for side in order[len(series.attempts) :][:2]]
     assert len(series.attempts) == 2 * rounds
+
+
+def test_a_stored_series_keeps_the_minimum_of_its_release(tmp_path):
+    series = Series.new(tmp_path, "ab", None, 1, {})
+    series.method = SIDE_BY_SIDE
+    series.save()
+    assert Series.find(tmp_path, "ab", series.id).runs == 12
+    file = series.folder / "series.json"
+    file.write_text(json.dumps({key: one for key, one in json.loads(file.read_text()).items() if key != "min_rounds"}))
+    assert Series.find(tmp_path, "ab", series.id).runs == 6
 
 
 def test_rounds_swap_sides_resume_and_are_repeated_if_they_break_off(tmp_path):
