@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 
 from . import fault_episodes
 from .heartbeat_commits import failed_heartbeats
-from .measurement import count_at, lookup, rows_at, text_at, tree_at, value_at
+from .measurement import count_at, counts_at, lookup, rows_at, text_at, tree_at, value_at
 from .process_figures import worker_rows
 from .record_fates import Fates, record_fates
 from .rollouts import rollouts
@@ -80,6 +80,9 @@ def _placement(run: Run) -> Sighting | None:
     services, spread, placed, nodes = (
         run.total(f"defect_signs.placement.{name}") for name in ("services", "spread", "containers", "nodes")
     )
+    awaited = counts_at(run.measurements, "await.placement")
+    if not placed and len(awaited) == 1 and not run.total("faults.count"):  # a crash or overload can prevent the checks
+        services, placed, nodes = 1, sum(awaited.values()), 1
     ready = count_at(run.environment, "workers_ready") or 0
     if placed < MIN_PLACED or ready < 2:
         return None

@@ -60,6 +60,8 @@ def test_without_measurements_nothing_is_tested():
     ("defect", "measurements", "with_real", "with_hollow"),
     [
         ("placement", placed(1, 0), SEEN, SEEN),
+        ("placement", {"await": {"placement": {"a": 150}}}, SEEN, SEEN),
+        ("placement", {"await": {"placement": {"a": 75, "b": 75}}}, NOT_TESTED, NOT_TESTED),
         ("placement", placed(2, 50), ABSENT, ABSENT),
         ("placement", placed(2, 1), NOT_TESTED, NOT_TESTED),
         ("placement", placed(1, 0, containers=3), NOT_TESTED, NOT_TESTED),
