@@ -122,7 +122,7 @@ def test_a_leader_is_killed_and_comes_back(up: Sandbox) -> None:
     said = " ".join((up.results / "latest/report.txt").read_text(encoding="utf-8").split())
     assert f"Fault: kill of {was}, " in said
     assert f"{was} runs again (rejoined under the old name, with an empty data directory)" in said
-    assert f"After the loss of {was} all 2 workers went down" in said
+    assert f"After the loss of {was} both workers went down" in said
     assert "New Leader: " in (up.results / "latest/report.md").read_text(encoding="utf-8")
 
     # It can be tested as before.

@@ -36,9 +36,9 @@ class Defect(t.NamedTuple):
         return f"Known in v1.6.0: docs/known-defects.md#{self.section}."
 
     @property
-    def imitation(self) -> str:
-        """The sentences that follow a finding about what hollow workers did because they imitate this defect."""
-        return f"They imitate {IMITATED_WORKER}. If yours is repaired, add {self.id} to warren_load_fixed."
+    def real_worker_advice(self) -> str:
+        """The next step after a finding about what hollow workers did because they imitate this defect."""
+        return f"Run with real workers (or add {self.id} to warren_load_fixed, and hollow ones stop imitating it)"
 
     @property
     def assumption(self) -> str:

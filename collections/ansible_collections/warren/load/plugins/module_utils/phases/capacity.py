@@ -120,8 +120,8 @@ class _Search:
                 if (row := await self._try_size(held["size"], recovery=True)) is None:
                     return self._reporter.stopped() or spent
                 if row["failures"]:
-                    at = format_load_size(held["size"], options.dimension)
-                    return f"the cluster did not recover at {at}: {rank_failures(row)[0]['evidence']}"
+                    at, why = format_load_size(held["size"], options.dimension), rank_failures(row)[0]["evidence"]
+                    return f"after the failure it went back to {at}, which no longer held. This time, {why}"
             if (row := await self._try_size(size, recovery=False)) is None:
                 return self._reporter.stopped() or spent
             if any(one["cause"] == "crash" for one in row["failures"]):

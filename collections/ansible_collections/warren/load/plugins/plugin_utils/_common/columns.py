@@ -65,6 +65,8 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
         rest, size = (f" {word}", size + 1) if filled else (word, size)
         while used + size > columns:
             head, rest = _split(rest, columns - used)
+            if (cut := head.rfind("/") + 1) > 1:  # break a path between its parts
+                head, rest = head[:cut], head[cut:] + rest
             lines.append(line + head)
             line, used, size = below, width(below), width(rest)
         line, used, filled = line + rest, used + size, True

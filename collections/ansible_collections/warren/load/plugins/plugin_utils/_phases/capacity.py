@@ -42,6 +42,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
     Entry,
     fact,
     main_fact,
+    present_value,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
@@ -92,10 +93,10 @@ def _section(document: Results) -> Iterator[Entry]:
     yield main_fact("Result", search["summary"])
     for text in texts_at(search, "evidence")[1:]:
         yield fact("Also at that size", text)
-    if commits := _commits(search):
-        yield main_fact("Raft commits", commits)
     if ended := text_at(search, "ended"):
         yield Fact("Search ended early", ended, "warning", brief=ended)
+    if commits := _commits(search):
+        yield main_fact("Raft commits", commits)
     growth = tree_at(search, "growth")
     entry = main_fact if any(lookup(fit, "superlinear") for fit in growth.values()) else fact
     yield entry("Faster than linear", _growth(growth))
@@ -114,6 +115,12 @@ def _section(document: Results) -> Iterator[Entry]:
     yield Table((DIMENSIONS[dimension].capitalize(), *COLUMNS.values(), "Outcome"), rows, (9, 8, 8, 9, 6, 7, 0))
 
 
+def held_text(measurements: Measurements) -> str:
+    """Format the largest size that held, such as ``891 services``. Empty if there is none."""
+    size = value_at(measurements, "capacity.holds")
+    return format_load_size(int(size), text_at(measurements, "capacity.dimension")) if size else ""
+
+
 def undecided_advice(measurements: Measurements) -> str:
     """Name what would let a search that ended undecided go further."""
     search = tree_at(measurements, "capacity")
@@ -122,10 +129,10 @@ def undecided_advice(measurements: Measurements) -> str:
     if search.get("holds") == search.get("max_size"):
         if search.get("capped_by") not in (None, "warren_load_capacity_max"):
             return "Run again with -e warren_load_worker_kind=hollow, whose containers need no memory."
-        return "Run again with a higher warren_load_capacity_max."
+        return f"Run again with a higher warren_load_capacity_max{present_value(search, 'max_size')}."
     if any(row["recovery"] and row["failures"] for row in rows_at(search, "sizes")):
         return f"Run again with a warren_load_capacity_start between {search['holds']} and {search['fails_at']}."
-    return "Run again with a higher warren_load_capacity_budget."
+    return f"Run again with a higher warren_load_capacity_budget{present_value(search, 'budget')}."
 
 
 class Capacity(Phase):

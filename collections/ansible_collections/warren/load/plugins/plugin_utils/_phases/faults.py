@@ -103,8 +103,8 @@ def _failover_entries(measured: Measurements) -> Iterator[Entry]:
     if not found:
         return
     if election := read(found, "election"):
-        text, first = f"{found['leader']} after {election:.2f}s", read(found, "first_write")
-        yield main_fact("New Leader", text + (f", its first write after {first:.2f}s" if first else ""))
+        text, first = f"{found['leader']}, {election:.2f}s after the fault began", read(found, "first_write")
+        yield main_fact("New Leader", text, f"; its first write after {first:.2f}s" if first else "")
     name = "Write Outage After the Fault" if found.get("imposed") else "Write Outage"
     yield fact(name, _outage_text(read(found, "write_outage"), recovered=bool(found["recovered"])))
     reads = {name: read(outage) for name, outage in tree_at(found, "reads").items()}
@@ -130,15 +130,15 @@ def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
     text = f"{found['down']} of {found['workers']} went down"
     # While the only manager is out, nobody sees when it marks a worker down.
     if detection is not None and not lookup(measured, "failover.imposed"):
-        text += f", after {detection:.1f}s" + (
-            f" to {every:.1f}s" if every is not None and round(every, 1) > round(detection, 1) else ""
-        )
-    back = f", {returned}s after the fault" if (returned := read(found, "returned")) and not returned.at_least else ""
+        last = f" to {every:.1f}s" if every is not None and round(every, 1) > round(detection, 1) else ""
+        text += f" {detection:.1f}s{last} after the fault began"
+    returned = read(found, "returned")
+    back = f", {returned}s after the fault ended" if returned and not returned.at_least else ""
     yield main_fact("Workers", f"{text}; {found['ready_end']} ready in the end{back}")
     replacement, restored = value_at(found, "replacement"), value_at(found, "restored")
     text = f"{found['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
     text += f", all running again after {restored:.1f}s" if restored is not None else f", {found['missing']} missing"
-    yield main_fact("Containers", text)
+    yield main_fact("Containers", text + " (counted from the fault's start)" * bool(replacement or restored))
 
 
 def is_steady(options: Options) -> bool:

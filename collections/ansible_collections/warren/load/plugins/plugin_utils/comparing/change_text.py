@@ -89,14 +89,16 @@ def undecided(changes: Sequence[Change], series: str) -> Block:
 
 
 def ruled_out(changes: Sequence[Change]) -> str:
-    """Return a phrase such as ``a loss of more than 3 % in Manager CPU``, or "". Noisy tails are left out."""
+    """Return a phrase such as ``Manager CPU is at most 3 % worse``, or "". Noisy tails are left out."""
     own = [one for one in changes if _is_bounded(one) and not (one.scale or one.measure.tail or one.measure.part_of)]
     bounds = {one.measure.label: one.worst_loss for one in own if one.measure.primary}
     if rest := [one for one in own if not one.measure.primary]:
         name = many(len(rest), "other measurement") if rest[2:] else all_of([one.measure.label for one in rest])
         bounds[name] = max(one.worst_loss for one in rest)
-    texts = [f"{max(1, math.ceil(bound))} % in {name}" for name, bound in bounds.items()]
-    return f"a loss of more than {all_of(texts)}" if texts else ""
+    verb = "are" if len(bounds) == 1 and rest[1:] else "is"
+    limits = [(name, f"at most {max(1, math.ceil(bound))} %") for name, bound in bounds.items()]
+    texts = [f"{name} {most}" if at else f"{name} {verb} {most} worse" for at, (name, most) in enumerate(limits)]
+    return all_of(texts) if texts else ""
 
 
 def too_noisy(changes: Sequence[Change]) -> int:

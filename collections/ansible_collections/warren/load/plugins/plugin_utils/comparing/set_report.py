@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.wording import 
     mark_sentence,
     program_text,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, prepare, write
 
@@ -149,6 +150,9 @@ def summary(report: SetReport, path: str, columns: int = WIDTH) -> list[Line]:
     story = report.story
     caveats = [f"{named([one])} That does not count towards the verdict." for one in story.tolerated]
     caveats += [*story.caveats, *_mark_sentences(report.documents, ("simulator", "hollow"))]
+    digests = {text_at(one, "environment.program.sha256") for one in report.documents}
+    if sum(bool(runs.documents) for runs in report.sides.values()) > 1 and len(digests) == 1 and all(digests):
+        caveats.insert(0, "Base and new are the same program.")
     facts = _runs_section(report.sides, verdicts=False).facts
     blocks = [
         [line for one in facts for line in with_command(one.text, "", f"{one.name}:".ljust(6), columns)],
@@ -201,10 +205,9 @@ def _describe(runs: RunSet, *, verdicts: bool) -> str:
     counts = collections.Counter(str(document["judgement"]["verdict"]) for document in runs.documents)
     counts.update(["error"] * len(runs.errors))
     listed = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
-    programs = describe_programs(RunSet(runs.documents or runs.broken))
-    return (
-        "; ".join([*programs, many(runs.attempts, "run") + f": {listed}" * verdicts]) if counts else "no run finished"
-    )
+    programs = describe_programs(RunSet(runs.documents or runs.broken)) or filter(None, [runs.program])
+    count = many(runs.attempts, "run") + f": {listed}" * verdicts if counts else "no run finished"
+    return "; ".join([*programs, count])
 
 
 def condition_differences(documents: Sequence[Results]) -> list[str]:

@@ -40,6 +40,7 @@ class RunSet:
     ``errors`` has an error message for each aborted run.
     ``broken`` has the partial results of aborted runs. Their verdicts are compared, but their measurements are not.
     ``logs`` has, for an error message, the output of the last run that had it.
+    ``program`` names the program, in case no run does.
     """
 
     documents: list[Results] = dataclasses.field(default_factory=list)
@@ -47,6 +48,7 @@ class RunSet:
     errors: list[str] = dataclasses.field(default_factory=list)
     broken: list[Results] = dataclasses.field(default_factory=list)
     logs: dict[str, Path] = dataclasses.field(default_factory=dict)
+    program: str = ""
 
     def __add__(self, other: RunSet) -> RunSet:
         finished = self.documents + other.documents, self.folders + other.folders

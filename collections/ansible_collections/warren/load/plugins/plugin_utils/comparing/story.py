@@ -100,6 +100,6 @@ def _unchanged(
         items = [Note(sentence(at_size(size, text), capital=True)) for size, text in bounds.items() if text]
         noisy = sum(map(change_text.too_noisy, scopes.values()))
         footnote = f"{many(noisy, 'more measurement')} varied too much to tell." if noisy else ""
-        yield Section("ruled-out", "Ruled out", items=items, footnote=footnote)
+        yield Section("ruled-out", "Larger losses are ruled out", items=items, footnote=footnote)
     if remarks := defect_report.remarks(defects):
         yield Section("defects", "Known defects", items=remarks)

@@ -89,7 +89,8 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
 def latency(evidence: Evidence) -> Iterator[Finding]:
     calls = evidence.read("latency.calls")
     if errors := evidence.count("latency.error_count"):
-        causes = format_counts(evidence.counts("latency.errors"))
+        kinds = evidence.counts("latency.errors")
+        causes = f' with "{next(iter(kinds))}"' if list(kinds.values()) == [errors] else format_counts(kinds)
         yield Finding(
             "latency-errors",
             "problem",
@@ -243,16 +244,18 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
     phases = {str(phase.get("name")): counts_at(phase, "retries") for phase in evidence.phases}
     counts = {name: sum(texts.values()) for name, texts in phases.items() if texts}
     if scrapes := sum(count_at(row, "scrapes_failed") or 0 for row in evidence.table("resources.sampler")):
-        counts["the sampler"] = scrapes
+        counts["the collection of metrics"] = scrapes
     if not counts:
         return
     texts: Counter[str] = sum((Counter(each) for each in phases.values()), Counter())
     total = sum(counts.values())
-    where = ", ".join(f"{count} in {name}" for name, count in counts.items())
+    where = ": " + ", ".join(f"{count} in {name}" for name, count in counts.items())
+    if len(counts) == 1:
+        where = f" during {next(iter(counts))}"
     yield Finding(
         "retries",
         "note" if evidence.get("faults.faults") else "warning",
-        f"{many(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated: {where}"
+        f"{many(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated{where}"
         f"{format_counts(dict(texts.most_common()))}",
     )
 

@@ -245,7 +245,8 @@ def _sentence(site: Measurements) -> str:
     process, total, place = site["process"], value_at(site, "total") or 0.0, where(site)
     share, state = f"{value_at(site, 'share') or 0:.0f} %", _STATES.get(text_at(site, "state"), "")
     if site["kind"] == "cpu":
-        return f"{share} of the CPU time of {process}, which used {number(total)} cores, is spent in {place}"
+        used = f"{number(total)} cores while profiled"
+        return f"{share} of the CPU time of {process}, which used {used}, is spent in {place}"
     if site["kind"] == "heap":
         return f"{share} of the {quantity(total, 'MB')} heap of {process} was allocated in {place}"
     if site["kind"] == "goroutines":
@@ -257,9 +258,8 @@ def _sentence(site: Measurements) -> str:
         sentence = f"{share} of the active goroutines of {process} were {state} in {place}"
     if holder := tree_at(site, "holder"):
         doing = _STATES.get(text_at(holder, "state"), "")
-        role = "Commits wait for" if site.get("state") == "raft" else "The likely holder is"
-        sentence += f". {role} {texts_at(holder, 'frames')[0]}, which was {doing}"
-        sentence += "".join(f", called by {frame}" for frame in texts_at(holder, "frames")[1:2])
+        role = "The commits were waiting for" if site.get("state") == "raft" else "The likely holder is"
+        sentence += f". {role} a goroutine that was {doing} in {', called by '.join(texts_at(holder, 'frames')[:2])}"
     return sentence
 
 

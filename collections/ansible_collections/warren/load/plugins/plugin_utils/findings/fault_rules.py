@@ -61,8 +61,14 @@ def _if_stranded(evidence: Evidence, finding: Finding) -> Finding:
     if evidence.count("hollow.limits.stranded_calls"):
         why = "The hollow workers did not follow the new leader"
         details = [f"{why}, because they imitate {IMITATED_WORKER}."]
-        advice = f"If your build's worker follows it, add {FAILOVER.id} to warren_load_fixed."
-        return dataclasses.replace(finding, because=f"{why}. {FAILOVER.imitation}", details=details, advice=advice)
+        advice, command = FAILOVER.real_worker_advice, evidence.real_workers_command
+        return dataclasses.replace(
+            finding,
+            because=f"{details[0]} {advice}.",
+            details=details,
+            advice=advice + "." * (not command),
+            command=command,
+        )
     if "hollow" in evidence.marks or evidence.count("loss.ready_end"):
         return finding
     return dataclasses.replace(finding, because=FAILOVER.link, defects=[FAILOVER.id])
@@ -178,8 +184,9 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
     if down and evidence.value("loss.ready_end") == 0:
         replaced = evidence.count("loss.replaced")
         again = f", and {replaced} were rescheduled to workers that went down as well" if replaced else ""
+        who = {1: "the only worker", 2: "both workers"}.get(evidence.count("loss.workers"), f"all {workers}")
         sentence = (
-            f"After the loss of {names} all {workers} went down, the first after "
+            f"After the loss of {names} {who} went down, the first after "
             f"{detection} s, and none came back: {evidence.format_count('loss.missing', 'container')} did "
             f"not run again{again}"
         )

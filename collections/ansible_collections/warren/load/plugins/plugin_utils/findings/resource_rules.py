@@ -42,12 +42,13 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
         stack = texts_at(row, "log.crash")
         because = f"{stack[0]}{', in ' if stack[1:] else ''}{', called by '.join(stack[1:])}." if stack else ""
         details, advice = [*stack[:1], *start_crashes.frames(stack)], start_crashes.advice(stack)
+        verb = "crashed" if stack else "exited"
         if row.get("restarts"):
             times = "once" if row["restarts"] == 1 else f"{row['restarts']} times"
             yield Finding(
                 "process-restarted",
                 "problem",
-                f"{row.get('name')} exited and was restarted {times}",
+                f"{row.get('name')} {verb} and was restarted {times}",
                 because,
                 objective="process-stability",
                 details=details,
@@ -57,7 +58,7 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 "process-ended",
                 "problem",
-                f"{row.get('name')} exited during the run",
+                f"{row.get('name')} {verb} during the run",
                 because,
                 objective="process-stability",
                 details=details,

@@ -87,9 +87,8 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _finding(evidence: Evidence, limit: _Limit, sentence: str) -> Finding:
-    advice = limit.defect.imitation
-    if command := evidence.real_workers_command:
-        advice += " To confirm it, repeat the run on hosts with real workers (docs/hosts.md)"
+    command = evidence.real_workers_command
+    advice = limit.defect.real_worker_advice + "." * (not command)
     if set(limit.objectives).isdisjoint(evidence.missed):
         return Finding(f"worker-limit-{limit.defect.id}", "warning", sentence, advice=advice, command=command)
     name = f"cause-{'+'.join(limit.families)}-{limit.defect.id}"

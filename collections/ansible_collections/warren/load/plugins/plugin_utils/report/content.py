@@ -12,11 +12,11 @@ import shlex
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.objectives import undeclared
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import many, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
-from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
+from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity, standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
     BUSY,
     CLEANUP_COMMAND,
@@ -50,6 +50,9 @@ def content(document: Results) -> Report:
         reason = wording.sentence(own_reason)
     elif judgement["verdict"] != "pass":
         reason = wording.sentence(reason, capital=True)
+    elif held := capacity.held_text(document["measurements"]):
+        bound = "" if lookup(document, "measurements.capacity.fails_at") else "at least "
+        reason = f"The cluster held {bound}{held}, and {reason}."
     figures, standalone = sections(document), standalone_phase(document)
     own = [section for section in figures if standalone and section.id in standalone.sections]
     started = str(run.get("started") or "")
@@ -68,12 +71,12 @@ def content(document: Results) -> Report:
         green=bool(judgement.get("green")),
         headline=headline,
         sentence=reason,
-        trust=_trust(document),
-        problems=found,
+        trust=_trust(document, found),
+        problems=_with_fallback_advice(found),
         warnings=_warnings(findings, found),
         defects=list(known_defects.sentences(document)),
         loaded=load_started(document),
-        objectives=tuple(_objective(entry) for entry in judgement["objectives"]),
+        objectives=tuple(_objective(entry, document) for entry in judgement["objectives"]),
         findings=findings,
         figures=figures,
         anatomy=_start_stages_table(document.get("anatomy") or []),
@@ -91,6 +94,14 @@ def run_problems(document: Results) -> tuple[Problem, ...]:
     return problems(document, tuple(_findings(document)))
 
 
+def _with_fallback_advice(found: tuple[Problem, ...]) -> tuple[Problem, ...]:
+    """Give an error without a known cause a next step. A comparison has a better one: the log of the run."""
+    if not found or found[0].verdict != "error" or found[0].advice:
+        return found
+    advice = "If the error names no remedy, follow docs/troubleshooting.md."
+    return (dataclasses.replace(found[0], advice=advice), *found[1:])
+
+
 def _subject(document: Results, *, sized: bool) -> str:
     run = document["run"]
     parts = [] if run.get("scenario") in (None, "load") else [str(run["scenario"])]
@@ -104,13 +115,15 @@ def _subject(document: Results, *, sized: bool) -> str:
     return ", ".join(parts)
 
 
-def _trust(document: Results) -> Trust:
+def _trust(document: Results, found: t.Sequence[Problem]) -> Trust:
+    advise = not any(wording.REAL_WORKERS in one.command for one in found)
+    marks = document["run"].get("marks") or []
     generator = (document.get("audit") or {}).get("generator")
     return Trust(
         fit=bool(generator.get("valid", True)) if isinstance(generator, dict) else None,
         audit=wording.audit_text(document),
         calibration=wording.calibration_text(document),
-        marks=tuple(Fact(mark, wording.mark_sentence(mark, document)) for mark in document["run"].get("marks") or []),
+        marks=tuple(Fact(mark, wording.mark_sentence(mark, document, advise=advise)) for mark in marks),
         incomplete=str(document["run"].get("incomplete") or ""),
     )
 
@@ -123,7 +136,9 @@ def _findings(document: Results) -> t.Iterator[Finding]:
         kind = one.id, one.severity
         seen[kind] += 1
         if one.id == "placement" and (offered := nodes.offer(document)):
-            yield dataclasses.replace(one, advice="To load every node", command=offered)
+            other = document["run"].get("scenario") not in (None, "load")
+            advice = "To load every node" + ", in a plain load test instead of this scenario" * other
+            yield dataclasses.replace(one, advice=advice, command=offered)
         elif one.command == CLEANUP_COMMAND:
             inventories = (f" -i {shlex.quote(name)}" for name in texts_at(document, "run.command.inventory"))
             yield dataclasses.replace(one, command=one.command + "".join(inventories))
@@ -149,10 +164,28 @@ def _warnings(findings: t.Sequence[Finding], found: t.Sequence[Problem]) -> list
     return sorted(wanted, key=lambda one: (one.role not in (NOTICE, HARDWARE), one.role == BUSY))
 
 
-def _objective(entry: Judgement) -> Objective:
-    verdict, advisory = entry["verdict"], entry.get("advisory") or "not judged"
-    limit, whole = entry.get("limit"), round(entry.get("value") or 0)
+def _brief_value(entry: Judgement, document: Results) -> str:
+    text, whole = wording.value_text(entry), round(entry.get("value") or 0)
+    if entry["id"] == "capacity-found":
+        return capacity.held_text(document["measurements"]) or text
+    if causes.family(entry) == "capacity" and whole:
+        return "≥ " * bool(entry.get("at_least")) + quantity(whole, entry["unit"])
     rounded = entry["unit"] == "MB" and whole >= 10 and whole not in entry["limits"].values()
+    return f"{whole} MB" if rounded and not entry.get("at_least") else text
+
+
+def _fault_remark(entry: Judgement, document: Results) -> str:
+    """Say what an objective counts where the lines about the fault would seem to contradict it."""
+    if entry["id"] == "write-outage" and lookup(document, "measurements.failover.imposed"):
+        return "counted from the fault's end"
+    if entry["id"] == "containers-stable" and entry.get("value") and lookup(document, "measurements.loss.missing"):
+        return "also counts stopped containers"
+    return ""
+
+
+def _objective(entry: Judgement, document: Results) -> Objective:
+    verdict, advisory = entry["verdict"], entry.get("advisory") or "not judged"
+    limit = entry.get("limit")
     basis = ", ".join(undeclared.basis(entry).values())
     unproven = bool(entry.get("required") or entry.get("incomplete"))
     return Objective(
@@ -175,8 +208,8 @@ def _objective(entry: Judgement) -> Objective:
         marks=tuple(wording.objective_caveats(entry)),
         direction=entry["direction"],
         advice=tuple(entry["advice"]),
-        brief_value=f"{whole} MB" if rounded and not entry.get("at_least") else wording.value_text(entry),
-        remark=wording.remark(entry),
+        brief_value=_brief_value(entry, document),
+        remark=", ".join(filter(None, (wording.remark(entry), _fault_remark(entry, document)))),
         evidence="; ".join(filter(None, (basis, wording.judged_by(entry), entry["note"]))),
         listed={"pass": not undeclared.is_folded(entry), "not judged": unproven}.get(verdict, True),
     )

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANUAL
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_JOIN, MANUAL
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
@@ -26,6 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import shortages_by_phase
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import present_value
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
@@ -92,7 +93,9 @@ def describe(group: Group, document: Results) -> Problem:
     elif group.verdict == "not judged":
         evidence = [one.sentence for one in group.findings if one.severity == "problem"]
         evidence += [f"{row['label']}: {row['note']}." for row in group.rows]
-        found = Problem(group.verdict, "Required objectives could not be judged", evidence=evidence)
+        advice, command = _remedy(group.findings)
+        advice = advice or "Run again, and if the data is still missing, check that the scenario measures it."
+        found = Problem(group.verdict, "Required objectives could not be judged", (), evidence, (), advice, command)
     else:
         found = (_listed_defect if group.rows[0].get("defect") in DEFECTS else _miss)(group, document)
     return dataclasses.replace(
@@ -111,13 +114,19 @@ def _listed_defect(group: Group, document: Results) -> Problem:
     title = f"{subject} listed as fixed, but {', and '.join(one.symptom for one in listed)}"
     evidence = [text for one in quoted for text in (one.sentence, *one.details)]
     evidence = evidence or [sentence(text_at(document, f"measurements.defects.{one.id}.note")) for one in listed]
+    # All such problems of a run get the same advice, which is therefore shown once.
+    seen = [
+        row["defect"] for row in document["judgement"]["objectives"] if "defect" in row and row["verdict"] == "fail"
+    ]
+    what = f"{all_of(seen)}, or remove them" if seen[1:] else f"it, or remove {names}"
+    link = f"See {MANUAL}#{listed[0].section}."
     return Problem(
         "fail",
         title,
         stack=evidence if group.is_crash else (),
         evidence=() if group.is_crash else evidence,
-        effects=_effects(group.rows[len(listed) :], group.findings, quoted),
-        advice=f"Repair it ({MANUAL}#{listed[0].section}), or remove {names} from warren_load_fixed.",
+        effects=[*_effects(group.rows[len(listed) :], group.findings, quoted), link],
+        advice=f"Repair {what} from warren_load_fixed{' and run with one manager' * (MANAGER_JOIN.id in seen)}.",
         brief=title,
     )
 
@@ -194,7 +203,8 @@ def _doubt(group: Group) -> Iterator[str]:
         what = "this" if group.verdict == "invalid" else "what is in doubt"
         note, why = sentence(row["note"], capital=True), busy.sentence if busy else ""
         if row.get("failing"):
-            yield f"Warren may not be to blame for {what}. {why or note}"
+            certain = " The failures stand even allowing for that." * (group.verdict == "fail")
+            yield f"Warren may not be to blame for {what}. {why or note}{certain}"
         else:  # it passed, but under less load than planned
             yield f"{note} {why}" if busy and busy.id == "manager-disturbed" else note
 
@@ -228,4 +238,5 @@ def _next_step(group: Group, findings: Sequence[Finding], document: Results) -> 
         setting = "hold"
     elif family == "containers" and lead.get("at_least"):
         setting = "await_deadline"
-    return f"Run again with a higher warren_load_{setting}." if setting else "Run again with more samples.", ""
+    now = present_value(document, f"run.settings.{setting}", f"run.{setting}", f"measurements.leaks.{setting}")
+    return f"Run again with a higher warren_load_{setting}{now}." if setting else "Run again with more samples.", ""

@@ -140,6 +140,8 @@ class _Unsorted:
         )
         if "data-folder" in names:
             findings = self._take(lambda one: one.id == REASON) + findings
+        if "reply-size" in names:  # a worker's log shows the rejected list
+            findings = self._take(lambda one: one.id.startswith("not-running-")) + findings
         return Group("fail", [*listed, *rows], self._with_start_phases(findings))
 
     def _start_crashes(self) -> Iterator[Group]:

@@ -58,6 +58,7 @@ def sections(document: Results) -> tuple[Section, ...]:
     sources: dict[str, Callable[[Results], Iterator[Entry]]]
     if standalone := standalone_phase(document):  # a phase that varies the load itself supplies its own sections
         sources = {
+            "configuration": _configuration,
             **standalone.sections,
             "cost": _costs,
             "steps": _steps,
@@ -124,13 +125,16 @@ def _configuration(document: Results) -> Iterator[Entry]:
         yield main_fact("Scenario", run["scenario"])
     if "simulator" not in (run.get("marks") or []):
         yield main_fact("Build", build_text(tree_at(document, "environment.program")))
+    if standalone_phase(document):
+        return
     yield main_fact("Scale", run.get("scale", "custom"))
-    yield main_fact("Services Created", created if created is not None else "none")
+    planned = run.get("services") or 0
+    beyond = (created or 0) - planned
+    which = " planned" if beyond < 0 else " in each round" if beyond and in_rounds(measured) else ""
+    yield main_fact("Services Created", "none" if created is None else f"{created}{which and f' ({planned}{which})'}")
     replicas = f"{run.get('replicas', '?')}{' on average' if run.get('per_node') else ''}"
     yield main_fact("Replicas per Service", "1 on each node" if nodes.only_global(document) else replicas)
     tasks = run.get("containers", "?")
-    beyond = (created or 0) - (run.get("services") or 0)
-    which = " planned" if beyond < 0 else " in each round" if beyond and in_rounds(measured) else ""
     yield main_fact("Total Tasks", f"{tasks}{which}")
     yield main_fact("Profiling", "true" if run.get("profiling") else "false")
 

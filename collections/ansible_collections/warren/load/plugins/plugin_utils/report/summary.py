@@ -103,8 +103,8 @@ def _warnings(report: Report, columns: int) -> Iterator[Line]:
         if one not in hidden and one not in offers:
             yield from _text(one.sentence, f"{FINDING_SIGNS.get(one.severity, '-')} ", columns, one.severity)
     for one in offers:
-        lead, text = ("! ", f"{one.sentence} {one.advice}") if one in report.warnings else ("", one.advice)
-        yield from with_command(text, one.command, lead, columns, one.severity)
+        reason = one.sentence if one in report.warnings else "The load fell on one node."
+        yield from with_command(f"{reason} {one.advice}", one.command, "! ", columns, one.severity)
     if hidden:
         yield from _text(f"The report has {many(len(hidden), 'more finding')}.", "  ", columns, "dim")
 

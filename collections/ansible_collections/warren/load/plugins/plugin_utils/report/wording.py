@@ -56,6 +56,7 @@ MARK_SENTENCES = {
     "hollow": "The workers are hollow: they report containers but run none.",
     "shared-host": "The generator shares its host's CPU with the cluster under test.",
 }
+REAL_WORKERS = "-e warren_load_worker_kind=real"
 SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not judged": "–", "error": "✗"}
 FINDING_SIGNS = {"problem": "✗", "warning": "!", "note": "-"}
 NARROW_RANGE_FRACTION = 0.02  # a range narrower than this fraction of its upper end is shown as a single value
@@ -186,7 +187,7 @@ def limit_text(entry: Judgement, level: str) -> str:
     return f"{sign} {number(limit)}"
 
 
-def mark_sentence(mark: str, document: Results) -> str:
+def mark_sentence(mark: str, document: Results, *, advise: bool = True) -> str:
     """Return the sentence that explains one of a run's marks."""
     if mark != "hollow":
         return MARK_SENTENCES.get(mark, mark)
@@ -194,8 +195,8 @@ def mark_sentence(mark: str, document: Results) -> str:
     imitate = f"imitate {_imitated_worker(document)}"
     if isinstance(ready, int) and isinstance(hollow, int) and 0 < hollow < ready:
         return f"Hollow workers ({hollow} of {ready}) run no containers, and {imitate}."
-    if _starts_real_managers(document["run"]):
-        return f"The workers are hollow, and {imitate}. To test your build's, add -e warren_load_worker_kind=real."
+    if advise and _starts_real_managers(document["run"]):
+        return f"The workers are hollow (simulated), and {imitate}. To test your build's worker, add {REAL_WORKERS}."
     return f"The workers are hollow: they run no containers, and {imitate}."
 
 
@@ -204,9 +205,9 @@ def _imitated_worker(document: Results) -> str:
     own, settings = tree_at(document, "measurements.hollow"), tree_at(document, "run.settings")
     asked = hollow_repairs(texts_at(settings, "repairs"), texts_at(settings, "fixed"))
     lifted = texts_at(own, "repairs") if "repairs" in own else asked
-    without = f" without the defect{'s' * (len(lifted) > 1)} {all_of(lifted)}" if lifted else ""
+    repaired = f" with a worker-side fix for {all_of(lifted)}" if lifted else ""
     changes = own.get("mode", settings.get("heartbeats")) == "changes"
-    return IMITATED_WORKER + without + ", but report only changes" * changes
+    return IMITATED_WORKER + repaired + ", but report only changes" * changes
 
 
 def _starts_real_managers(run: Mapping[str, object]) -> bool:
@@ -247,7 +248,7 @@ def build_text(program: Mapping[str, object]) -> str:
     """Name the tested build, such as ``warren dev, sha256 9f86d081884c``, and say where it could not be checked."""
     digests = list(texts_at(program, "builds") or filter(None, [text_at(program, "sha256")]))
     if not digests:
-        return "not checked, because no process of Warren could be read on its host"
+        return "not checked, because Warren was not running or could not be inspected"
     name = " ".join(filter(None, (text_at(program, "name"), text_at(program, "version"))))
     text = f"{name}, sha256 {some([digest[:_HASH_DIGITS] for digest in digests], 3)}"
     if lookup(program, "replaced"):

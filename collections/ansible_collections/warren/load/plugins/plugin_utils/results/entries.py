@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Table
 
-from .measurement import Value, count_at, read
+from .measurement import Value, count_at, read, value_at
 
 Entry = str | Fact | Table | Note
 """An entry of a section. A plain string is the section's title."""
@@ -17,6 +17,11 @@ Entry = str | Fact | Table | Note
 
 def fact(name: str, text: object) -> Fact:
     return Fact(name, str(text))
+
+
+def present_value(tree: object, *paths: str) -> str:
+    """Return a suffix such as `` (now 3)`` for advice to raise a setting, or "" if no path has its value."""
+    return next((f" (now {value:g})" for path in paths if (value := value_at(tree, path))), "")
 
 
 def main_fact(name: str, text: object, more: str = "") -> Fact:

@@ -206,4 +206,6 @@ class Series:
             if attempt.error and not one.errors:
                 one = RunSet(errors=[attempt.error])
             found += dataclasses.replace(one, logs=dict.fromkeys(one.errors, self.log(index, side)))
+        if program := str(self.identity.get(f"{side}_binary") or ""):
+            found.program = program if program.isalpha() else f"sha256 {program[:12]}"  # the simulator has no checksum
         return found

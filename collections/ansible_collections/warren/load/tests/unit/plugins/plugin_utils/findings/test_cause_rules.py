@@ -48,7 +48,11 @@ def top(found):
     ("objective", "found", "words"),
     [
         ("api-latency-p50", site(**SLEEP), "90 % of the ListServices calls in progress on manager-1 were sleeping in"),
-        ("api-latency-p50", site(kind="cpu"), "90 % of the CPU time of manager-1, which used 1 cores, is spent in"),
+        (
+            "api-latency-p50",
+            site(kind="cpu"),
+            "90 % of the CPU time of manager-1, which used 1 cores while profiled, is spent in",
+        ),
         (
             "manager-memory",
             site(kind="heap", families=["memory"], total=600.0),
@@ -65,7 +69,7 @@ def test_the_holder_of_a_lock_is_named(small):
     miss(small, "api-latency-p99")
     holder = {"frames": ["scheduler.pass (scheduler.go:7)"], "state": "sleeping", "share": 100.0}
     found = report(small, [site(**SLEEP | {"state": "lock", "holder": holder})])
-    assert "The likely holder is scheduler.pass (scheduler.go:7), which was sleeping." in top(found)
+    assert "The likely holder is a goroutine that was sleeping in scheduler.pass (scheduler.go:7)." in top(found)
 
 
 @pytest.mark.parametrize("found", [site(kind="cpu", total=0.1), site(**SLEEP | {"rpc": "Heartbeat"})])

@@ -25,7 +25,7 @@ def finding(marks=(), stranded=0, leader="manager-2", ready=0):
 
 
 def test_hollow_workers_that_stayed_are_blamed():
-    assert finding(["hollow"], stranded=9).because.endswith(FAILOVER.imitation)
+    assert finding(["hollow"], stranded=9).because.endswith(f"{FAILOVER.real_worker_advice}.")
 
 
 @pytest.mark.parametrize(("given", "known"), [({}, True), ({"marks": ["hollow"]}, False), ({"leader": None}, False)])

@@ -39,7 +39,7 @@ def test_the_large_run_has_it_all(large):
         "The outcome of 1 create is unknown: no answer came, and no service with that name was found.",
         "1931 of 2988 containers ran after 600 s (the others: 769 pending, 288 without a record).",
         "Hollow workers missed 57 heartbeat deadlines.",
-        "4 of 3000 measured calls failed (4 x DEADLINE_EXCEEDED).",
+        '4 of 3000 measured calls failed with "DEADLINE_EXCEEDED".',
         "12 of 3000 planned calls were not sent, because the server had not answered earlier ones.",
         "200 container records of the run were left because the cleanup ended early.",
         "Hollow workers reported 57 errors (57 x deadline exceeded).",
@@ -322,7 +322,7 @@ def test_calls_that_were_repeated_are_one_finding():
     document = {"run": {"phases": phases}, "measurements": watched(sampler=[{"host": "a", "scrapes_failed": 4}])}
     (found,) = find(document)
     assert found.sentence == (
-        f"7 calls failed and were repeated: 2 in await, 1 in cleanup, 4 in the sampler (3 x {lost})."
+        f"7 calls failed and were repeated: 2 in await, 1 in cleanup, 4 in the collection of metrics (3 x {lost})."
     )
     assert found.severity == "warning"
 

@@ -26,7 +26,11 @@ def test_a_lower_bound_is_marked():
     ("settings", "stats", "end"),
     [
         ({}, {}, "worker."),
-        ({"fixed": ["placement", "records", "reconnect"]}, {}, "worker without the defects reconnect and orphans."),
+        (
+            {"fixed": ["placement", "records", "reconnect"]},
+            {},
+            "worker with a worker-side fix for reconnect and orphans.",
+        ),
         ({"fixed": ["reconnect"]}, {"repairs": [], "mode": "changes"}, "worker, but report only changes."),
     ],
 )
