@@ -55,8 +55,8 @@ class ActionModule(ProgressAction):
             if not self._relay.polled(status.get("asks") or {}):
                 self._revoke_lease(self._work_dir)
 
-    def _failure(self, reason: str) -> dict[str, t.Any]:
-        return {"failed": True, "msg": reason}
+    def _failure(self, reason: str, *consequences: str) -> dict[str, t.Any]:
+        return {"failed": True, "msg": "; ".join((reason, *consequences))}
 
 
 def _sleep(seconds: float) -> None:

@@ -24,8 +24,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import (
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem, Report
+from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text import MAX_EVIDENCE
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import COLUMNS, verbose
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import MAX_EVIDENCE
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import (
     MARK_SENTENCES,
     SIGNS,

@@ -141,8 +141,8 @@ class Driver:
             if runs[side] or code or not any(runs.values()):
                 verdict, error = _outcome(self.series.folder / side, runs[side], code, log)
             text = f"error: {error}" if error else verdict
-            if error and any(one.error == error for one in self.series.attempts):
-                text = "error, as before"
+            if error and (earlier := sum(one.error == error for one in self.series.attempts)):
+                text = f"error, as before ({earlier + 1} times now)"
             ended.append((Attempt(side, runs[side], error, seconds), text))
         return ended
 

@@ -114,10 +114,10 @@ def _combine(first: dict[str, t.Any], second: dict[str, t.Any]) -> dict[str, t.A
 def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     if params["doing"]:
         try:
-            counts = containerd.progress(address)
+            progress = containerd.progress(address)
         except containerd.ContainerdError as error:
             return {"changed": False, "doing": f"containerd does not answer ({error})", "silent": str(error)}
-        return {"changed": False, "doing": containerd.describe_progress(counts), "_progress": [counts]}
+        return {"changed": False, "doing": containerd.describe_progress(progress), "_progress": [progress]}
     image = params["pull"]
     try:
         if not image:
