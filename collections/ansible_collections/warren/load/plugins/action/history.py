@@ -46,10 +46,10 @@ class ActionModule(ControllerAction):
         try:
             if not self._task.check_mode:
                 exports = write_records(page.parent, runs.records)
-                write(page, report_page(full_report(runs, found, newest), page.parent))
+                write(page, report_page(full_report(runs, found), page.parent))
                 files = [page, *exports]
         finally:  # print the summary even if the folder is read-only
-            show(report_lines(short_report(runs, found, newest), display_path(page) if files else "", "Charts:"))
+            show(report_lines(short_report(runs, found), display_path(page) if files else "", "Charts:"))
         return {
             **({"failed": True, "msg": newest.sentence} if options["gate"] and not newest.green else {}),
             "changed": bool(files),

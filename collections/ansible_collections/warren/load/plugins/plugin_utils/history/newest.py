@@ -116,7 +116,8 @@ def _failed(own: Sequence[Record], runs: Runs, load: str) -> Iterator[Block]:
     """Yield a block if the newest runs are red, with the main problem of the last one."""
     if failed := list(itertools.takewhile(lambda one: not one.green, reversed(own))):
         which = f"The newest {len(failed)} runs, from {failed[-1].id} on," if failed[1:] else f"Run {failed[0].id}"
-        block = Block("fail", f"{load}{which} did not pass.")
+        verdicts = ", ".join(dict.fromkeys(one.verdict for one in failed))
+        block = Block("fail", f"{load}{which} did not pass ({verdicts}).")
         with contextlib.suppress(storage.ResultsError), storage.reporting_damaged_results():
             for one in run_problems(storage.load(runs.folders[failed[0].id] / "results.json"))[:1]:
                 title = f"{block.title} {one.title}"

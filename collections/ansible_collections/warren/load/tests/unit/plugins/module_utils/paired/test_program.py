@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.paired.side import Sid
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import readings
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, abort_reason
+from ansible_collections.warren.load.plugins.plugin_utils.report import banner
 from ansible_collections.warren.load.plugins.plugin_utils.series.sides import RoundLoad
 from ansible_collections.warren.load.tests.support import panics
 from ansible_collections.warren.load.tests.support.rounds import QUICK, Comparison, on_loopback
@@ -66,7 +67,8 @@ def test_a_manager_that_dies_breaks_the_round_off_and_only_its_side_gets_results
     comparison = compare(tmp_path, kill)
     ((name, document),) = comparison.play().items()
     assert (name, "process-stability" in failed(document)) == ("new", True)
-    assert "the phase round failed" in abort_reason(document)
+    (error,) = (one["error"] for one in document["run"]["phases"] if one["name"] == "round")
+    assert error in abort_reason(document)
     assert "\nnew: " in (comparison.series.folder / "logs/round.log").read_text()
 
 
@@ -96,8 +98,9 @@ def test_one_other_crash_is_shown_with_its_stack_and_blamed_on_its_side(tmp_path
     small, large = two_sets.report(*sides.values(), 5), two_sets.report(RunSet(), RunSet(), 5, sizes=[size])
     assert [small.verdict == "fails", size.verdict == "fails"] == [name == "new"] * 2
     for report in (small, large):
-        assert report.sections[0].title == f"Crash of the {name} program"
-        assert panics.FRAME in report.suite.cases[-1].text
+        assert any(panics.FRAME in "".join(one.stack) for one in report.problems) == (name == "new")
+        assert panics.FRAME in banner.render(banner.report_lines(report))
+        assert name == "base" or panics.FRAME in report.suite.cases[-1].text
 
 
 def test_a_manager_that_dies_once_it_seemed_ready_crashed_at_start_up(tmp_path, monkeypatch):

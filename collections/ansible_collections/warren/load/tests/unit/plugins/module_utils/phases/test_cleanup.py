@@ -334,9 +334,9 @@ def test_whatever_extends_the_deadline_shows_in_the_progress(run_phase, cluster,
     """The controller gives up on a status that stays the same."""
     counts, update = [], status.Status.update
 
-    def noting(self, done, total, unit, text, *, now):
+    def noting(self, done, total, unit, text, **options):
         counts.append((done, total, text))
-        update(self, done, total, unit, text, now=now)
+        update(self, done, total, unit, text, **options)
 
     monkeypatch.setattr(status.Status, "update", noting)
     fill(cluster, services=1, replicas=1)

@@ -124,7 +124,7 @@ def test_the_phase_in_which_a_run_with_a_fault_was_killed(tmp_path, done, files,
 
 
 def test_a_run_that_was_killed_before_its_first_phase(tmp_path):
-    assert reported(left(tmp_path, []))["measurements"] == {}
+    assert list(reported(left(tmp_path, []))["measurements"]) == ["defects"]
 
 
 def test_the_latest_is_a_killed_one_where_none_came_after_it(tmp_path):

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
     ValueType,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import profile_gains as module
-from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import size_report, sizes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.answered_calls import answered_calls
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gains import profile_gains
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_owners import stable_name
@@ -219,9 +219,14 @@ def test_a_large_size_names_the_function_from_three_rounds(runs, tmp_path):
             one["measurements"] = {"latency": {"turns": {"round": str(at)}}, "cost": {"manager_cpu": cpu}}
         sides.append(RunSet(documents, runs(name, program)[:3]))
     outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), 5.0)
-    assert outcome.sentence == "With 100 nodes, Manager CPU is 2.0 times as high, in scheduler.(*Scheduler).schedule."
+    assert (
+        size_report.sentence(outcome)
+        == "With 100 nodes, Manager CPU rose by 100 %, in scheduler.(*Scheduler).schedule."
+    )
     outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides[::-1], RunSet(), tmp_path, has_all=True), 5.0)
-    assert outcome.sentence == "With 100 nodes, Manager CPU -50 %, in scheduler.(*Scheduler).schedule."
+    assert (
+        size_report.sentence(outcome) == "With 100 nodes, Manager CPU fell by 50 %, in scheduler.(*Scheduler).schedule."
+    )
 
 
 def test_a_new_goroutine_is_named_and_its_name_stays_text(runs):

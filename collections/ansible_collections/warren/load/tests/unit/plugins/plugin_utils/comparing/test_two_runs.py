@@ -180,7 +180,7 @@ def test_markdown_says_the_same(runs):
     assert "| Manager memory | 61.4 MB | 61.4 MB | = |  | ✓ → ✓ |" in text
     assert "- Not the same scale: small, now medium." in text
     assert CHANCE in text
-    rows = [line for line in text.splitlines() if line.startswith("|")]
+    rows = [line for line in text.partition("**Known defects**")[0].splitlines() if line.startswith("|")]
     assert len({len(re.findall(r"(?<!\\)\|", line)) for line in rows}) == 1
 
 

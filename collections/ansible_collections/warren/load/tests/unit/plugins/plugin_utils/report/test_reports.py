@@ -140,4 +140,4 @@ def test_any_two_documents_can_be_compared(base, new):
     found = compare(base, new)
     lines = render(comparison_lines(found)).splitlines()
     assert [line for line in lines if width(line) > 80] == []
-    assert comparison_markdown(found).count("\n| ") == len(found.rows) + 1
+    assert comparison_markdown(found).partition("**Known defects**")[0].count("\n| ") == len(found.rows) + 1

@@ -285,4 +285,4 @@ def test_steal_time_on_a_manager_is_not_blamed_on_warren(tmp_path, monkeypatch, 
     slow = {"await": {"scheduling_latency": {"p99": {"value": 12.0, "unit": "s"}}}}
     assert verdicts(slow, "scheduler-latency", audit=audit) == [verdict]
     said = [f"{one.sentence} {one.because}" for one in find({"audit": audit})]
-    assert ["500 ms of that as steal time" in text and "dedicated" in text for text in said] == [True] * (steal == 50)
+    assert ["(steal time)" in text and "dedicated" in text for text in said] == [True] * (steal == 50)
