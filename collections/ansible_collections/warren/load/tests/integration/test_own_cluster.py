@@ -146,7 +146,7 @@ def test_nothing_of_theirs_is_harmed(tmp_path):
             said = " ".join(play.output.split())
             assert "Warren may place new replicas of shop on hollow workers" in said
             assert "1 manager, 1 real worker, 2 hollow workers" in said
-            assert "INVALID a replica of shop," in said
+            assert "INVALID A replica of shop," in said
             check_only_theirs_is_left()
 
             place.run()

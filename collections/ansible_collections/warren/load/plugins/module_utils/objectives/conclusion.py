@@ -100,6 +100,11 @@ def _reason(verdict: str, judgements: t.Sequence[Judgement], leading: str) -> st
     return f"more samples are needed to judge {named}"
 
 
+def is_failing(entry: Judgement) -> bool:
+    """Return whether the value itself misses its limit. The first release stored only the level."""
+    return entry.get("failing", entry.get("level") in ("missed", "critical"))
+
+
 def miss_text(entry: Judgement) -> str:
     """Say how an objective's value relates to its limit, as a sentence without its full stop."""
     value, limit, unit = entry["value"], entry.get("limit"), entry["unit"]
@@ -108,7 +113,7 @@ def miss_text(entry: Judgement) -> str:
     shown, wanted = "at least " * bool(entry.get("at_least")) + quantity(value, unit), quantity(limit, unit)
     if wording := entry.get("if_missed"):
         return wording.replace("{value}", shown).replace("{limit}", wanted)
-    if entry["verdict"] != "fail" and not entry.get("failing"):
+    if entry["verdict"] != "fail" and not is_failing(entry):
         return f"{entry['label']} is {shown}, but may really miss its limit of {wanted}"
     if entry["direction"] == "equal":
         return f"{entry['label']}: {shown} instead of {number(limit)}"

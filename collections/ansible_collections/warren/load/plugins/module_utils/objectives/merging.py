@@ -114,7 +114,9 @@ def _apply_change(row: Tree, change: Tree) -> Tree:
         whole.pop("advisory", None)  # a report-only objective becomes enforced when the user changes it
     if "folded" not in change:
         whole.pop("folded", None)  # the summary lists what the user cares about
-    if "if_missed" not in change and change.keys() & {"path", "direction", "unit", "label"}:
+    # A text without the value may be true only at the built-in limit.
+    limits = () if "{value}" in str(row.get("if_missed")) else ("limits", "scales")
+    if "if_missed" not in change and change.keys() & {"path", "direction", "unit", "label", *limits}:
         whole.pop("if_missed", None)
     if "sentence" in change and "junit_name" not in change:
         # Drop the built-in JUnit name, so that the test case is named after the user's new description.

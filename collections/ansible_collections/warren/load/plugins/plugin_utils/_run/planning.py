@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import datetime
 import os
@@ -66,8 +65,11 @@ def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode
 def tell_supervisor(run_id: str) -> None:
     """In a series, tell series/supervisor.py which run to clean up after an interruption."""
     if path := os.environ.get("_WARREN_LOAD_RUN_ID_FILE"):
-        with contextlib.suppress(OSError), open(path, "w", encoding="utf-8") as file:
-            file.write(run_id)
+        try:
+            with open(path, "w", encoding="utf-8") as file:
+                file.write(run_id)
+        except OSError as error:
+            raise StageError(f"{path} cannot be written ({error.strerror}): free up space for the results.") from None
 
 
 def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str, object], variables: Variables) -> None:

@@ -33,7 +33,7 @@ def merged(blocks: Iterable[Block]) -> list[Block]:
         if first := found.get(one.cause):
             found[one.cause] = dataclasses.replace(first, effects=[*first.effects, one.again])
         else:
-            repeated = any(one.advice == other.advice for other in found.values())
+            repeated = any((one.advice, one.command) == (other.advice, other.command) for other in found.values())
             found[one.cause or place] = dataclasses.replace(one, advice="", command="") if repeated else one
     return list(found.values())
 

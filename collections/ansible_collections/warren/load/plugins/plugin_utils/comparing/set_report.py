@@ -136,7 +136,7 @@ def with_blocks(case: Case, message: str, problems: Sequence[Problem]) -> Case:
 def _block_section(name: str, block: Problem) -> Section:
     """Return a block that does not belong under "What went wrong"."""
     texts = [*block.stack, *block.evidence, *block.effects]
-    texts += [f"Next: {block.advice}"] * bool(block.advice and not block.command)
+    texts += [": ".join(filter(None, ("Next", block.advice, block.command)))] * bool(block.advice)
     title = {"pass": "Better", "inconclusive": "Undecided"}.get(block.verdict, "Not part of the verdict")
     return Section(name, title, paragraphs=[Note(block.title, block.verdict)], items=list(map(Note, texts)))
 

@@ -119,7 +119,9 @@ def was_aborted(document: Results) -> bool:
 def abort_reason(document: Results) -> str:
     """Return why a run was aborted, which is usually the error of its first failed phase."""
     run = document["run"]
-    errors = (phase.get("error") for phase in run.get("phases") or () if phase["status"] == "failed")
+    failed = (phase for phase in run.get("phases") or () if phase["status"] == "failed" and phase.get("error"))
+    # A round has only one phase.
+    errors = (f"in the phase {one['name']}, " * (one["name"] != "round") + str(one["error"]) for one in failed)
     reason = next(errors, "") or run.get("incomplete") or verdict_parts(document)[1]
     return " ".join(str(reason).split())[:_MAX_ERROR_LENGTH]
 

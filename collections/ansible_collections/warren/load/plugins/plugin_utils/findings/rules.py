@@ -44,6 +44,9 @@ SEVERITIES = ("problem", "warning", "note")
 
 LAST_PHASES = ("take-down", "lock")  # if one of these fails, nodes or a lock are left behind
 CLEANUP_ADVICE = "Once every host is reachable, remove what the run left"
+_LEFTOVER_ADVICE = dict.fromkeys(LAST_PHASES, CLEANUP_ADVICE) | {
+    "cleanup": "If the cluster still runs, remove what the run left"
+}
 
 
 def find(document: t.Mapping[str, object], real_workers_command: str = "") -> list[Finding]:
@@ -75,8 +78,8 @@ def phases_failed(evidence: Evidence) -> Iterator[Finding]:
                 objective="containers-running" if gave_up else "",
                 phase=name,
                 defects=[MANAGER_JOIN.id] if no_join else [],
-                advice=CLEANUP_ADVICE if name in LAST_PHASES else "",
-                command=CLEANUP_COMMAND if name in LAST_PHASES else "",
+                advice=_LEFTOVER_ADVICE.get(name, ""),
+                command=CLEANUP_COMMAND if name in _LEFTOVER_ADVICE else "",
             )
 
 

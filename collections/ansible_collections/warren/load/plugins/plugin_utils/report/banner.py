@@ -253,6 +253,8 @@ def _findings(report: Report) -> Iterator[Line]:
     ):
         for one in alike:
             yield from wrapped(one.sentence, f"  {FINDING_SIGNS.get(one.severity, '-')} ", style=one.severity)
+            for text in one.details if command else ():
+                yield from wrapped(text, "    ", style="dim")
         if because:
             yield from with_command(because, command, "    ", style="dim")
 

@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import A
 from . import known_defects, nodes, wording
 from .command import command
 from .model import Objective, Problem, Report, Trust
-from .problem_text import busy_host
+from .problem_text import MAX_EVIDENCE, busy_host
 from .problems import problems, verdict_reason
 from .sections import load_started, sections
 
@@ -150,7 +150,8 @@ def _findings(document: Results) -> t.Iterator[Finding]:
 
 
 def _warnings(findings: t.Sequence[Finding], found: t.Sequence[Problem]) -> list[Finding]:
-    covered, busy = [one for problem in found for one in problem.findings], busy_host(findings)
+    busy, quoted = busy_host(findings), [text for problem in found for text in problem.evidence[:MAX_EVIDENCE]]
+    covered = [one for problem in found for one in problem.findings if one.role != HARDWARE or one.sentence in quoted]
     # The report lists a shared host as a caveat. The notes that the caller gave may report a lost file.
     wanted = [
         one

@@ -293,8 +293,7 @@ def objective_case(judgement: Judgement, problem: Problem | None = None) -> Case
         if state != "failure":
             message = f"{verdict}: {message} {sentence(note, capital=True)}"
         lines = [render_lines(list(problem_lines(problem))), "", *lines]
-    else:
-        lines += [f"- {advice}" for advice in judgement.get("advice") or []]
+    lines += [f"- {one}" for one in judgement.get("advice") or [] if not (problem and one == problem.advice)]
     text = "\n".join(lines)
     return Case(
         classname=OBJECTIVES,

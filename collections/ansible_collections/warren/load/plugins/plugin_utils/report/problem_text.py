@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_JOIN, MANUAL
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
-from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
+from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import is_failing, miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, some
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
@@ -101,7 +101,7 @@ def describe(group: Group, document: Results) -> Problem:
     return dataclasses.replace(
         found,
         title=sentence(found.title, capital=bool(group.test_bed)),
-        effects=[*found.effects, *_doubt(group)],
+        effects=[*found.effects, *_doubt(group, document)],
         objectives=[row["id"] for row in group.rows],
         findings=group.findings,
     )
@@ -197,16 +197,17 @@ def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Seq
     return [f"{name}: {some(labels, MAX_LABELS)}." for name, labels in parts.items() if labels]
 
 
-def _doubt(group: Group) -> Iterator[str]:
+def _doubt(group: Group, document: Results) -> Iterator[str]:
     if group.in_doubt:
         row, busy = next(row for row in group.rows if row["verdict"] == "invalid"), busy_host(group.findings)
         what = "this" if group.verdict == "invalid" else "what is in doubt"
-        note, why = sentence(row["note"], capital=True), busy.sentence if busy else ""
-        if row.get("failing"):
+        note = sentence(row["note"], capital=True)
+        why = busy.sentence if busy and busy.id == "manager-disturbed" and not document["audit"].get("test_bed") else ""
+        if is_failing(row):
             certain = " The failures stand even allowing for that." * (group.verdict == "fail")
             yield f"Warren may not be to blame for {what}. {why or note}{certain}"
         else:  # it passed, but under less load than planned
-            yield f"{note} {why}" if busy and busy.id == "manager-disturbed" else note
+            yield f"{note} {why}".strip()
 
 
 def _remedy(findings: Sequence[Finding]) -> tuple[str, str]:

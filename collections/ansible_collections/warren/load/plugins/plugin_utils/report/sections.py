@@ -9,7 +9,7 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import rate_text
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, standalone_phase
@@ -104,17 +104,17 @@ def _creation_rate(measured: Measurements) -> str:
     return f"{number(burst)} services/s" + (", as capped" if lookup(measured, "create.rate.capped") else "")
 
 
-def _failed_creations(measured: Measurements) -> str:
+def _failed_creations(measured: Measurements) -> Iterator[Entry]:
     """Count as the objective does, and say which creations failed if the progress did not count them all."""
     failed, unanswered, probes = (
         count_at(measured, f"create.{name}") for name in ("failed", "ambiguous", "probes_failed")
     )
-    if failed is None:
-        return "not measured"
-    first = failed + (unanswered or 0)
+    first = (failed or 0) + (unanswered or 0)
+    yield main_fact("Failed Creations", "not measured" if failed is None else first + (probes or 0))
     if probes:
-        return f"{first + probes} ({f'{probes} ' * bool(first)}under load; {first or 'none'} in the first burst)"
-    return f"{first} ({f'{unanswered} ' * bool(failed)}without an answer)" if unanswered else str(first)
+        yield main_fact("Of Those", f"{probes} under load, {first or 'none'} in the first burst")
+    elif unanswered:
+        yield main_fact("Of Those", f"{unanswered} without an answer")
 
 
 def _configuration(document: Results) -> Iterator[Entry]:
@@ -128,14 +128,15 @@ def _configuration(document: Results) -> Iterator[Entry]:
     if standalone_phase(document):
         return
     yield main_fact("Scale", run.get("scale", "custom"))
-    planned = run.get("services") or 0
-    beyond = (created or 0) - planned
-    which = " planned" if beyond < 0 else " in each round" if beyond and in_rounds(measured) else ""
-    yield main_fact("Services Created", "none" if created is None else f"{created}{which and f' ({planned}{which})'}")
+    # Scripts read the values of the guide's lines, so whatever qualifies one gets a line of its own.
+    yield main_fact("Services Created", "none" if created is None else created)
     replicas = f"{run.get('replicas', '?')}{' on average' if run.get('per_node') else ''}"
     yield main_fact("Replicas per Service", "1 on each node" if nodes.only_global(document) else replicas)
     tasks = run.get("containers", "?")
-    yield main_fact("Total Tasks", f"{tasks}{which}")
+    yield main_fact("Total Tasks", tasks)
+    planned = run.get("services") or 0
+    if (beyond := (created or 0) - planned) < 0 or (beyond and in_rounds(measured)):
+        yield main_fact("Planned" + " for Each Round" * (beyond > 0), f"{many(planned, 'service')} with those tasks")
     yield main_fact("Profiling", "true" if run.get("profiling") else "false")
 
 
@@ -143,9 +144,11 @@ def _results(document: Results) -> Iterator[Entry]:
     run, measured = document["run"], document["measurements"]
     yield "Results"
     duration = "unknown" if run.get("duration") is None else f"{run['duration']:.0f}s"
-    yield main_fact("Total Duration", duration + ("" if load_started(document) else " (the load never started)"))
+    yield main_fact("Total Duration", duration)
+    if not load_started(document):
+        yield main_fact("Load", "never started")
     yield main_fact("Service Creation Rate", _creation_rate(measured))
-    yield main_fact("Failed Creations", _failed_creations(measured))
+    yield from _failed_creations(measured)
     if probes := tree_at(measured, "latency.probes") or tree_at(measured, "await.probes"):
         text = f"{probes['sent']}, {probes['failed']} failed, {probes['unplaced']} never placed"
         period = value_at(probes, "scheduler_period")

@@ -16,7 +16,12 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
     with_command,
     wrap,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import BUSY, HARDWARE, NOTICE
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
+    BUSY,
+    CLEANUP_COMMAND,
+    HARDWARE,
+    NOTICE,
+)
 
 from .banner import problem_lines
 from .problem_text import MAX_EVIDENCE
@@ -96,15 +101,15 @@ def _warnings(report: Report, columns: int) -> Iterator[Line]:
     offers = [one for one in report.findings if one.id == "placement" and one.command]
     optional = [one for one in report.warnings if one.role not in (NOTICE, HARDWARE, BUSY) and one not in offers]
     hidden = optional[MAX_WARNINGS * (1 if report.problems else 2) :]
-    if any(finding.objective == "calls-answered" for one in report.problems for finding in one.findings):
-        # The phases' own notes then tell of the failed calls once more.
-        hidden += [one for one in optional if one.id == "given" and one not in hidden]
     for one in report.warnings:
         if one not in hidden and one not in offers:
             yield from _text(one.sentence, f"{FINDING_SIGNS.get(one.severity, '-')} ", columns, one.severity)
     for one in offers:
         reason = one.sentence if one in report.warnings else "The load fell on one node."
         yield from with_command(f"{reason} {one.advice}", one.command, "! ", columns, one.severity)
+    left = [one for one in report.findings if one.command.startswith(CLEANUP_COMMAND)]
+    if left and not any(one.command.startswith(CLEANUP_COMMAND) for one in report.problems):
+        yield from with_command(left[0].advice, left[0].command, "! ", columns, "warning")
     if hidden:
         yield from _text(f"The report has {many(len(hidden), 'more finding')}.", "  ", columns, "dim")
 
