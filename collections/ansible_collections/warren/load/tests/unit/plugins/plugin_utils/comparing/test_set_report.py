@@ -426,7 +426,7 @@ def test_a_run_that_broke_off_names_its_cause_and_keeps_its_verdicts(tmp_path):
     fail([crashed], "process-stability")
     store(tmp_path, crashed)
     broken = read_set(tmp_path.glob("*/results.json"))
-    assert broken.errors == ["it is not a Warren program"]
+    assert broken.errors == ["in the phase cluster, it is not a Warren program"]
     base, new = sides()
     base.errors = broken.errors
     assert two_sets.report(base, new + broken, 5).verdict == "fails"
@@ -437,7 +437,7 @@ def test_an_objective_that_also_fails_without_the_error_is_a_problem_of_its_own(
     new.broken = [run(20, phases=[{"name": "create", "status": "failed", "error": "full"}])]
     new.errors = ["full"]
     fail(new.broken, "failed-creations")
-    assert [one.cause for one in two_sets.report(base, new, 5).problems] == ["full"]
+    assert [one.cause for one in two_sets.report(base, new, 5).problems] == ["in the phase create, full"]
     fail(new.documents, "failed-creations")
     assert "failed in 6 of 6 new runs" in two_sets.report(base, new, 5).sentence
 
