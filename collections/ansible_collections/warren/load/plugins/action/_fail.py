@@ -24,7 +24,7 @@ class ActionModule(ControllerAction):
         if options["msg"] is None:
             rescued = task_vars.get("ansible_failed_result") or {}
             result |= {"msg": rescued.get("msg") or "A task failed without a message.", "reraised": True}
-        if options["_summarised"]:
+        if options.get("_summarised"):
             result["_summarised"] = True
         if path := pending_junit.placeholder_path(task_vars):
             pending_junit.record_refusal(

@@ -38,7 +38,7 @@ class Defect(t.NamedTuple):
     @property
     def real_worker_advice(self) -> str:
         """The next step after a finding about what hollow workers did because they imitate this defect."""
-        return f"Run with real workers (or add {self.id} to warren_load_fixed, and hollow ones stop imitating it)"
+        return f"If your worker is repaired, add {self.id} to warren_load_fixed. To find out, run with real workers"
 
     @property
     def assumption(self) -> str:

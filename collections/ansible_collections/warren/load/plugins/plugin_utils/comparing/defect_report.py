@@ -47,7 +47,7 @@ def repairs(changes: Sequence[DefectChange]) -> list[Block]:
     ids = ",".join(one.defect.id for one in changes if one.listed or one in repaired)
     advice = f"To fail any run that shows a relapse, set warren_load_fixed={ids}"
     title = f"The defects {names} are repaired." if repaired[1:] else f"The defect {names} is repaired."
-    evidence = [f"It is no longer true that {one.defect.symptom} ({one.base.text('base')})." for one in repaired]
+    evidence = [f"In the base, {one.defect.symptom} ({one.base.text('base')})." for one in repaired]
     return [Block("pass", title, evidence=evidence, advice="" if all(one.listed for one in repaired) else advice)]
 
 

@@ -53,6 +53,8 @@ def content(document: Results) -> Report:
     elif held := capacity.held_text(document["measurements"]):
         bound = "" if lookup(document, "measurements.capacity.fails_at") else "at least "
         reason = f"The cluster held {bound}{held}, and {reason}."
+        if any(one.get("recovery") and one.get("failures") for one in rows_at(document, "measurements.capacity.sizes")):
+            reason += " It did not recover after a larger size had failed."
     figures, standalone = sections(document), standalone_phase(document)
     own = [section for section in figures if standalone and section.id in standalone.sections]
     started = str(run.get("started") or "")

@@ -200,7 +200,7 @@ def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Seq
 def _doubt(group: Group, document: Results) -> Iterator[str]:
     if group.in_doubt:
         row, busy = next(row for row in group.rows if row["verdict"] == "invalid"), busy_host(group.findings)
-        what = "this" if group.verdict == "invalid" else "what is in doubt"
+        what = "this" if group.verdict == "invalid" else "the results in doubt"
         note = sentence(row["note"], capital=True)
         why = busy.sentence if busy and busy.id == "manager-disturbed" and not document["audit"].get("test_bed") else ""
         if is_failing(row):
@@ -216,7 +216,7 @@ def _remedy(findings: Sequence[Finding]) -> tuple[str, str]:
         if one.advice:
             return one.advice, one.command
         for name in filter(DEFECTS.__contains__, one.defects):
-            return f"Read about this known defect in {MANUAL}#{DEFECTS[name].section}.", ""
+            return f"Repair the known defect {name}: see {MANUAL}#{DEFECTS[name].section}.", ""
     return "", ""
 
 

@@ -105,8 +105,8 @@ def _warnings(report: Report, columns: int) -> Iterator[Line]:
         if one not in hidden and one not in offers:
             yield from _text(one.sentence, f"{FINDING_SIGNS.get(one.severity, '-')} ", columns, one.severity)
     for one in offers:
-        reason = one.sentence if one in report.warnings else "The load fell on one node."
-        yield from with_command(f"{reason} {one.advice}", one.command, "! ", columns, one.severity)
+        text = f"{one.sentence} {one.advice}" if one in report.warnings else f"{one.advice} despite that placement"
+        yield from with_command(text, one.command, "! ", columns, one.severity)
     left = [one for one in report.findings if one.command.startswith(CLEANUP_COMMAND)]
     if left and not any(one.command.startswith(CLEANUP_COMMAND) for one in report.problems):
         yield from with_command(left[0].advice, left[0].command, "! ", columns, "warning")

@@ -195,7 +195,9 @@ def mark_sentence(mark: str, document: Results, *, advise: bool = True) -> str:
     imitate = f"imitate {_imitated_worker(document)}"
     if isinstance(ready, int) and isinstance(hollow, int) and 0 < hollow < ready:
         return f"Hollow workers ({hollow} of {ready}) run no containers, and {imitate}."
-    if advise and _starts_real_managers(document["run"]):
+    if not advise:  # a problem has said whom they imitate, and what to do
+        return "The workers are hollow (simulated): they run no containers."
+    if _starts_real_managers(document["run"]):
         return f"The workers are hollow (simulated), and {imitate}. To test your build's worker, add {REAL_WORKERS}."
     return f"The workers are hollow: they run no containers, and {imitate}."
 
