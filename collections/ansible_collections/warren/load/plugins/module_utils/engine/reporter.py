@@ -128,11 +128,11 @@ class Reporter:
         """Sleep for ``seconds``, or until a stop is requested or the deadline passes."""
         await self._stop.pause(min(seconds, max(0.0, self.time_left())))
 
-    def progress(self, done: int, total: int, unit: str, text: str, *, now: bool = False, brief: str = "") -> None:
+    def progress(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
         """Report progress in status.json. Writes are rate-limited, so this is cheap enough to call for every event."""
         if self._label is not None:
             done, total, text = 0, 0, self._label + text
-        self._status.update(done, total, unit, text, now=now, brief=brief)
+        self._status.update(done, total, unit, text, now=now)
 
     @contextlib.contextmanager
     def asking(self, request: dict[str, t.Any]) -> Iterator[None]:

@@ -29,6 +29,18 @@ MAX_DEADLINE_FACTOR = 10  # even with extensions, a phase may last at most this 
 LEASE_PERIOD = 1.0  # seconds between checks of the lease file
 
 
+class _WithBrief(str):
+    __slots__ = ("brief",)
+    brief: str
+
+
+def with_brief(text: str, brief: str) -> str:
+    """Return a progress text that ``brief`` replaces on a terminal that is too narrow for it."""
+    found = _WithBrief(text)
+    found.brief = brief
+    return found
+
+
 class Status:
     """Reports the progress of a phase by atomically rewriting ``status.json``.
 
@@ -54,11 +66,8 @@ class Status:
         self._capture = {"number": self._captures, "reason": reason, "seconds": seconds}
         self.update(*self._progress, now=True)
 
-    def update(self, done: int, total: int, unit: str, text: str, *, now: bool = False, brief: str = "") -> None:
-        """Write the phase's progress, at most twice a second unless ``now`` is set. Write errors are ignored.
-
-        ``brief`` replaces the text on a terminal that is too narrow for it.
-        """
+    def update(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
+        """Write the phase's progress, at most twice a second unless ``now`` is set. Write errors are ignored."""
         time_now, self._progress = self._clock(), (done, total, unit, text)
         if not now and 0.0 <= time_now - self._written < STATUS_PERIOD:
             return
@@ -73,7 +82,7 @@ class Status:
             "text": masked(untrusted.sanitise_line(text)),
             "started": self._started,
             "updated": time_now,
-            **({"brief": brief} if brief else {}),
+            **({"brief": text.brief} if isinstance(text, _WithBrief) else {}),
             **({"asks": self.asks} if self.asks else {}),
             **({"capture": self._capture} if self._capture else {}),
         }

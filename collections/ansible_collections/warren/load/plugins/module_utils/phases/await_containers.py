@@ -15,6 +15,7 @@ from collections import Counter, defaultdict
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, samples
+from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.failure_reasons import generalise
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, censored, number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
@@ -339,7 +340,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 give_up_reason = pace.reason_to_give_up(running, sightings.placed, sightings.pulling_count)
             text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
             brief, last = f"{running}/{expected} running, {sightings.placed} placed", give_up_reason is not None
-            reporter.progress(running, expected, "containers", text, now=settled or last, brief=brief + workers.text)
+            reporter.progress(
+                running, expected, "containers", with_brief(text, brief + workers.text), now=settled or last
+            )
             if settled:
                 break
             if reporter.stopped() or give_up_reason:

@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
+from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 
 from .early_sightings import Poller
@@ -144,7 +145,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         counted = f"{existing} of {options.services} services created, {existing / elapsed:.1f}/s, {bad} failed"
         times, total = figures.percentiles(), options.services
         brief = f"{existing}/{total}, {bad} failed{times}"
-        reporter.progress(len(rows), total, "services", counted + times, now=len(rows) == total, brief=brief)
+        reporter.progress(len(rows), total, "services", with_brief(counted + times, brief), now=len(rows) == total)
 
     async def create_all() -> Recording:
         if not options.rate:

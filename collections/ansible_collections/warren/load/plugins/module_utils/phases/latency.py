@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
+from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 
 from .calibration import calibrate
 from .calling import (
@@ -200,7 +201,7 @@ async def _send(
     def progress(done: int) -> None:
         times = figures.progress_text()
         text, brief = f"{done} of {count} calls{times}", f"{done}/{count}{times}"
-        reporter.progress(done, count, "calls", text, now=done == count, brief=brief)
+        reporter.progress(done, count, "calls", with_brief(text, brief), now=done == count)
 
     if options.concurrency:
         return await closed_loop(

@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into, lines
+from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import (
     outages,
     resolution,
@@ -227,7 +228,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             # The progress text says "refused or failed" because followers may refuse writes, which is not an error.
             text = f"{done} polls of {many(len(managers), 'manager')}{figures.percentiles()}"
             brief = f"{figures.errors} refused or failed{figures.percentiles()}"
-            reporter.progress(done, 0, "polls", f"{text}, {figures.errors} refused or failed", brief=brief)
+            reporter.progress(done, 0, "polls", with_brief(f"{text}, {figures.errors} refused or failed", brief))
 
         # Stagger the streams evenly, so that no two polls are sent at the same time.
         offsets = [index / (options.rate * width) for index in range(rounds * width)]

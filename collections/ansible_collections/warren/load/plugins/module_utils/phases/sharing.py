@@ -42,6 +42,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.shares import (
     samples_file,
     unpack,
 )
+from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 
@@ -243,8 +244,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                             done,
                             count,
                             "calls",
-                            f"{done} of {count} calls{figures.progress_text()}",
-                            brief=f"{done}/{count}{figures.progress_text()}",
+                            with_brief(
+                                f"{done} of {count} calls{figures.progress_text()}",
+                                f"{done}/{count}{figures.progress_text()}",
+                            ),
                         ),
                         keep=figures.update_callback(keep),
                         describe=describe,

@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
+from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.stats import starvation
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, rate_number
 
@@ -474,7 +475,7 @@ class _ThroughputTest:
             total = max(self._reported, self._total)
             times = self._figures.progress_text()
             text, brief = f"{self._reported} of {total} calls, {label}{times}", f"{self._reported}/{total}{times}"
-            self._reporter.progress(self._reported, total, unit, text, now=self._reported == total, brief=brief)
+            self._reporter.progress(self._reported, total, unit, with_brief(text, brief), now=self._reported == total)
 
         return report
 

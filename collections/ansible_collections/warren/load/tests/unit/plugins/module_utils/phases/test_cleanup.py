@@ -334,9 +334,9 @@ def test_whatever_extends_the_deadline_shows_in_the_progress(run_phase, cluster,
     """The controller gives up on a status that stays the same."""
     counts, update = [], status.Status.update
 
-    def noting(self, done, total, unit, text, **options):
+    def noting(self, done, total, unit, text, *, now):
         counts.append((done, total, text))
-        update(self, done, total, unit, text, **options)
+        update(self, done, total, unit, text, now=now)
 
     monkeypatch.setattr(status.Status, "update", noting)
     fill(cluster, services=1, replicas=1)
