@@ -40,7 +40,8 @@ def annotate_peaks(resources: Measurements, measurements: Measurements) -> Measu
 def _without_series(row: Row) -> Row:
     """Return a process's row without its time series, which are too long for results.json."""
     kept = {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
-    return kept | ({"seconds_syncing": round(busy, 1)} if (busy := seconds_syncing(row)) else {})
+    busy = seconds_syncing(row)
+    return kept | ({"seconds_syncing": round(busy, 1)} if busy else {})
 
 
 def _peaks(row: Row, measurements: Measurements) -> dict[str, Row]:

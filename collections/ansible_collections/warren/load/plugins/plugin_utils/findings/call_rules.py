@@ -90,7 +90,7 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
     calls = evidence.read("latency.calls")
     if errors := evidence.count("latency.error_count"):
         kinds = evidence.counts("latency.errors")
-        causes = f' with "{next(iter(kinds))}"' if list(kinds.values()) == [errors] else format_counts(kinds)
+        causes = f' with "{min(kinds)}"' if list(kinds.values()) == [errors] else format_counts(kinds)
         yield Finding(
             "latency-errors",
             "problem",
@@ -251,7 +251,7 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
     total = sum(counts.values())
     where = ": " + ", ".join(f"{count} in {name}" for name, count in counts.items())
     if len(counts) == 1:
-        where = f" during {next(iter(counts))}"
+        where = f" during {min(counts)}"
     yield Finding(
         "retries",
         "note" if evidence.get("faults.faults") else "warning",

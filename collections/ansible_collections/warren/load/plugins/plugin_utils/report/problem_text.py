@@ -198,8 +198,9 @@ def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Seq
 
 
 def _doubt(group: Group, document: Results) -> Iterator[str]:
+    invalid = [row for row in group.rows if row["verdict"] == "invalid"]
     if group.in_doubt:
-        row, busy = next(row for row in group.rows if row["verdict"] == "invalid"), busy_host(group.findings)
+        row, busy = invalid[0], busy_host(group.findings)
         what = "this" if group.verdict == "invalid" else "the results in doubt"
         note = sentence(row["note"], capital=True)
         why = busy.sentence if busy and busy.id == "manager-disturbed" and not document["audit"].get("test_bed") else ""

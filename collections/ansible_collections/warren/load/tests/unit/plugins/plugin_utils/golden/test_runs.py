@@ -62,7 +62,8 @@ def test_the_summary(name):
     if os.environ.get("UPDATE_GOLDEN") == "1":
         golden.write_text(summary_text(document), encoding="utf-8")
     assert summary_text(document) == golden.read_text(encoding="utf-8")
-    assert f" {stored['judgement']['verdict'].upper()}" in content(stored).headline == content(document).headline
+    assert f" {stored['judgement']['verdict'].upper()}" in content(stored).headline
+    assert content(stored).headline == content(document).headline
 
 
 def test_every_format_has_the_same_blocks(name, tmp_path):
