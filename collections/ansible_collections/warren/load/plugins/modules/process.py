@@ -437,7 +437,7 @@ def stop(params: _Params, check_mode: bool) -> _Result:
     if check_mode:
         return {**result, "running": record is not None}
     failure = supervision.SupervisionError(params["_failure"] or "", supervision.log_tail(params["log_file"] or ""))
-    failure.crash = _find_crash(params)
+    failure.crash = _find_crash(params) if params["_failure"] else None
     stopped = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
     if params["_failure"]:
         raise failure

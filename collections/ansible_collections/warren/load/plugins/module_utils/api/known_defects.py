@@ -31,9 +31,13 @@ class Defect(t.NamedTuple):
     """Whether only real workers can show that it is absent."""
 
     @property
+    def reference(self) -> str:
+        return f"{MANUAL}#{self.section}"
+
+    @property
     def link(self) -> str:
         """The sentence that may follow a finding in which the run saw this defect."""
-        return f"Known in v1.6.0: docs/known-defects.md#{self.section}."
+        return f"Known in v1.6.0: {self.reference}."
 
     @property
     def real_worker_advice(self) -> str:

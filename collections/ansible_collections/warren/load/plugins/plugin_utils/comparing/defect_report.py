@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANUAL
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case
@@ -32,7 +31,7 @@ def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]
             "fail",
             f"{brief}: {defect.symptom}.",
             evidence=[f"It was {_counts(one)}.", *[f"In the last such run: {one.note}."] * bool(one.note)],
-            advice=f"Repair it ({MANUAL}#{defect.section}){unlist}.",
+            advice=f"Repair it ({defect.reference}){unlist}.",
             brief=brief,
             cause=defect,
             again=at_size(size, f"it was also {one.new.text('new')}."),

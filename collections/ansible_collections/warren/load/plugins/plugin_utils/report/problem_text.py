@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_JOIN, MANUAL
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_JOIN
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import is_failing, miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
@@ -119,7 +119,7 @@ def _listed_defect(group: Group, document: Results) -> Problem:
         row["defect"] for row in document["judgement"]["objectives"] if "defect" in row and row["verdict"] == "fail"
     ]
     what = f"{all_of(seen)}, or remove them" if seen[1:] else f"it, or remove {names}"
-    link = f"See {MANUAL}#{listed[0].section}."
+    link = f"See {listed[0].reference}."
     return Problem(
         "fail",
         title,
@@ -217,7 +217,7 @@ def _remedy(findings: Sequence[Finding]) -> tuple[str, str]:
         if one.advice:
             return one.advice, one.command
         for name in filter(DEFECTS.__contains__, one.defects):
-            return f"Repair the known defect {name}: see {MANUAL}#{DEFECTS[name].section}.", ""
+            return f"Repair the known defect {name}: see {DEFECTS[name].reference}.", ""
     return "", ""
 
 

@@ -10,7 +10,6 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
     ABSENT,
     DEFECTS,
-    MANUAL,
     NOT_TESTED,
     SEEN,
     Defect,
@@ -70,7 +69,7 @@ def judge(rows: Mapping[str, DefectRow], fixed: Iterable[str]) -> list[Judgement
 def _judgement(defect: Defect, row: DefectRow) -> Judgement:
     verdict, level = _VERDICTS[row["state"]]
     seen = row["state"] == SEEN
-    advice = f"Repair it ({MANUAL}#{defect.section}), or remove {defect.id} from warren_load_fixed."
+    advice = f"Repair it ({defect.reference}), or remove {defect.id} from warren_load_fixed."
     return {
         "id": f"fixed-{defect.id}",
         "defect": defect.id,

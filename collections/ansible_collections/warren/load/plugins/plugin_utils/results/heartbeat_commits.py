@@ -17,7 +17,7 @@ from .measurement import count_at, counts_at, lookup, rows_at, text_at, tree_at,
 from .process_figures import worker_rows
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable, Mapping, Sequence
 
     from .model import Measurements, Record
 
@@ -66,6 +66,11 @@ def failed_heartbeats(measurements: Measurements) -> int:
     return sum(real) + (count_at(measurements, "hollow.heartbeats.failed") or 0)
 
 
+def commits_at(series: Sequence[tuple[float, float]], scraped: float) -> float:
+    """Return the count of commits at a scrape. The series has a point only where the count changed."""
+    return series[max(0, bisect.bisect(series, (scraped + SCRAPE_JITTER, 0.0)) - 1)][1]
+
+
 def _leader_commits(
     record: Record, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> tuple[int, float] | None:
@@ -79,10 +84,7 @@ def _leader_commits(
         ahead = clocks.get(text_at(row, "host"), (0.0, 0.0))[0]
         times = [at for series in (*commits, *scrapes) for at, _value in series if began <= at - ahead <= ended]
         if times:
-            first, last = (
-                commits[0][max(0, bisect.bisect(commits[0], (at + SCRAPE_JITTER, 0.0)) - 1)][1]
-                for at in (min(times), max(times))
-            )
+            first, last = (commits_at(commits[0], at) for at in (min(times), max(times)))
             return int(last - first), max(times) - min(times)
     return None
 

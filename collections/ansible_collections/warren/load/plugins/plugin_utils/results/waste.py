@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import HEAR
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
-from .heartbeat_commits import COMMITS_PER_CONTAINER
+from .heartbeat_commits import COMMITS_PER_CONTAINER, commits_at
 from .measurement import count_at, rows_at, text_at, tree_at, value_at
 from .model import Measurements
 
@@ -163,7 +163,7 @@ def _intervals(row: Measurements) -> list[_Interval]:
     # The commits are recorded only when they change, but the allocations at every answer.
     answered = sorted(when for when, _value in (*commits, *_series(row, "allocated")))
     totals = [
-        (when, written, commits[max(0, bisect.bisect(commits, (when + 0.5, 0.0)) - 1)][1])
+        (when, written, commits_at(commits, when))
         for when, written in (_series(row, "written") if commits[1:] else ())
         if bisect.bisect(answered, when - 0.5) < bisect.bisect(answered, when + 0.5)
     ]
