@@ -61,7 +61,9 @@ plugin_routing:
     objectives.units: {redirect: warren.load.units}
     phases.claim: {redirect: warren.load.ownership.claim}
     phases.claims: {redirect: warren.load.ownership.claims}
-    phases.fitness: {redirect: warren.load.phases.preflight_checks}
+    phases.container_ids: {redirect: warren.load.removal.container_ids}
+    phases.fitness: {redirect: warren.load.checks.preflight_checks}
+    phases.preflight_checks: {redirect: warren.load.checks.preflight_checks}
     phases.wiring: {redirect: warren.load.phases.runner}
 import_redirection:
   ansible_collections.warren.load.plugins.module_utils.engine.audit: {redirect: ansible_collections.warren.load.plugins.module_utils.engine.generator_audit}
@@ -70,7 +72,11 @@ import_redirection:
   ansible_collections.warren.load.plugins.module_utils.objectives.units: {redirect: ansible_collections.warren.load.plugins.module_utils.units}
   ansible_collections.warren.load.plugins.module_utils.phases.claim: {redirect: ansible_collections.warren.load.plugins.module_utils.ownership.claim}
   ansible_collections.warren.load.plugins.module_utils.phases.claims: {redirect: ansible_collections.warren.load.plugins.module_utils.ownership.claims}
-  ansible_collections.warren.load.plugins.module_utils.phases.fitness: {redirect: ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks}
+  ansible_collections.warren.load.plugins.module_utils.phases.container_ids:
+    redirect: ansible_collections.warren.load.plugins.module_utils.removal.container_ids
+  ansible_collections.warren.load.plugins.module_utils.phases.fitness: {redirect: ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks}
+  ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks:
+    redirect: ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks
   ansible_collections.warren.load.plugins.module_utils.phases.wiring: {redirect: ansible_collections.warren.load.plugins.module_utils.phases.runner}
   ansible_collections.warren.load.plugins.plugin_utils.anatomy: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.anatomy}
   ansible_collections.warren.load.plugins.plugin_utils.banner: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.banner}

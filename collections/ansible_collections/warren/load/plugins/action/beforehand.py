@@ -11,8 +11,8 @@ import shutil
 import tempfile
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks import disk_needed
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
-from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import disk_needed
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction

@@ -57,8 +57,8 @@ removed:
   sample: 2
 """
 
-from ansible_collections.warren.load.plugins.module_utils.phases import added_nodes
 from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_query
+from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes
 
 ARGUMENTS: Arguments = {
     "stopped": {"type": "list", "elements": "str", "default": []},

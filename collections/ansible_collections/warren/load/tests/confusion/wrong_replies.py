@@ -14,11 +14,11 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
+from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import FOLLOWER_LAG, ReplyTally
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
-from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import ExpectedServices
-from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import FOLLOWER_LAG, ReplyTally
 from ansible_collections.warren.load.plugins.plugin_utils.results import replies
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES

@@ -20,12 +20,12 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     cleanup,
     create,
     latency,
-    purge,
     settle,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.purge import DELETE_ATTEMPTS
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watch_records
 from ansible_collections.warren.load.plugins.module_utils.phases.retries import Query, Retries
+from ansible_collections.warren.load.plugins.module_utils.removal import purge
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import DELETE_ATTEMPTS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold

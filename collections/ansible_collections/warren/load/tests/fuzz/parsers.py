@@ -32,9 +32,10 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import lo
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
 from ansible_collections.warren.load.plugins.module_utils.ownership import claims
-from ansible_collections.warren.load.plugins.module_utils.phases import container_ids, observing
+from ansible_collections.warren.load.plugins.module_utils.phases import observing
 from ansible_collections.warren.load.plugins.module_utils.pprof import flame, reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError, Sample
+from ansible_collections.warren.load.plugins.module_utils.removal import container_ids
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import profile_views

@@ -10,8 +10,8 @@ import dataclasses
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.checks.placement import Slot, slot_of, slots
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import is_active, is_running
-from ansible_collections.warren.load.plugins.module_utils.phases.placement import Slot, slot_of, slots
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
 from ansible_collections.warren.load.plugins.module_utils.units import many
 

@@ -17,12 +17,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.client import deco
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
+from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
+from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS
-from ansible_collections.warren.load.plugins.module_utils.phases import lost_writes
-from ansible_collections.warren.load.plugins.module_utils.phases.final_checks import FinalChecks
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_running
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes
-from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyChecks
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, workload
 
 if t.TYPE_CHECKING:

@@ -13,6 +13,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.checks.confirmed_lists import ConfirmedList
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import (
     AMBIGUOUS,
@@ -23,7 +24,6 @@ from ansible_collections.warren.load.plugins.module_utils.engine.write_audit imp
 )
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from .confirmed_lists import ConfirmedList
 from .observing import check_run_id
 from .retries import Retries
 

@@ -14,13 +14,22 @@ from collections import Counter, defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
+from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
+from ansible_collections.warren.load.plugins.module_utils.checks.placement import (
+    Sizes,
+    Slot,
+    journaled_size,
+    size_of,
+    slot_of,
+    slots,
+)
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, samples
 from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.failure_reasons import generalise
+from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import service_histories
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, censored, number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from . import lost_writes
 from .await_pace import ProgressMonitor
 from .await_report import (
     TickRow,
@@ -31,10 +40,8 @@ from .await_report import (
     explain_missing,
     scheduler_ticks,
 )
-from .container_ids import service_histories
 from .early_sightings import PollResults, from_journal
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
-from .placement import Sizes, Slot, journaled_size, size_of, slot_of, slots
 from .probe_services import ProbeServices, check_probes
 from .record_watch import ENDED, Changes, watched_records
 from .retries import Retries

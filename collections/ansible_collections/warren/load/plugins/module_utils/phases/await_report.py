@@ -22,10 +22,10 @@ from .observing import is_running, nanoseconds, ready_workers
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from ansible_collections.warren.load.plugins.module_utils.checks.placement import Slot
     from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
 
     from .messages import ContainerRecord, NodeRecord
-    from .placement import Slot
 
 ROW_SECONDS = 5.0  # default number of seconds covered by each row of the container timeline
 LATE_HEARTBEAT_SECONDS = 10.0  # report a node's heartbeat as late after this many seconds

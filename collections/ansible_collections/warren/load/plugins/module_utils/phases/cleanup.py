@@ -20,19 +20,15 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     run_id_of_claim,
     run_id_of_node,
 )
+from ansible_collections.warren.load.plugins.module_utils.checks.excuses import History
+from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import release, renewing
-from ansible_collections.warren.load.plugins.module_utils.units import many
-from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
-
-from . import added_nodes, withdrawal
-from .container_ids import service_histories
-from .excuses import History
-from .final_checks import FinalChecks
-from .leftovers import UNDECIDED, UNTOUCHED, count_fates
-from .observing import check_positive, check_run_id, is_running
-from .purge import FAST_POLL_INTERVAL as HURRY
-from .purge import (
+from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes
+from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import service_histories
+from ansible_collections.warren.load.plugins.module_utils.removal.leftovers import UNDECIDED, UNTOUCHED, count_fates
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import FAST_POLL_INTERVAL as HURRY
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import (
     GONE,
     REPORTED,
     STOPPING,
@@ -41,11 +37,16 @@ from .purge import (
     suppress_container_reports,
     why_left,
 )
-from .purge import POLL_INTERVAL_FACTOR as LOOK_SHARE
-from .purge import SETTLE_TIME as QUIET
-from .purge import SIGNAL_INTERVAL as ASK_AGAIN
-from .purge import CleanupOptions as Owner
-from .purge import ContainerRef as Known
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import POLL_INTERVAL_FACTOR as LOOK_SHARE
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import SETTLE_TIME as QUIET
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import SIGNAL_INTERVAL as ASK_AGAIN
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import CleanupOptions as Owner
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import ContainerRef as Known
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
+
+from . import withdrawal
+from .observing import check_positive, check_run_id, is_running
 from .record_watch import Changes, container_times
 from .retries import Query, Retries
 

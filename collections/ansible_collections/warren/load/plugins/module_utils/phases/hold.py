@@ -19,13 +19,20 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
-from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, suppress_container_reports
+from ansible_collections.warren.load.plugins.module_utils.checks.placement import Sizes, size_of
+from ansible_collections.warren.load.plugins.module_utils.removal.leftovers import (
+    MARKED,
+    REMOVED,
+    UNDECIDED,
+    UNTOUCHED,
+    count_fates,
+    removal_time,
+)
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import Cleanup, suppress_container_reports
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 
 from .fault_marks import read_episodes
-from .leftovers import MARKED, REMOVED, UNDECIDED, UNTOUCHED, count_fates, removal_time
 from .observing import Observer, check_positive, check_run_id, is_running, ready_workers
-from .placement import Sizes, size_of
 from .record_watch import Changes, watched_records
 from .retries import Retries
 from .workload import GLOBAL, Workload, workload

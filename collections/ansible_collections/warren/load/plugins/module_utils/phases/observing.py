@@ -18,8 +18,11 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     from_rpc,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id, owning_run
-
-from .confirmed_lists import ConfirmedList, is_revivable, must_stay
+from ansible_collections.warren.load.plugins.module_utils.checks.confirmed_lists import (
+    ConfirmedList,
+    is_revivable,
+    must_stay,
+)
 
 if t.TYPE_CHECKING:
     from collections import Counter

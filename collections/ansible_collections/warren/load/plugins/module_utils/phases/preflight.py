@@ -12,12 +12,19 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, UnlistedLeader, Unreachable
 from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes import WITHDRAWN, displaced_services
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import is_implemented, unsupported_message
+from ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks import (
+    Requirements,
+    findings,
+    memory_needed,
+    no_leader_message,
+    refusals,
+    unreachable_message,
+)
 from ansible_collections.warren.load.plugins.module_utils.ownership.claim import Claim
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import Claimant
 
 from .cluster_info import read_state
 from .observing import Observer, check_positive, check_run_id
-from .preflight_checks import Requirements, findings, memory_needed, no_leader_message, refusals, unreachable_message
 from .retries import Query, Retries
 from .withdrawal import failure_text
 

@@ -21,12 +21,12 @@ from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, Unreachable, WarrenError, text_of
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, run_id_of_probe
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import stalled_midway
+from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import ContainerRecorder
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from . import lost_writes
-from .container_ids import ContainerRecorder
 from .observing import nanoseconds
 from .probe_results import SUFFICIENT_PROBES, Probe, measurements, probe_times, probing_time
 from .workload import Kind

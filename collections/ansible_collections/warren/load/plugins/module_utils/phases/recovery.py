@@ -29,13 +29,20 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     RECONCILER_TICK,
     SCHEDULER_TICK,
 )
+from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import BACK
+from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import HIT as HIT_EVENT
+from ansible_collections.warren.load.plugins.module_utils.checks.placement import (
+    Sizes,
+    Slot,
+    journaled_size,
+    size_of,
+    slot_of,
+    slots,
+)
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 from . import fault_marks
-from .expected_services import BACK
-from .expected_services import HIT as HIT_EVENT
 from .observing import Observer, check_positive, check_run_id, is_active, is_running, nanoseconds, ready_workers
-from .placement import Sizes, Slot, journaled_size, size_of, slot_of, slots
 from .record_watch import Changes, watched_records
 from .retries import Retries
 

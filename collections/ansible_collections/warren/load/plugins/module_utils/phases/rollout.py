@@ -13,6 +13,7 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.api.errors import OutcomeUnknown, Unimplemented, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
+from ansible_collections.warren.load.plugins.module_utils.checks.placement import size_of
 from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
@@ -20,7 +21,6 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 from .await_pace import STANDSTILL
 from .convergence import Target, availability, by_service, time_to_converge
 from .observing import Observer, is_running, most_frequent, ready_workers
-from .placement import size_of
 from .record_watch import Changes, watched_records
 from .retries import Retries
 

@@ -56,10 +56,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-
-    from .reply_checks import ReplyChecks
 
 POLL_INTERVAL = 0.05  # seconds between checks for an answer from the Ansible controller
 GC_PAUSE = 0.25  # seconds between the warm-up and the start, reserved for garbage collection

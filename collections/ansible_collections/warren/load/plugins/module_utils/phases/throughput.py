@@ -22,6 +22,7 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
+from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import answers
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share, schedule, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, closed_loop, merged, open_loop
@@ -52,7 +53,6 @@ from .methods import parse_mix
 from .observing import check_positive
 from .probe_results import add_scheduler_ticks
 from .probe_services import ProbeServices, check_probes
-from .reply_checks import ReplyChecks
 from .retries import Retries
 from .sharing import Sender
 from .slow_calls import profile_if_slow

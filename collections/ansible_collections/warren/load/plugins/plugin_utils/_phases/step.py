@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.phases.worker_memory import MemoryNeed
+from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import MemoryNeed
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 

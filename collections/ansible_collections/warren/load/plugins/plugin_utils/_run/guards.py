@@ -8,7 +8,7 @@ from __future__ import annotations
 import collections
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.phases.worker_memory import Forecast
+from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import Forecast
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, some
 
 from . import memory_fit

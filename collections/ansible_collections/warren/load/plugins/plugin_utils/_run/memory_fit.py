@@ -8,17 +8,17 @@ from __future__ import annotations
 import math
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
-from ansible_collections.warren.load.plugins.module_utils.node.host_report import (
-    HostFacts,
-    runs_containers,
-    worker_nodes,
-)
-from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import Requirements
-from ansible_collections.warren.load.plugins.module_utils.phases.worker_memory import (
+from ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks import Requirements
+from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import (
     Forecast,
     MemoryNeed,
     Spread,
     shortage,
+)
+from ansible_collections.warren.load.plugins.module_utils.node.host_report import (
+    HostFacts,
+    runs_containers,
+    worker_nodes,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_settings
 

@@ -12,7 +12,7 @@ from .model import Measurements
 
 
 class Fates(t.NamedTuple):
-    """Counts of records. module_utils/phases/leftovers.py defines the first four."""
+    """Counts of records. module_utils/removal/leftovers.py defines the first four."""
 
     untouched: int
     marked: int  # without those in ``forgotten``

@@ -29,7 +29,7 @@ def retired_metrics(
 ) -> Measurements:
     """Return how many retired containers were observed, and how many ran too long. Return {} if none was observed.
 
-    ``retired`` is from module_utils/phases/retirements.py. ``clocks`` has each host's clock offset and uncertainty.
+    ``retired`` is from module_utils/checks/retirements.py. ``clocks`` has each host's clock offset and uncertainty.
     """
     killed = {text_at(row, "host") for row in worker_rows(resources) if row["ended"] or row["restarts"]}
     seen, late = 0, []

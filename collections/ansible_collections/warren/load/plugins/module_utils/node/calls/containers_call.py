@@ -12,7 +12,7 @@ import functools
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers
-from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import ids_by_run
+from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import ids_by_run
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 if t.TYPE_CHECKING:

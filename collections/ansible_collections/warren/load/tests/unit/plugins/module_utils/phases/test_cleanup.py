@@ -15,7 +15,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.engine import loop, status
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, purge, retries
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, retries
+from ansible_collections.warren.load.plugins.module_utils.removal import purge
 
 from .conftest import OTHER_RUN_ID, RUN_ID, DoubleClient
 

@@ -18,10 +18,10 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     cleanup,
     create,
     hold,
-    purge,
     retries,
     settle,
 )
+from ansible_collections.warren.load.plugins.module_utils.removal import purge
 
 from .conftest import OTHER_RUN_ID, RUN_ID
 

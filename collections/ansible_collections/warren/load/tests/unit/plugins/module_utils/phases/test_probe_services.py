@@ -25,7 +25,6 @@ from ansible_collections.warren.load.plugins.module_utils.engine.reporter import
 from ansible_collections.warren.load.plugins.module_utils.phases import (
     await_containers,
     cleanup,
-    container_ids,
     latency,
     probe_services,
     slow_calls,
@@ -38,6 +37,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.probe_results i
     measurements,
     probe_times,
 )
+from ansible_collections.warren.load.plugins.module_utils.removal import container_ids
 
 from .conftest import OTHER_RUN_ID, RUN_ID
 

@@ -10,7 +10,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.phases import container_ids, record_watch, settle
+from ansible_collections.warren.load.plugins.module_utils.phases import record_watch, settle
+from ansible_collections.warren.load.plugins.module_utils.removal import container_ids
 
 from .conftest import RUN_ID
 

@@ -12,8 +12,10 @@ import typing as t
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.checks import invariants
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER, read
-from ansible_collections.warren.load.plugins.module_utils.phases import container_ids, create, invariants, recovery
+from ansible_collections.warren.load.plugins.module_utils.phases import create, recovery
+from ansible_collections.warren.load.plugins.module_utils.removal import container_ids
 
 from .conftest import RUN_ID
 

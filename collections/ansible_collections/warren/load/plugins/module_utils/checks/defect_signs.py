@@ -1,0 +1,50 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Count the signs of known defects in a run's journal and last poll. PRIVATE to the collection.
+
+plugin_utils/results/sightings.py decides what they show.
+"""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from collections import Counter
+
+from .excuses import History
+from .expected_services import FAULT_PHASES, ExpectedServices
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord, ServiceRecord
+
+    Events = Sequence[Mapping[str, t.Any]]
+
+
+def first_placement(events: Events) -> dict[str, int]:
+    """Count where the replicas of new services were placed, up to the first fault.
+
+    Even v1.6.0 spreads global services, scale-ups and replacements, so those are left out. ``spread`` counts the
+    services that did not land wholly on the same node as the service before. The loss of a node adds only one.
+    """
+    until = min((one.get("t", 0.0) for one in events if one.get("phase") in FAULT_PHASES), default=math.inf)
+    nodes, before = Counter[str](), set[str]()
+    services = spread = 0
+    for service in (one for one in History(events).services.values() if not (one.is_global or one.failing)):
+        changed = min(until, service.edited, *(start for start, _end in service.rollouts))
+        if own := [one.node for one in service.containers[: service.replicas] if one.node and one.came < changed]:
+            nodes.update(own)
+            services += 1
+            spread += len({*before, *own}) > 1
+            before = {own[-1]}
+    return {"services": services, "spread": spread, "containers": nodes.total(), "nodes": len(nodes)}
+
+
+def commands(events: Events, services: Iterable[ServiceRecord], records: Iterable[ContainerRecord]) -> dict[str, int]:
+    """Count the services that were sent with a command, and those of them for which Warren returns none."""
+    expected = ExpectedServices(events).services
+    sent = [one for one in services if one.id in expected and expected[one.id].has_command]
+    passed_on = {one.service_id for one in records if one.command} if sent else ()
+    return {"sent": len(sent), "dropped": sum(not one.command and one.id not in passed_on for one in sent)}

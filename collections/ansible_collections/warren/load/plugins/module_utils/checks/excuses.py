@@ -1,0 +1,209 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The history of a run's containers, and the rule that says which changes the run itself caused.
+
+An action excuses only its own direct effects:
+
+- A fault: the containers on the worker that it hit may end, and each may be replaced once. A fault on a manager hits
+  no container, and it makes no difference which nodes Warren marks as down.
+- The removal of a node: the containers of global services on it may end.
+- A delete, a rollout or a user's task: the containers of the services that it changed may change. A rollout that
+  finished excuses only the stops that it asked for.
+- A capacity search that overloads or removes workers: any container may change until the cluster has settled.
+
+A container that moves to another node counts as one that ended and one that replaced it.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+import typing as t
+from collections import defaultdict
+
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_failing
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import EVENT as CAME
+from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import MOVED, RECORDS
+
+from .expected_services import BACK, EDITED, EXCUSED, HIT, LOST, UNDELETED
+
+if t.TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping
+
+Period = tuple[float, float]
+"""A start and an end in Unix time. The end is infinite if it has not come."""
+
+
+@dataclasses.dataclass
+class Service:
+    """The history of a service. Times are Unix times."""
+
+    id: str
+    name: str
+    replicas: int  # the number of containers at the service's creation
+    is_global: bool
+    failing: bool
+    scaled_to: int | None = None
+    deleted: float = math.inf
+    edited: float = math.inf  # when the first user's task that changed it began
+    rollouts: list[Period] = dataclasses.field(default_factory=list)
+    containers: list[Container] = dataclasses.field(default_factory=list)
+    running: list[tuple[float, int]] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass
+class Container:
+    """One container, with the Unix times of the polls that first saw it and that first saw it ended."""
+
+    id: str
+    service: Service = dataclasses.field(repr=False, compare=False)
+    node: str
+    came: float
+    ended: float | None = None
+    moved: bool = False  # whether it ended by moving to another node
+    last_ended: float | None = None  # differs from ``ended`` if a heartbeat revived its record in between
+
+
+class History:
+    """The services and containers of a run, and the actions that may have changed them.
+
+    ``nodes`` are the nodes that are still registered, or None if that is unknown.
+    """
+
+    def __init__(self, events: Iterable[Mapping[str, t.Any]], nodes: Collection[str] | None = None) -> None:
+        self.services: dict[str, Service] = {}
+        self.containers: dict[str, Container] = {}
+        self.writes: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}  # lost creates and deletes: id to name
+        self._nodes = nodes
+        self._creates: dict[str, Mapping[str, t.Any]] = {}
+        self._retired: set[str] = set()
+        self._hits: dict[str, list[tuple[Period, float]]] = defaultdict(list)  # with the time when the node was back
+        self._overloads: list[Period] = []
+        self._silences: dict[str, list[Period]] = defaultdict(list)
+        for event in events:
+            try:
+                self._apply(event)
+            except (AttributeError, KeyError, TypeError, ValueError):
+                continue  # skip a damaged event
+
+    def fault_period(self, container: Container) -> Period | None:
+        """Return the period in which the container may end because of what happened to its node, if there is one."""
+        if container.service.is_global and self._nodes is not None and container.node not in self._nodes:
+            return container.came, math.inf
+        periods = (one for one, back in self._hits.get(container.node, ()) if container.came <= min(back, one[1]))
+        ended = container.ended
+        return next((one for one in periods if ended is None or one[0] <= ended <= one[1]), None)
+
+    def may_be_replaced(self, container: Container) -> bool:
+        """Return whether the container ended because of what happened to its node."""
+        return container.ended is not None and self.fault_period(container) is not None
+
+    def may_end(self, container: Container) -> bool:
+        """Return whether the run's own actions explain why the container ended."""
+        if (container.id in self._retired and not container.moved) or self.may_be_replaced(container):
+            return True
+        return container.ended is not None and self.may_change(container.service, container.ended, stop=True)
+
+    def may_change(self, service: Service, at: float, *, stop: bool = False) -> bool:
+        """Return whether the run's own actions explain any change to the service's containers at Unix time ``at``.
+
+        Pass ``stop=True`` if the change is that a container stopped. In that case, a resize or update counts as an
+        explanation only if it never finished, because Warren may then keep stopping containers after the run's last
+        poll.
+        """
+        rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]
+        periods = (*rollouts, *self._overloads)
+        return at >= min(service.deleted, service.edited) or any(since <= at <= until for since, until in periods)
+
+    def silences(self, node: str) -> list[Period]:
+        """Return the periods in which the run's own actions may have kept a worker from its manager, in order."""
+        return sorted([*self._silences.get(node, ()), *self._overloads])
+
+    def excused_periods(self) -> dict[str, tuple[float, float | None]]:
+        """Return the period in which a container may be missing, for those that a fault or a user's task can end.
+
+        The end is None if nothing need take the container's place.
+        """
+        found: dict[str, tuple[float, float | None]] = {}
+        for one in self.containers.values():
+            if one.service.edited < math.inf:
+                found[one.id] = one.service.edited, None
+            elif period := self.fault_period(one):
+                for_good = period[1] == math.inf or (one.service.is_global and one.ended is not None)
+                found[one.id] = period[0], None if for_good else period[1]
+        return found
+
+    def _apply(self, event: Mapping[str, t.Any]) -> None:
+        kind, when = event["event"], float(event["t"])
+        if kind == "create":
+            self._creates[event["service"]] = event
+        elif kind in ("created", "found"):
+            name, create = event["service"], self._creates[event["service"]]
+            self.services[event["id"]] = Service(
+                event["id"], name, int(create["replicas"]), create.get("mode") == GLOBAL, bool(run_id_of_failing(name))
+            )
+        elif kind in self.writes:
+            self.writes[kind].update(event["services"])
+        elif kind == "delete":
+            for service in filter(None, map(self.services.get, event["ids"])):
+                service.deleted = min(service.deleted, when)
+        elif kind == EDITED:
+            for service in filter(None, map(self.services.get, event["ids"])):
+                service.edited = min(service.edited, float(event["since"]))
+        elif kind == HIT:
+            period = float(event["since"]), float(event["until"] or math.inf)
+            self._hits[event["node"]].append((period, float(event.get("back") or math.inf)))
+        elif kind == BACK:
+            for node, back in event["at"].items():
+                self._silences[node].append((float(event["since"]), float(back or math.inf)))
+        elif kind == EXCUSED and event.get("phase") == "capacity":
+            open_ended = self._overloads and self._overloads[-1][1] == math.inf
+            since = self._overloads.pop()[0] if open_ended else float(event["since"])
+            self._overloads.append((since, float(event["until"] or math.inf)))
+        elif kind == MOVED:
+            self._apply_moves(event["to"], float(event["at"]))
+        elif kind in (CAME, RECORDS):
+            self._apply_poll(event)
+        else:
+            self._apply_rollout(event)
+
+    def _apply_poll(self, event: Mapping[str, t.Any]) -> None:
+        at = float(event["at"])
+        node_of = {one: node for node, ids in event.get("on", {}).items() for one in ids}
+        for service_id, seen in event["of"].items():
+            if (service := self.services.get(service_id)) is None:
+                continue
+            if event["event"] == RECORDS:
+                service.running.append((at, int(seen)))
+                continue
+            for one in (one for one in seen if one not in self.containers):
+                self.containers[one] = Container(one, service, node_of.get(one, ""), at)
+                service.containers.append(self.containers[one])
+        for container in filter(None, map(self.containers.get, event.get("ended", ()))):
+            container.ended = at if container.ended is None else min(at, container.ended)
+            container.last_ended = max(at, container.last_ended or at)
+
+    def _apply_moves(self, nodes: Mapping[str, str], at: float) -> None:
+        for old in filter(None, map(self.containers.get, nodes)):
+            if old.node in ("", nodes[old.id]):  # it had no node yet, or a concurrent step saw the move too
+                old.node = nodes[old.id]
+                continue
+            if old.ended is None:
+                old.ended, old.moved = at, True
+            self.containers[old.id] = Container(old.id, old.service, nodes[old.id], at)
+            old.service.containers.append(self.containers[old.id])
+
+    def _apply_rollout(self, event: Mapping[str, t.Any]) -> None:
+        kind, when = event["event"], float(event["t"])
+        if kind == "rollout":
+            for service_id in event["replicas"].keys() & self.services.keys():
+                self.services[service_id].scaled_to = int(event["replicas"][service_id])
+                self.services[service_id].rollouts.append((when, math.inf))
+        elif kind == "rolled-out":
+            for service in filter(None, map(self.services.get, event["converged"])):
+                service.rollouts[-1] = service.rollouts[-1][0], when
+        elif kind == "retired":
+            self._retired.update(container for ids in event["of"].values() for container in ids)

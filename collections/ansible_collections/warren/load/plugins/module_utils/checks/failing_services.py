@@ -1,0 +1,102 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Measure what the services that are expected to fail cost: replacements, and records that Warren never deletes."""
+
+from __future__ import annotations
+
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES
+from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import REMOVED
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
+
+from .excuses import History
+
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord
+
+# The record of an ended container has leaked once it is this many seconds old, and twice as old as the oldest that
+# Warren deleted in this run. v1.6.0 needs at most two reconciler passes, a poll and a heartbeat: 28 s.
+MIN_LEAK_AGE = 45.0
+FIELD_OVERHEAD = 3  # bytes that a reply needs for the tag and the length of each record
+
+
+class Failing(t.TypedDict):
+    """The measurements of the failing services. The `cleanup` module's documentation describes each field."""
+
+    services: int
+    seconds: float
+    ended: int
+    replacements: Number
+    replicas: int
+    occupied: float | None
+    records: int
+    leak_age: float
+    leaked: int | None
+    unreported: int
+    leak_rate: Number
+    fullest_node: str | None
+    reply_limit_in: Number
+
+
+def measure(events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRecord], at: float) -> Failing | None:
+    """Return the measurements of a run's failing services, or None if none of them exists at Unix time ``at``.
+
+    ``records`` are the run's container records at that time.
+    """
+    services = [one for one in History(events).services.values() if one.failing and one.deleted > at]
+    if not services:
+        return None
+    seen = [one for service in services for one in service.containers if one.came <= at]
+    ended = {one.id: one.ended for one in seen if one.ended is not None and one.ended <= at}
+    began = min((one.came for one in seen), default=at)
+    replaced = sum(max(0, sum(one.came <= at for one in each.containers) - each.replicas) for each in services)
+    removed = (item for event in events if event.get("event") == REMOVED for item in event["last_seen"].items())
+    age = max([MIN_LEAK_AGE, *(2 * (last_seen - ended[one]) for one, last_seen in removed if one in ended)])
+    due = {one for one, when in ended.items() if when <= at - age}
+    leaked = [one for one in records if one.id in due]
+    minutes = (at - age - began) / 60  # the time in which the containers that are due ended
+    per_minute = 1 / minutes if due and minutes > 0 else None
+    node, seconds = _reply_limit(records, leaked, minutes) if per_minute and leaked else (None, None)
+    replicas = sum(one.replicas for one in services)
+    lived = sum(ended.get(one.id, at) - one.came for one in seen)
+    ours = {service.id for service in services}
+    return {
+        "services": len(services),
+        "seconds": round(at - began, 1),
+        "ended": len(ended),
+        "replacements": number(60 * replaced / (at - began) if at > began else None, "1/min", replaced),
+        "replicas": replicas,
+        "occupied": round(100 * lived / replicas / (at - began), 1) if replicas and at > began else None,
+        "records": sum(one.service_id in ours for one in records),
+        "leak_age": round(age, 1),
+        "leaked": len(leaked) if due else None,
+        "unreported": sum(one.desired_state == "shutdown" and one.actual_state != "complete" for one in leaked),
+        "leak_rate": number(per_minute and per_minute * len(leaked), "1/min", len(due)),
+        "fullest_node": node,
+        "reply_limit_in": number(seconds, "s", len(leaked)),
+    }
+
+
+def _reply_limit(
+    records: Sequence[ContainerRecord], leaked: Sequence[ContainerRecord], minutes: float
+) -> tuple[str, float]:
+    """Return the node whose records will first exceed MAX_REPLY_BYTES, and the seconds until then.
+
+    ``leaked`` are those of ``records`` that leaked within ``minutes``.
+    """
+    size, growth = _bytes_by_node(records), _bytes_by_node(leaked)
+    seconds, node = min((60 * minutes * max(0, MAX_REPLY_BYTES - size[node]) / growth[node], node) for node in growth)
+    return node, seconds
+
+
+def _bytes_by_node(records: Sequence[ContainerRecord]) -> Counter[str]:
+    found: Counter[str] = Counter()
+    for one in records:
+        found[one.node_id] += one.ByteSize() + FIELD_OVERHEAD
+    return found

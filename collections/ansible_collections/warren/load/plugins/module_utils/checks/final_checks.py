@@ -1,0 +1,161 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks that end every run, just before and after its services are deleted. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.ownership.claims import renewing
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import (
+    ELECTION_SECONDS,
+    Observer,
+    is_active,
+    nanoseconds,
+    ready_workers,
+)
+from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes
+from ansible_collections.warren.load.plugins.module_utils.phases.retries import Retries
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
+
+from . import defect_signs, failing_services, invariants, lost_writes, read_checks, retirements
+from .excuses import History
+from .placement import Spread
+
+if t.TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord, ServiceRecord
+
+    from .reply_checks import ReplySummary
+
+# A service counts as edited if its creation and update times differ by more than this many nanoseconds.
+# Even a new service's two timestamps differ slightly, because Warren reads the clock once for each.
+EDITED_AFTER = 100_000_000
+# Seconds that global services get to follow a node that has just joined or left: the critical limit for scheduling.
+FOLLOW_TIMEOUT = 30.0
+FOLLOW_INTERVAL = 1.0
+CLOCK_MARGIN = 1.0  # seconds by which a worker's clock may differ from the generator's, after correction
+
+
+class FinalChecks:
+    """Runs the correctness checks at the end of a run.
+
+    Call before_deletes() just before the services are deleted, and measurements() afterwards.
+    """
+
+    def __init__(self, cluster: Cluster, reporter: Reporter, reads: int = read_checks.CALLS) -> None:
+        self._reads = reads
+        self._cluster = cluster
+        self._reporter = reporter
+        self._wanted: Counter[str] = Counter()
+        self._replies: ReplySummary | None = None
+        self._records: list[ContainerRecord] = []
+        self._services: list[ServiceRecord] = []
+        self._ready: list[str] | None = None
+        self.spread: Spread | None = None
+        self.polled_at = 0.0
+
+    async def before_deletes(self, services: Iterable[ServiceRecord], containers: Iterable[ContainerRecord]) -> None:
+        """Record the containers' state in the journal, detect lost writes, and check each read RPC."""
+        self.polled_at, services = time.time(), list(services)
+        listed_at, self._services = self.polled_at, services
+        self._records = [
+            one for one in containers if run_id_of(one.service_name) or run_id_of_failing(one.service_name)
+        ]
+        changes = Changes(self._reporter)
+        changes.take(self._records, self.polled_at)
+        try:
+            await self._check_global_services(services, changes)
+        except WarrenError as error:
+            self._reporter.end_early(f"the nodes of the global services were not checked ({error})")
+        records = [one for one in self._records if run_id_of(one.service_name)]
+        self._wanted = Counter(one.service_id for one in records if one.desired_state == "running")
+        listed, unedited = {one.id for one in services}, {one.id: one for one in services if not _is_edited(one)}
+        _check_container_specs(records, unedited)
+        await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, listed_at)
+        try:
+            _name, leader = await self._cluster.leader(max(1.0, min(ELECTION_SECONDS, self._reporter.time_left() / 2)))
+        except WarrenError as error:
+            self._reporter.problems.append(f"the read RPCs were not checked ({error})")
+        else:
+            kept = [one for one in records if one.service_id in listed]
+            self._replies = await read_checks.check(leader, self._reporter, services, kept, self._reads)
+            with contextlib.suppress(WarrenError):  # the check of the reads has reported it
+                self._ready = ready_workers(await Observer(self._cluster, time_left=self._reporter.time_left).nodes())
+
+    async def wait_for_stops(
+        self, services: Collection[ServiceRecord], timeout: float, run_id: str | None
+    ) -> dict[str, retirements.Retired]:
+        """Wait until the workers have had time to stop the containers that Warren retired, and return those.
+
+        Call this between before_deletes() and the deletes, because the purge stops them too.
+        """
+        reporter, active = self._reporter, {one.id for one in self._records if is_active(one)}
+        timeout += max((one.stop_timeout for one in services if run_id_of(one.name)), default=0)
+        history = History(journal.read(reporter.journal.path))
+        found = retirements.retired(history, active, self._ready or (), {one.id for one in services}, timeout)
+        last = max((one["due"] for one in found.values()), default=0.0)
+        end = time.monotonic() + min(timeout, last - time.time()) + CLOCK_MARGIN
+        async with renewing(self._cluster, run_id if end > time.monotonic() else None):
+            while (left := end - time.monotonic()) > 0 and not reporter.stopped():
+                reporter.extend()
+                reporter.progress(0, 0, "records", "giving the workers time to stop the retired containers")
+                await reporter.pause(min(left, FOLLOW_INTERVAL))
+        return {name: one for name, one in found.items() if one["due"] <= time.time()}
+
+    async def _check_global_services(self, services: list[ServiceRecord], changes: Changes) -> None:
+        """Find out where the containers of the global services are, and give them time to follow the ready nodes."""
+        ids = [one.id for one in services if one.mode == GLOBAL and run_id_of(one.name)]
+        observer, reporter = Observer(self._cluster, time_left=self._reporter.time_left), self._reporter
+        retries, end = Retries(reporter), time.monotonic() + min(FOLLOW_TIMEOUT, reporter.time_left() / 4)
+        ours = {one.id for one in services} | {one.service_id for one in self._records}
+        while ids:
+            self.spread = Spread.of(ids, await retries(observer.nodes), self._records)
+            if self.spread.follows_nodes or time.monotonic() >= end or reporter.stopped():
+                return
+            await reporter.pause(FOLLOW_INTERVAL)
+            self._records = [one for one in await retries(observer.containers) if one.service_id in ours]
+            self.polled_at = time.time()
+            changes.take(self._records, self.polled_at)
+
+    def measurements(self) -> dict[str, object]:
+        path, damaged = self._reporter.journal.path, Tally()
+        events = list(journal.read(path, damaged.callback_for(path.name)))
+        found = invariants.check(events, self._wanted, self.polled_at, self.spread)
+        failing = failing_services.measure(events, self._records, self.polled_at)
+        others = {"workers_ready": self._ready, "unreadable": damaged.rows()}
+        signs = {
+            "placement": defect_signs.first_placement(events),
+            "commands": defect_signs.commands(events, self._services, self._records),
+        }
+        checked = {"invariants": {**found, **others}, "replies": self._replies, "defect_signs": signs}
+        return {**checked, "failing": failing} if failing else dict(checked)
+
+
+def _is_edited(service: ServiceRecord) -> bool:
+    # Use the absolute difference: the update timestamp may come from a new leader whose clock is behind.
+    updated = nanoseconds(service.updated_at)
+    return bool(updated) and abs(updated - nanoseconds(service.created_at)) > EDITED_AFTER
+
+
+def _check_container_specs(containers: Iterable[ContainerRecord], services: Mapping[str, ServiceRecord]) -> None:
+    """Record a wrong reply if an active container's image or environment differs from that of its service."""
+    for one in containers:
+        service = services.get(one.service_id)
+        for field in ("image", "env") if service and one.desired_state == "running" else ():
+            if getattr(one, field) != getattr(service, field):
+                defect = f"ListContainers returned container {one.id}, whose {field} is not that of {one.service_name}"
+                call_times.current().add_wrong("ListContainers", defect)
+                return

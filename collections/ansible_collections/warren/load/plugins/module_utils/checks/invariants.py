@@ -1,0 +1,141 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check the invariants that hold in every run, from the events in its journal. PRIVATE to the collection.
+
+- Each service has exactly its replicas, or one container on each ready node if it is global.
+- They stay the same containers, unless the run's own actions excuse a change (see excuses.py).
+- An acknowledged create or delete takes effect.
+
+The containers of a service that is expected to fail are not checked.
+"""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.phases.await_report import MAX_NODES, describe_skipped_nodes
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
+
+from .excuses import History, Service
+from .expected_services import LOST, UNDELETED
+from .placement import Slot
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+    from .placement import Spread
+
+MOST_EXAMPLES = 3
+
+
+class Invariants(t.TypedDict):
+    """Counts and examples of invariant violations. The `cleanup` module's documentation describes each field."""
+
+    services: int
+    containers_changed: int | None
+    containers_ended: int
+    containers_extra: int
+    containers_moved: int
+    containers_missing: int
+    containers_skipped: int
+    creates_lost: int
+    deletes_lost: int
+    examples: dict[str, list[str]]
+
+
+def check(
+    events: Iterable[Mapping[str, t.Any]], desired_counts: Mapping[str, int], at: float, spread: Spread | None = None
+) -> Invariants:
+    """Count the invariant violations in a run's journal.
+
+    ``desired_counts`` maps each service id to the number of containers that should run at Unix time ``at``.
+    ``spread`` says where the containers of global services were at that time.
+    """
+    history = History(events, spread.listed if spread else None)
+    totals: Counter[str] = Counter()
+    examples: dict[str, list[str]] = {kind: list(names.values()) for kind, names in history.writes.items()}
+    examples["containers"] = []
+    drops: list[tuple[float, int]] = []
+    skipped: list[Slot] = []
+    for service_id, service in history.services.items():
+        if service_id in history.writes[LOST] or service.failing:
+            continue
+        own = _downtime_changes(history, service)
+        drops += own
+        stops = [one for one in service.containers if one.ended is not None and not history.may_end(one)]
+        moved = sum(one.moved for one in stops)
+        ended = max(len(stops) - moved, sum(change for _at, change in own if change > 0))
+        extra = _extra_containers(history, service)
+        extra -= Counter() if service.is_global else Counter({"": moved})
+        if not history.may_change(service, at):
+            if not service.is_global:
+                extra |= Counter({"": desired_counts.get(service_id, 0) - (service.scaled_to or service.replicas)})
+            elif spread and service_id in spread.containers:
+                extra |= spread.surplus(service_id)
+                skipped += [Slot(service.name, node) for node in spread.skipped(service_id) if service.containers]
+        totals.update(changed=max(ended + moved, extra.total()), ended=ended, extra=extra.total(), moved=moved)
+        if ended or extra or moved:
+            examples["containers"].append(_describe(service, ended, moved, extra, spread))
+    if skipped:
+        examples["skipped"] = describe_skipped_nodes(skipped)
+    seen = any(service.containers for service in history.services.values() if not service.failing)
+    return {
+        "services": len(history.services),
+        "containers_changed": totals["changed"] if seen else None,
+        "containers_ended": totals["ended"],
+        "containers_extra": totals["extra"],
+        "containers_moved": totals["moved"],
+        "containers_missing": max(_peak(drops), len(skipped)),
+        "containers_skipped": len(skipped),
+        "creates_lost": len(history.writes[LOST]),
+        "deletes_lost": len(history.writes[UNDELETED]),
+        "examples": {kind: texts[:MOST_EXAMPLES] for kind, texts in examples.items()},
+    }
+
+
+def _extra_containers(history: History, service: Service) -> Counter[str]:
+    """Count the containers that Warren created without a reason: by node for a global service, else under ""."""
+    balance: Counter[str] = Counter()
+    for one in service.containers:
+        slot = one.node if service.is_global else ""
+        balance[slot] += (not history.may_change(service, one.came)) - history.may_be_replaced(one)
+    return balance - Counter(dict.fromkeys(balance, 1 if service.is_global else service.replicas))
+
+
+def _downtime_changes(history: History, service: Service) -> list[tuple[float, int]]:
+    """Return a (time, increment) pair for each change in the number of containers that are unexpectedly down."""
+    # While a fault's containers are being replaced, the count says nothing. The ids of those that ended still do.
+    faults = {history.fault_period(one) for one in service.containers if history.may_be_replaced(one)}
+    most = math.inf if service.is_global else max(service.replicas, service.scaled_to or 0)
+    found, expected, missing = [], 0, 0
+    for at, running in sorted(service.running):
+        settling = history.may_change(service, at) or any(one and one[0] <= at <= one[1] for one in faults)
+        expected = int(min(most, running if settling else max(expected, running)))
+        change = max(0, expected - running) - missing
+        missing += change
+        found += [(at, change)] if change else []
+    return found
+
+
+def _describe(service: Service, ended: int, moved: int, extra: Counter[str], spread: Spread | None) -> str:
+    changes = [f"{ended} stopped or failed"] if ended else []
+    changes += [f"{moved} moved to another node"] if moved else []
+    if not service.is_global:
+        changes += [f"{many(extra.total(), 'more was', 'more were')} created"] if extra else []
+        return f"{service.name} has {many(service.replicas, 'replica')}, but {' and '.join(changes)}"
+    gone = extra.keys() - spread.ready if spread else set()
+    for nodes, text in ((extra.keys() - gone, "it got more than one on {}"), (gone, "it has one on {}, not ready")):
+        changes += [text.format(some(sorted(nodes), MAX_NODES))] if nodes else []
+    return f"{service.name} needs one container on each ready node, but {' and '.join(changes)}"
+
+
+def _peak(changes: list[tuple[float, int]]) -> int:
+    """Return the maximum running total of the (time, increment) pairs in ``changes``, starting from 0."""
+    peak = total = 0
+    for _at, change in sorted(changes):
+        total += change
+        peak = max(peak, total)
+    return peak

@@ -1,0 +1,48 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check the state of nodes against their heartbeats. PRIVATE to the collection.
+
+The checks need neither a clock nor Warren's timeout for nodes, which a changed Warren may have changed.
+"""
+
+from __future__ import annotations
+
+import itertools
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import SCHEDULABLE_ROLES, nanoseconds
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import NodeRecord
+
+
+def defects(replies: Sequence[Sequence[NodeRecord]]) -> Iterator[str]:
+    """Yield what is wrong with the nodes' states in consecutive replies."""
+    states = [
+        {one.id: (one.status, nanoseconds(one.last_heartbeat)) for one in reply if one.role in SCHEDULABLE_ROLES}
+        for reply in replies
+    ]
+    for before, after in itertools.pairwise(states):
+        for node, (status, beat) in before.items():
+            if status == "down" and after.get(node) == ("ready", beat):
+                yield f"showed {node} as down, and then as ready without a new heartbeat"
+    # Warren marks nodes down one by one, so only a state that lasts through all replies counts.
+    lasting = (
+        {
+            node: one
+            for node, one in states[0].items()
+            if all(node in each and each[node][0] == one[0] for each in states)
+        }
+        if states[1:]
+        else {}
+    )
+    down = max(((beat, node) for node, (status, beat) in lasting.items() if status == "down"), default=None)
+    ready = min(
+        ((states[-1][node][1], node) for node, (status, _beat) in lasting.items() if status == "ready"), default=None
+    )
+    if down and ready and down[0] > ready[0] > 0:
+        yield f"shows {down[1]} as down, although its last heartbeat is later than that of {ready[1]}, which is ready"

@@ -1,0 +1,402 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check a cluster and its hosts before a load test. The functions do no I/O, and return messages for the user.
+
+The cluster is described by the result of cluster_info.read_state(). Each host is described by the result of module
+host_info: ``{"host": {...}, "processes": [...], "absent": {...}, "unavailable": [...]}``, or
+``{"name", "unreachable": true, "msg"}``.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes import is_numbered
+from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.node.host_report import worker_nodes
+from ansible_collections.warren.load.plugins.module_utils.units import clock, many, some
+
+from .worker_memory import Forecast, MemoryNeed, Spread, shortage
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostFacts, HostReport
+    from ansible_collections.warren.load.plugins.module_utils.phases.cluster_view import ClusterView, ManagerRow
+
+MAX_NAMES_LISTED = 5  # maximum number of items to name in one message
+MANAGER_MEMORY_MB = 256  # a manager's memory target in Warren's load testing guide, in MB
+MAX_CLOCK_OFFSET = 1.0  # a clock offset above this many seconds is reported
+BASE_DISK_MB = 100  # disk space in MB for a manager's Raft log and snapshots, at any load
+DISK_MB_PER_CONTAINER = 0.01  # extra disk space in MB per container, because every heartbeat rewrites its record
+LOG_MB_PER_WRITE = 50e-6  # MB of log output per write: Warren's storage logs a line for every commit
+BASE_OPEN_FILES = 64  # open files that a process needs besides its connections
+
+
+@dataclasses.dataclass(frozen=True)
+class Requirements:
+    """The run's requirements for the cluster.
+
+    ``workers`` is the expected number of ready workers, and ``to_spare`` is how many of them may be missing.
+    ``worker_names`` has the listed workers' node ids. Hollow workers are named ``hollow_prefix`` plus a number.
+    ``listed`` is true if the managers come from an inventory rather than an endpoint. ``container_memory`` is the
+    memory per real container in MB, or 0 if unknown. ``hold`` is the duration of the steady load in seconds.
+    """
+
+    workers: int = 1
+    worker_names: list[str] = dataclasses.field(default_factory=list)
+    to_spare: int = 0
+    hollow_prefix: str = ""
+    listed: bool = False
+    image: str = ""
+    containers: int = 0
+    container_memory: float = 0.0
+    outstanding: int = 1
+    hold: float = 0.0
+    allow_foreign: bool = False
+    hosts: list[HostReport] = dataclasses.field(default_factory=list)
+    # The containers of global services on each of the ``workers``. ``containers`` includes them.
+    per_node: int = dataclasses.field(default=0, kw_only=True)
+    _spread: Spread | None = dataclasses.field(default=None, kw_only=True)
+
+    @property
+    def on_fullest_node(self) -> int:
+        """The number of containers on a worker that gets all replicas."""
+        return self.containers - self.per_node * (self.workers - 1)
+
+    def forecast(self, ready: Sequence[str], *, foreign_services: bool) -> Forecast:
+        """Return where the containers will run, given the node ids of the ready workers."""
+        spread = Spread(trusted=False, lost=self._spread["lost"]) if self._spread and foreign_services else self._spread
+        return Forecast(ready, self.on_fullest_node - self.per_node, self.per_node, spread)
+
+
+def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
+    """Estimate a manager's disk use in MB when the load is held for ``hold`` seconds.
+
+    Snapshots limit the Raft log to about 30 000 entries of 2 KB, but the manager's log file grows without limit.
+    """
+    return (
+        BASE_DISK_MB + DISK_MB_PER_CONTAINER * containers + LOG_MB_PER_WRITE * (containers + workers) / HEARTBEAT * hold
+    )
+
+
+def refusals(found: ClusterView, wanted: Requirements) -> list[str]:
+    """Return every reason why the load test must not start, each with its remedy."""
+    return [
+        *_workers(found, wanted),
+        *_membership_errors(found, wanted),
+        *_services(found, wanted),
+        *_host_resource_errors(found, wanted),
+        *_memory(found, wanted),
+    ]
+
+
+def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None) -> list[str]:
+    """Return warnings about the cluster and its hosts. Services of the current run are not reported as leftovers."""
+    return [
+        *_left_behind(found, run_id),
+        *_managers_seen(found, wanted),
+        *_workers_beside(found, wanted),
+        *_hosts_seen(wanted),
+        *_clock_warnings(wanted),
+    ]
+
+
+def memory_needed(found: ClusterView, wanted: Requirements) -> MemoryNeed:
+    """Return the memory needed and available, in MB, on the real worker with the least to spare; {} if unknown."""
+    return _forecast(found, wanted).tightest_fit(_worker_hosts(wanted), wanted.container_memory)
+
+
+def _worker_hosts(wanted: Requirements) -> dict[str, HostFacts]:
+    return {node: report["host"] for node, report in worker_nodes(wanted.hosts).items()}
+
+
+def _forecast(found: ClusterView, wanted: Requirements) -> Forecast:
+    return wanted.forecast(found["workers_ready"], foreign_services=bool(found.get("services_foreign")))
+
+
+def unreachable_message(details: str, hosts: list[HostReport]) -> str:
+    """Return an error message that explains why no manager can be reached and how to fix it."""
+    said = f"no manager can be reached: {details}"
+    away = [host["name"] for host in hosts if host.get("unreachable")]
+    if away:
+        return (
+            f"{said}, and Ansible cannot log in to {some(away)} either: start the machine (for a Lima VM, run limactl "
+            f"start {away[0]}), or correct its ansible_host"
+        )
+    absent = [name for host in hosts for name in host.get("absent", {})]
+    if absent:
+        return (
+            f"{said}, and no manager process runs for {some(absent)}: start it with warren cluster init, or with the "
+            "playbook cluster-up and warren_load_binary (without a binary, cluster-up starts the sandbox)"
+        )
+    return f"{said}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
+
+
+def no_leader_message(found: ClusterView, waited: float) -> str:
+    """Return the error detail for a cluster without a leader: how long we waited, and which managers answered."""
+    answer = [manager["name"] for manager in found["managers"] if manager["reachable"]]
+    return (
+        f"no manager reported a leader within {waited:g} s, and of the cluster's "
+        f"{many(len(found['voters']), 'manager')}, {some(answer) or 'none'} answered"
+    )
+
+
+def _workers(found: ClusterView, wanted: Requirements) -> Iterator[str]:
+    ready = found["workers_ready"]
+    if ready and len(ready) >= wanted.workers - wanted.to_spare:
+        return
+    remedy = (
+        "start workers (warren worker start), or set warren_load_workers to start hollow workers, which need no "
+        "container runtime"
+    )
+    if not found["nodes"]:
+        yield f"No worker is registered, so containers would never run: {remedy}."
+    elif not ready:
+        states = ", ".join(f"{count} {status}" for status, count in sorted(found["nodes"].items()))
+        yield f"No worker is ready (nodes now: {states}), so containers would never run: {remedy}."
+    else:
+        named = _missing_workers_suffix(ready, wanted)
+        yield (
+            f"Only {len(ready)} of the {wanted.workers} requested workers are ready{named}: start the others, take "
+            "them out of the inventory's group workers, lower warren_load_workers, or raise "
+            "warren_load_missing_workers."
+        )
+
+
+def _missing_workers_suffix(ready: list[str], wanted: Requirements) -> str:
+    """Return a message suffix that names the missing workers.
+
+    Return "" if none is missing, or if all are, which suggests that the cluster's node names differ from the
+    inventory's.
+    """
+    missing = [name for name in wanted.worker_names if name not in ready]
+    if not missing or len(missing) == len(wanted.worker_names):
+        return ""
+    return f" ({some(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
+
+
+def _membership_errors(found: ClusterView, wanted: Requirements) -> Iterator[str]:
+    """Yield an error message for each manager in the inventory that is not a member of the cluster."""
+    if not wanted.listed:
+        return
+    for manager in found["managers"]:
+        theirs = manager["voters"] or {}
+        # Compare addresses too: by default, the first manager of every cluster is called manager-1.
+        # With Warren's default addresses too, only their certificates tell two lone managers apart.
+        stranger = len(theirs) == 1 and any(
+            one.get("leader") and one.get("pin") != manager.get("pin") for one in found["managers"]
+        )
+        if manager["reachable"] and (stranger or not theirs.items() & found["voter_addresses"].items()):
+            others = ", ".join(f"{name} at {address}" for name, address in list(theirs.items())[:MAX_NAMES_LISTED])
+            cluster = f"belongs to another cluster (with {others})" if theirs else "has joined no cluster"
+            yield (
+                f"Manager {manager['name']} ({manager['api_address']}) {cluster}: take it out of the inventory's "
+                f"group managers, or join it to the cluster of {found['leader']}."
+            )
+        elif manager["reachable"] or _may_be_voter(manager, found):
+            continue
+        elif found["dialect"] == "containers" and len(found["voters"]) == 1:
+            yield (
+                f"The cluster has only one manager, but the inventory also lists {manager['name']}, which does not "
+                "answer: give the warren_load_binary that cluster-up started, or take the host out of the group "
+                "managers."
+            )
+        else:
+            yield (
+                f"Manager {manager['name']} ({manager['api_address']}) does not answer, and the cluster has no such "
+                f"member (it has {some(found['voters'])}): start it and let it join, take it out of the inventory's "
+                "group managers, or set its warren_load_raft_address."
+            )
+
+
+def _services(found: ClusterView, wanted: Requirements) -> Iterator[str]:
+    names = found["services_foreign"]
+    if names and not wanted.allow_foreign:
+        yield (
+            f"The cluster has {many(len(names), 'service')} that no load test created ({some(names)}), which a load "
+            "test would disturb: set warren_load_allow_foreign to run anyway."
+        )
+    real = [name for name in found["workers_ready"] if not _is_hollow(name, wanted)]
+    if real and wanted.image and (wrong := image_name_error(wanted.image)):
+        yield wrong
+
+
+def _host_resource_errors(found: ClusterView, wanted: Requirements) -> Iterator[str]:
+    """Yield an error message for each host whose free disk space or open-file limit is too low for the run."""
+    # Each real worker needs its own connection. Hollow workers in one process share one, as do concurrent calls.
+    connected = wanted.workers - sum(_is_hollow(name, wanted) for name in found["workers_ready"])
+    needed = round(disk_needed(wanted.containers, wanted.workers, wanted.hold))
+    for answer in wanted.hosts:
+        if "host" not in answer:
+            continue
+        host = answer["host"]
+        limit = host["open_files_limit"]
+        if host["kind"] == "generator" and limit is not None and limit < BASE_OPEN_FILES:
+            yield (
+                f"The generator {host['name']} is limited to {limit} open files, "
+                f"but needs about {BASE_OPEN_FILES}: raise its "
+                "limit (ulimit -n)."
+            )
+        for process in answer["processes"]:
+            if process["kind"] != "manager":
+                continue
+            free = process.get("disk_free")
+            if free is not None and free < needed and wanted.hold:
+                yield (
+                    f"The disk of {process['name']} has {free} MB left for {process['data_dir']}, and a load of "
+                    f"{wanted.containers} containers that is held for {clock(wanted.hold)} may need {needed} MB "
+                    "there: shorten warren_load_hold, or free some space."
+                )
+            elif free is not None and free < needed:
+                yield (
+                    f"The disk of {process['name']} has {free} MB left for {process['data_dir']}, and "
+                    f"{wanted.containers} containers may need {needed} MB there: free some space, or lower "
+                    "warren_load_services or warren_load_replicas."
+                )
+            limit, files = process["open_files_limit"], BASE_OPEN_FILES + 2 * max(0, connected)
+            if limit is not None and limit < files:
+                yield (
+                    f"{process['name']} is limited to {limit} open files, but {many(connected, 'worker')} need "
+                    f"about {files}: restart it with a higher limit (ulimit -n, or LimitNOFILE of its systemd unit)."
+                )
+
+
+def _memory(found: ClusterView, wanted: Requirements) -> Iterator[str]:
+    if problem := shortage(memory_needed(found, wanted), wanted.container_memory):
+        yield (
+            f"{problem} Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
+            f"the memory that one container of this image needs, including its shim."
+            f"{_forecast(found, wanted).assumption(_worker_hosts(wanted))}"
+        )
+
+
+def _left_behind(found: ClusterView, own: str | None) -> Iterator[str]:
+    runs = {run: left for run, left in found["leftovers"].items() if run != own}
+    if runs:
+        services = sum(run["services"] for run in runs.values())
+        containers = sum(run["containers"] for run in runs.values())
+        yield (
+            f"Earlier runs left {many(services, 'service')} and {many(containers, 'container record')} "
+            f"({', '.join(sorted(runs))}): cleanup.yml removes them."
+        )
+    if others := found["container_records"] - sum(run["containers"] for run in found["leftovers"].values()):
+        yield f"The cluster has {many(others, 'container record')} that no load test created. They are left alone."
+
+
+def _managers_seen(found: ClusterView, wanted: Requirements) -> Iterator[str]:
+    for manager in found["managers"]:
+        if not manager["reachable"]:
+            yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
+    listed = [manager for manager in found["managers"] if manager["listed"]]
+    outside = [node for node in found["voters"] if all(_node_id(manager, found) != node for manager in listed)]
+    # A member that answers at an address which the cluster does not know is one of those voters.
+    unidentified = sum(manager["reachable"] and not _node_id(manager, found) for manager in listed)
+    if wanted.listed and len(outside) > unidentified:
+        yield (
+            f"The cluster has {many(len(outside) - unidentified, 'manager')} that the inventory does not list "
+            f"({'among ' if unidentified else ''}{some(outside)}). To "
+            "measure the memory of such a manager, add it to the inventory's group managers."
+        )
+    for manager in found["managers"]:
+        if manager["name"] == found.get("leader") and not manager["listed"]:
+            yield (
+                f"The leader {manager['name']} ({manager['api_address']}) is not among the listed managers: the load "
+                "goes there anyway, because warren_load_follow_unlisted is true."
+            )
+        if manager["pinned_now"] and manager["how"] == "pinned":
+            yield f"The certificate of {manager['name']} was trusted on first use: sha256:{manager['pin']}."
+
+
+def _workers_beside(found: ClusterView, wanted: Requirements) -> Iterator[str]:
+    ready = len(found["workers_ready"])
+    if ready < wanted.workers:
+        yield (
+            f"{ready} of the {wanted.workers} requested workers are ready"
+            f"{_missing_workers_suffix(found['workers_ready'], wanted)}. "
+            "The run continues without the others, as warren_load_missing_workers allows."
+        )
+    if wanted.listed and wanted.worker_names and ready > wanted.workers:
+        more = ready - wanted.workers
+        yield f"{ready} workers are ready, {more} more than the inventory and warren_load_workers specify."
+
+
+def _hosts_seen(wanted: Requirements) -> Iterator[str]:
+    programs: dict[str, list[str]] = {}
+    for answer in wanted.hosts:
+        if answer.get("unreachable"):
+            yield (
+                f"Ansible cannot log in to {answer['name']} ({_line(answer.get('msg'))}), so there is no data about "
+                "that host and its processes: correct its ansible_host or its SSH key."
+            )
+        if "host" not in answer:
+            continue
+        host = answer["host"]
+        yield from answer["unavailable"]
+        managers = [process for process in answer["processes"] if process["kind"] == "manager"]
+        for process in managers:
+            if process["program"]:
+                programs.setdefault(process["program"]["sha256"], []).append(process["name"])
+        free, needed = host["memory_available"], MANAGER_MEMORY_MB * max(len(managers), 1)
+        if free is not None and free < needed:
+            what = (
+                f"{many(len(managers), 'manager')} of the guide's {MANAGER_MEMORY_MB} MB"
+                if managers
+                else "sending the load"
+            )
+            yield f"{host['name']} has {free} MB of memory left, which is low for {what}: the host may swap."
+    if len(programs) > 1:
+        told = "; ".join(f"{some(names)}: {digest[:12]}" for digest, names in programs.items())
+        yield f"The managers run {len(programs)} different programs ({told})."
+
+
+def _clock_warnings(wanted: Requirements) -> Iterator[str]:
+    """Yield a warning for each host whose clock offset from the load generator is too large, allowing for error."""
+    hosts = [answer["host"] for answer in wanted.hosts if "host" in answer and "clock_offset" in answer["host"]]
+    base = next((host["clock_offset"] for host in hosts if host["kind"] == "generator"), {"low": 0.0, "high": 0.0})
+    for host in hosts:
+        ahead, behind = host["clock_offset"]["low"] - base["high"], base["low"] - host["clock_offset"]["high"]
+        if max(ahead, behind) > MAX_CLOCK_OFFSET:
+            yield (
+                f"The clock of {host['name']} is at least {max(ahead, behind):.1f} s "
+                f"{'ahead of' if ahead > behind else 'behind'} the generator's, which shifts Warren's timestamps and, "
+                "after a leader change, its 30 s heartbeat timeout: synchronize the clock with NTP."
+            )
+
+
+def _node_id(manager: ManagerRow, found: ClusterView) -> str | None:
+    return next(
+        (node for node, address in found["voter_addresses"].items() if address == manager["raft_address"]), None
+    )
+
+
+def _may_be_voter(silent: ManagerRow, found: ClusterView) -> bool:
+    """Return whether a manager that does not answer may be a member. Then only the inventory can tell."""
+    return bool(_node_id(silent, found)) or silent["name"] in set(found["voters"]).difference(
+        _node_id(one, found) for one in found["managers"]
+    )
+
+
+def _is_hollow(name: str, wanted: Requirements) -> bool:
+    return is_numbered(name, wanted.hollow_prefix)
+
+
+def _line(text: str | None) -> str:
+    return " ".join(str(text or "no reason was given").split()).removeprefix("Task failed: ")[:200].rstrip(".")
+
+
+# Deprecated aliases
+nobody = unreachable_message
+leaderless = no_leader_message
+CLOCKS = MAX_CLOCK_OFFSET
+NAMED = MAX_NAMES_LISTED
+TARGET = MANAGER_MEMORY_MB
+DISK = BASE_DISK_MB
+DISK_EACH = DISK_MB_PER_CONTAINER
+LOG = LOG_MB_PER_WRITE
+FILES = BASE_OPEN_FILES
+Wanted = Requirements

@@ -1,0 +1,283 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Call each read RPC often enough to notice a defect in one reply of ten. PRIVATE to the collection.
+
+Every field of a reply is compared with the same record in the unfiltered list. The record may have changed since it was
+listed, so a difference counts only if a later list confirms it. Failed calls are counted by api/call_times.py.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import copy
+import time
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    NoLeader,
+    NotFound,
+    NotLeader,
+    WarrenError,
+    is_transient,
+)
+from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import is_running
+
+from . import node_states
+from .confirmed_lists import is_revivable, must_stay
+from .reply_checks import MAX_EXAMPLES, ReplySummary
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from google.protobuf.message import Message
+
+    from ansible_collections.warren.load.plugins.module_utils.api.client import Client
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import (
+        ContainerRecord,
+        NodeRecord,
+        ServiceRecord,
+    )
+
+    Fields = dict[str, object]  # the fields of a record that are set, by name
+
+ROUNDS = 3
+# If those find nothing, each read is repeated up to this many calls. They show a defect of 10 % of the replies with a
+# chance of 96 %.
+CALLS = 30
+ROUNDS_TIME_LIMIT = 10.0  # start no new round of checks after this many seconds, to limit the time on a slow manager
+TIMEOUT = 5.0  # seconds for one call
+LIVENESS_TIMEOUT = 1.0  # timeout in seconds for the call that tests whether the manager still responds
+ATTEMPTS = 2  # stop retrying a read after this many consecutive timeouts or lost connections
+MAX_UNANSWERED = 3  # stop after this many RPCs in a row get no answer, because the manager is then overloaded
+ABSENT = "wl-no-such-name"
+_LISTS = ("GetClusterInfo", "ListNodes", "ListSecrets", "ListVolumes", "ListIngresses", "ListTLSCertificates")
+_BY_NAME = ("GetSecretByName", "GetVolumeByName", "GetIngress", "GetTLSCertificate")
+# Maps each read RPC to the list RPC that supplies the expected records.
+# Secrets and certificates are not read back: they are never the run's own, and their Get calls return key material.
+_LIST_OF = {
+    "GetService": "ListServices",
+    "GetContainer": "ListContainers",
+    "ListContainers": "ListContainers",
+    "GetNode": "ListNodes",
+    "GetVolumeByName": "ListVolumes",
+    "GetIngress": "ListIngresses",
+}
+# Maps each read RPC to the RPC used as a liveness check if it gets no answer. The default is ListNodes.
+_CONTROL_OF = {**_LIST_OF, "ListNodes": "GetClusterInfo", "GetClusterInfo": "GetClusterInfo"}
+# These fields of a record can change and change back between two list calls.
+_VOLATILE = frozenset({"desired_state", "actual_state", "runtime_container_id", "error", "status", "last_heartbeat"})
+
+
+class _Read(t.NamedTuple):
+    """One read call to check.
+
+    ``listed`` is the record to look up, if any, and ``key`` is the field to look it up by.
+    """
+
+    method: str
+    key: str = ""
+    listed: Fields | None = None
+
+    @property
+    def request(self) -> Fields:
+        return {self.key: ABSENT if self.listed is None else self.listed.get(self.key, "")} if self.key else {}
+
+
+async def check(
+    leader: Client,
+    reporter: Reporter,
+    services: Sequence[ServiceRecord],
+    containers: Sequence[ContainerRecord],
+    calls: int = CALLS,
+) -> ReplySummary:
+    """Read some of the run's ``services`` and ``containers`` back, and return how many replies were wrong."""
+    lists: dict[str, Sequence[object]] = {
+        "ListServices": services,
+        "ListContainers": [one for one in containers if is_running(one)] or containers,
+    }
+    answered, checked, in_a_row, defects = 0, 0, 0, []
+    silent: set[tuple[str, str]] = set()
+    end, passed = time.monotonic() + ROUNDS_TIME_LIMIT, dict[tuple[str, str], _Read]()
+    for read in _reads(lists):
+        if not leader.dialect.supports(read.method) or (read.method, read.key) in silent:
+            continue
+        if reporter.stopped() or in_a_row == MAX_UNANSWERED:
+            reason = reporter.stopped() or f"the leader did not answer {MAX_UNANSWERED} of them in a row"
+            reporter.problems.append(f"not all read RPCs were checked, because {reason}")
+            break
+        try:
+            records = await _call_or_count_as_hung(leader, read)
+            answered, in_a_row = answered + 1, 0
+            defect = await _describe_defect(leader, read, records)
+        except WarrenError as error:
+            if is_transient(error):
+                silent.add((read.method, read.key))
+                in_a_row += 1
+            continue
+        checked += 1
+        defects += [f"{read.method} {defect}"] if defect else []
+        passed[f"{read.method} {read.key}", str(read.listed is None)] = read
+        if not read.key:
+            lists[read.method] = records or ()
+    if not (defects or silent):
+        turn = asyncio.Lock()  # concurrent calls would lengthen each other's recorded times
+        for count, found in await asyncio.gather(
+            *(_repeat(leader, one, calls - ROUNDS, end, turn) for one in passed.values())
+        ):
+            answered, checked, defects = answered + count, checked + count, defects + found
+    return {
+        "answered": answered,
+        "checked": checked,
+        "wrong": len(defects) if checked else None,
+        "lag_allowed": 0.0,
+        "examples": list(dict.fromkeys(defects))[:MAX_EXAMPLES],
+    }
+
+
+async def _repeat(leader: Client, read: _Read, calls: int, end: float, turn: asyncio.Lock) -> tuple[int, list[str]]:
+    """Repeat a read until it fails, or until the monotonic time ``end``. Return (replies, their defects)."""
+    replies: list[Sequence[object]] = []
+    defects: list[str] = []
+    with contextlib.suppress(WarrenError):  # api/call_times.py counts it
+        while len(replies) < calls and not defects:
+            async with turn:
+                if time.monotonic() >= end:
+                    break
+                records = await _call(leader, read)
+                defects += filter(None, [await _describe_defect(leader, read, records)])
+            replies.append(records or ())
+    if read.method in ("ListNodes", "GetNode"):
+        defects += node_states.defects(t.cast("list[Sequence[NodeRecord]]", replies))
+    if read.method.startswith("List"):
+        ids = [{getattr(one, "id", "") for one in reply} for reply in replies]
+        staying = [{getattr(one, "id", "") for one in reply if must_stay(one)} for reply in replies]
+        gaps = (before & after - now for before, now, after in zip(staying, ids[1:], staying[2:], strict=False))
+        defects += [f"lacks {min(gap)}, which it listed before and after" for gap in gaps if gap]
+        for before, now, after in zip(ids, ids[1:], replies[2:], strict=False):
+            call_times.current().revived |= {
+                getattr(one, "id", "") for one in after if is_revivable(one)
+            } & before - now
+    return len(replies), [f"{read.method} {one}" for one in defects]
+
+
+def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
+    """Yield the read calls to check. Successive rounds look up the first, middle and last record of each list."""
+    end = time.monotonic() + ROUNDS_TIME_LIMIT
+    for turn in range(ROUNDS):
+        if turn and time.monotonic() >= end:
+            return
+        yield from map(_Read, _LISTS)
+        yield from (_Read(method, "name") for method in _BY_NAME)
+        for method, keys in (
+            ("GetNode", ("id",)),
+            ("GetVolumeByName", ("name",)),
+            ("GetIngress", ("id", "name")),
+            ("GetService", ("id", "name")),
+            ("GetContainer", ("id",)),
+            ("ListContainers", ("service_id", "node_id")),
+        ):
+            if records := lists.get(_LIST_OF[method]):
+                listed = _fields(records[turn * (len(records) - 1) // (ROUNDS - 1)])
+                yield from (_Read(method, key, listed) for key in keys if key in listed)
+
+
+async def _call_or_count_as_hung(leader: Client, read: _Read) -> Sequence[object] | None:
+    """Call a read RPC. Count it as hanging if it keeps getting no answer while the manager answers other calls."""
+    try:
+        return await _call(leader, read)
+    except WarrenError as error:
+        if not (is_transient(error) and await _is_responsive(leader, read)):
+            raise
+    try:
+        return await _call(leader, read, 1)
+    except WarrenError as error:
+        if is_transient(error) and not isinstance(error, (NoLeader, NotLeader)) and await _is_responsive(leader, read):
+            call_times.current().add_hung(read.method, {str(error): 1})
+        raise
+
+
+async def _is_responsive(leader: Client, read: _Read) -> bool:
+    control = _CONTROL_OF.get(read.method, "ListNodes")
+    try:
+        await leader.call(control, message(METHODS[control].request)(), LIVENESS_TIMEOUT)
+    except WarrenError:
+        return False
+    return True
+
+
+async def _call(leader: Client, read: _Read, attempts: int = ATTEMPTS) -> Sequence[object] | None:
+    """Return the records in the reply, or None for "not found"."""
+    try:
+        reply = await leader.call(read.method, message(METHODS[read.method].request)(**read.request), TIMEOUT)
+    except NotFound:
+        return None
+    except WarrenError as error:
+        if attempts == 1 or not is_transient(error):
+            raise
+        return await _call(leader, read, attempts - 1)
+    first = getattr(reply, reply.DESCRIPTOR.fields[0].name)
+    return list(first) if read.method.startswith("List") else [first]
+
+
+def _fields(record: object) -> Fields:
+    known = copy.deepcopy(t.cast("Message", record))
+    known.DiscardUnknownFields()  # nested messages would be compared with theirs
+    return {field.name: value for field, value in known.ListFields()}
+
+
+def _find(records: Sequence[object] | None, target: Fields) -> Fields:
+    """Return the record with the same id as ``target``, or {}."""
+    return next((_fields(one) for one in records or () if getattr(one, "id", None) == target.get("id")), {})
+
+
+async def _describe_defect(leader: Client, read: _Read, records: Sequence[object] | None) -> str:
+    """Describe what is wrong with a reply, or return ""."""
+    if not read.key:
+        return "returned 'not found'" if records is None else ""
+    if (listed := read.listed) is None:
+        return "" if records is None else "found a name that does not exist"
+    wanted = listed[read.key]
+    if other := [value for one in records or () if (value := getattr(one, read.key)) != wanted]:
+        return f"returned {read.key} {other[0]!r} when asked for {wanted!r}"
+    got = _find(records, listed)
+    if got == listed:
+        return ""
+    whole_list = _Read(_LIST_OF[read.method])
+    current = await _call(leader, whole_list)
+    if read.key == "name" and records and not got:  # several records may have this name
+        got = _fields(records[0])
+        listed = _find(current, got) or listed
+    before = _find(current, listed)
+    if not before or got == before:
+        return ""
+    if not got:
+        return f"with {read.key}={wanted} lacks {listed.get('id')}, which is listed"
+    if defect := _describe_difference(got, listed, before, _VOLATILE):
+        return defect
+    # Fields such as the state change quickly. To check them, read the record again between two list calls.
+    got = _find(await _call(leader, read), listed)
+    after = _find(await _call(leader, whole_list), listed)
+    return (
+        _describe_difference(got, before, after, frozenset() if before == after else _VOLATILE) if got and after else ""
+    )
+
+
+def _describe_difference(got: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
+    """Describe the first field in which the record ``got`` differs from the listed record, or return "".
+
+    Fields that changed between the list replies ``before`` and ``after`` are skipped.
+    """
+    for name in sorted({*got, *before} - ignored):
+        value, expected = got.get(name), before.get(name)
+        if value != expected == after.get(name):
+            # Show only strings and numbers, because other fields, such as environment variables, may hold secrets.
+            if not isinstance(value or expected, (str, int)):
+                return f"and the list disagree on {name} of {before.get('id')}"
+            shown = [repr(one) if one else "unset" for one in (value, expected)]
+            return f"returned {before.get('id')} with {name} {shown[0]}, but the list has {shown[1]}"
+    return ""

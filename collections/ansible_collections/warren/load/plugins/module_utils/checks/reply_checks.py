@@ -1,0 +1,306 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check the content of replies against the run's known state. PRIVATE to the collection.
+
+    checks = ReplyChecks(cluster, manager, reporter)
+    recording = await open_loop(call, ...)  # calls of the lean client; the engine keeps their replies
+    await checks.apply(recording)  # before any statistics: marks the calls with wrong replies
+    measurements["replies"] = checks.summary()
+
+Replies are checked in two ways. First, they must match the journal, which records the acknowledged creates and deletes.
+Second, an item that appears in an earlier and a later list reply must appear in every one in between, because ids are
+never reused. A write that was in flight during a call may or may not show in its reply.
+"""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WRONG_REPLY, ErrorText, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG_REPLY_PREFIX
+from ansible_collections.warren.load.plugins.module_utils.phases.fault_marks import read_episodes
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+from . import lost_writes
+from .confirmed_lists import is_revivable, must_stay
+from .expected_services import EDITABLE, ExpectedServices, Service
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
+    from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ServiceRecord
+
+CLOCK_SLACK = 0.05  # allowed difference between the journal's timestamps and the calls' timestamps, in seconds
+FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader
+LEADER_TIMEOUT = 1.0  # seconds to wait for a leader to be found
+MAX_EXAMPLES = 5
+LISTS = {
+    "ListServices": "service",
+    "ListContainers": "container",
+    "ListNodes": "node",
+    "ListSecrets": "secret",
+    "ListVolumes": "volume",
+}
+
+
+class ReplySummary(t.TypedDict):
+    """How many replies were checked, and how many were wrong (None if none were checked)."""
+
+    answered: int
+    checked: int
+    wrong: int | None
+    lag_allowed: float | None
+    examples: list[str]
+
+
+def merge_summaries(first: ReplySummary | None, second: ReplySummary) -> ReplySummary:
+    """Merge two reply summaries by adding up their counts. ``first`` may be None."""
+    if first is None:
+        return second
+    checked = first["checked"] + second["checked"]
+    return {
+        "answered": first["answered"] + second["answered"],
+        "checked": checked,
+        "wrong": (first["wrong"] or 0) + (second["wrong"] or 0) if checked else None,
+        "lag_allowed": second["lag_allowed"],
+        "examples": [*first["examples"], *second["examples"]][:MAX_EXAMPLES],
+    }
+
+
+class Defect(t.NamedTuple):
+    """An error in the content of a reply.
+
+    It counts only against calls that were sent after the Unix time ``after`` and finished before ``before``.
+    """
+
+    kind: str
+    detail: str
+    after: float = -math.inf
+    before: float = math.inf
+    revived: str = ""  # the id of a retired record that came back, which does not make the reply wrong
+
+
+class ReplyTally:
+    """Checks the replies in any number of recordings, and accumulates the results."""
+
+    def __init__(self) -> None:
+        self._answered = self._checked = 0
+        self._kinds = Counter[str]()
+        self._examples: dict[str, str] = {}
+        self._lag = 0.0
+
+    def check(self, recording: Recording, expected: ExpectedServices, lag: float) -> None:
+        """Mark calls that got a wrong reply as failed. The manager may trail the leader by up to ``lag`` seconds."""
+        self._lag = max(self._lag, lag)
+        self._answered += len(recording) - recording.failed
+        replies, recording.replies.kept = recording.replies.kept, []
+        self._checked += sum(len(reply.calls) for reply in replies)
+        times = _CallTimes(recording)
+        wrong: dict[int, str] = {}
+        for reply, defects in _find_defects(replies, times, expected, lag):
+            for row in times.rows(reply) if defects else ():
+                sent, done = times.of(row)
+                found = [one for one in defects if one.after < sent and done < one.before]
+                call_times.current().revived.update(one.revived for one in found if one.revived)
+                if found := [one for one in found if not one.revived]:
+                    kind = f"{reply.method} {found[0].kind}"
+                    wrong[row] = ErrorText(f"{WRONG_REPLY_PREFIX}: {kind}", [WRONG_REPLY])
+                    self._kinds[kind] += 1
+                    self._examples.setdefault(kind, f"{reply.method} {found[0].detail}")
+        recording.reject(wrong)
+
+    def summary(self) -> ReplySummary:
+        """Return the ``replies`` section of a phase's measurements. ``wrong`` is None if no reply was checked."""
+        return {
+            "answered": self._answered,
+            "checked": self._checked,
+            "wrong": self._kinds.total() if self._checked else None,
+            "lag_allowed": self._lag if math.isfinite(self._lag) else None,
+            "examples": [self._examples[kind] for kind, _count in self._kinds.most_common(MAX_EXAMPLES)],
+        }
+
+
+class ReplyChecks(ReplyTally):
+    """Checks one manager's replies against the run's journal.
+
+    ``was_leader`` is true if that manager was the leader when the calls began.
+    """
+
+    def __init__(self, cluster: Cluster, manager: str, reporter: Reporter, *, was_leader: bool = False) -> None:
+        super().__init__()
+        self._was_leader = was_leader
+        self._cluster = cluster
+        self._manager = manager
+        self._reporter = reporter
+
+    async def apply(self, recording: Recording) -> None:
+        """Mark calls that got a wrong reply as failed, allowing for how far this manager may trail the leader.
+
+        Decoding the replies is slow, so do not call this while calls are being timed.
+        """
+        if any(reply.method == "ListServices" for reply in recording.replies.kept):
+            await lost_writes.check_leader(self._cluster, self._reporter)
+        expected = ExpectedServices(journal.read(self._reporter.journal.path))
+        recording.clock_error += self._reporter.journal.clock_step()  # the calls are timed by the monotonic clock
+        managers = self._cluster.managers.keys()
+        # The only manager has no other state to lag behind.
+        hit = [one for one in read_episodes(self._reporter.run_dir) if len(managers) > 1 and one.nodes & managers]
+        # After a fault on a manager, any manager may be partitioned or replaying its log, so tolerate stale replies.
+        # Once the cluster has recovered, require up-to-date replies from the leader, unless the fault targeted it.
+        if any(self._manager in one.nodes or one.recovered > recording.origin for one in hit):
+            lag = math.inf
+        else:
+            lag = await self._allowed_lag()
+        self.check(recording, expected, math.inf if hit and lag else lag)
+
+    async def _allowed_lag(self) -> float:
+        try:
+            leader, _client = await self._cluster.leader(LEADER_TIMEOUT)
+        except WarrenError:
+            return FOLLOWER_LAG
+        if leader == self._manager:
+            return 0.0
+        # A manager that lost its leadership was stalled or partitioned, so it may be arbitrarily far behind.
+        return math.inf if self._was_leader else FOLLOWER_LAG
+
+
+class _CallTimes:
+    """Looks up the Unix times at which the calls of a recording were sent and finished."""
+
+    def __init__(self, recording: Recording) -> None:
+        self._recording = recording
+        self._rows: dict[int, int] = {}
+
+    def rows(self, reply: Reply) -> list[int]:
+        """Return the row numbers, in the recording, of all calls whose reply was identical to ``reply``."""
+        self._rows = self._rows or {index: row for row, index in enumerate(self._recording.index)}
+        return [self._rows[index] for index in reply.calls]
+
+    def of(self, row: int) -> tuple[float, float]:
+        recording = self._recording
+        origin, error = recording.origin, recording.clock_error
+        return origin + recording.sent[row] - error, origin + recording.done[row] + error
+
+    def span(self, reply: Reply) -> tuple[float, float]:
+        """Return (earliest finish time, latest send time) of the calls that received this reply, as Unix times.
+
+        To allow for clock error, the finish time is moved slightly later and the send time slightly earlier.
+        """
+        recording, rows = self._recording, self.rows(reply)
+        first, last = min(map(recording.done.__getitem__, rows)), max(map(recording.sent.__getitem__, rows))
+        return recording.origin + first + CLOCK_SLACK, recording.origin + last - CLOCK_SLACK
+
+
+def _find_defects(
+    replies: Sequence[Reply], times: _CallTimes, expected: ExpectedServices, lag: float
+) -> Iterator[tuple[Reply, list[Defect]]]:
+    """Check the replies, and yield each with its list of defects."""
+    lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
+    retired: set[str] = set()
+    purged: set[str] = set()
+    keys: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
+    for reply in replies:
+        try:
+            content = decode_reply(reply.method, reply.data)
+        except WarrenError:
+            yield reply, [Defect("cannot be decoded", f"returned {many(len(reply.data), 'byte')} that do not decode")]
+            continue
+        if reply.method in LISTS:
+            items = getattr(content, f"{LISTS[reply.method]}s")
+            defects = list(_list_defects(reply.method, items, expected, lag + CLOCK_SLACK))
+            listed = {keys.setdefault(key, key) for key in (_key(reply.method, item) for item in items)}
+            for item in (one for one in items if not must_stay(one)):
+                (retired if is_revivable(item) else purged).add(_key(reply.method, item))
+            lists.setdefault((reply.method, reply.request), []).append((reply, defects, listed))
+        elif reply.method in ("GetService", "UpdateService"):
+            yield reply, list(_single_defects(reply, content.service, expected, lag + CLOCK_SLACK))
+    for (method, _request), versions in lists.items():
+        spans: dict[str, tuple[float, float]] = {}
+        if math.isfinite(lag) and len(versions) > 1:
+            everywhere = set.intersection(*(listed for _reply, _found, listed in versions))
+            for reply, _found, listed in versions:
+                first, last = times.span(reply)
+                for key in listed - everywhere - purged:
+                    since, until = spans.get(key, (first, last))
+                    spans[key] = min(since, first), max(until, last)
+        noun = LISTS[method]
+        for reply, defects, listed in versions:
+            for key, (since, until) in spans.items():
+                if since < until and key not in listed:
+                    detail = f"returned {many(len(listed), noun)} without {key.partition(' ')[0]}"
+                    detail += ", which it listed before and after"
+                    defects.append(Defect(f"lacks a {noun}", detail, since, until, key if key in retired else ""))
+            yield reply, defects
+
+
+def _key(method: str, item: t.Any) -> str:
+    """Return a key that identifies a listed item and is never reused.
+
+    A node's key includes its creation time, because a node can register again under the same id.
+    """
+    if method == "ListNodes":
+        return f"{item.id} {item.created_at.seconds}.{item.created_at.nanos}"
+    return str(item.id)
+
+
+def _list_defects(method: str, items: Sequence[t.Any], expected: ExpectedServices, lag: float) -> Iterator[Defect]:
+    noun, ids = LISTS[method], Counter(item.id for item in items)
+    for item_id, count in ids.items():
+        if count > 1:
+            yield Defect(f"repeats a {noun}", f"returned {noun} {item_id} {count} times")
+    if method == "ListContainers":
+        for item in items:
+            known = expected.services.get(item.service_id)
+            if known is not None:
+                given = {"service_name": known.name} | {key: known.fields[key] for key in {"image"} & set(known.fields)}
+                yield from _field_defects(f"container {item.id}", item, given, expected)
+    elif method == "ListServices":
+        for known in expected.services.values():
+            if known.id not in ids:
+                detail = f"returned {many(len(items), 'service')} without {known.name}, which was acknowledged"
+                yield Defect("lacks a service", detail, known.acknowledged + lag, known.delete_sent - CLOCK_SLACK)
+        for item in items:
+            known = expected.services.get(item.id) or expected.by_name.get(item.name)
+            if known is not None:
+                yield from _service_defects(item, known, expected, lag)
+
+
+def _single_defects(reply: Reply, item: ServiceRecord, expected: ExpectedServices, lag: float) -> Iterator[Defect]:
+    request = message(METHODS[reply.method].request).FromString(reply.request)
+    field = "id" if request.id else "name"
+    requested, got = getattr(request, field), getattr(item, field)
+    if got != requested:
+        yield Defect("returns another service", f"returned {got or 'no service'} when asked for {requested}")
+    elif known := expected.services.get(item.id) or expected.by_name.get(item.name):
+        yield from _service_defects(item, known, expected, lag)
+
+
+def _service_defects(item: ServiceRecord, known: Service, expected: ExpectedServices, lag: float) -> Iterator[Defect]:
+    if item.id != known.id:
+        if not known.resent:
+            yield Defect("has a wrong id", f"returned {known.name} with id {item.id!r}, not {known.id!r}")
+        return
+    if known.deleted < math.inf:
+        yield Defect("has a deleted service", f"returned {known.name}, which was deleted", known.deleted + lag)
+    yield from _field_defects(known.name, item, {"name": known.name, **known.fields}, expected)
+
+
+def _field_defects(what: str, item: t.Any, given: dict[str, object], expected: ExpectedServices) -> Iterator[Defect]:
+    for field, value in given.items():
+        got = sorted(item.env) if field == "env" else getattr(item, field)
+        if got != value:
+            before = expected.updates_began - CLOCK_SLACK if field in EDITABLE else math.inf
+            yield Defect(
+                f"has a wrong {field} field", f"returned {what} with {field} {got!r}, not {value!r}", before=before
+            )

@@ -1,0 +1,154 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Record the ids of a run's containers in the journal, because a container can outlive Warren's record of it."""
+
+from __future__ import annotations
+
+import os
+import time
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id, run_id_of_failing
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from ansible_collections.warren.load.plugins.module_utils.engine.journal import Journal
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord
+
+EVENT = "containers"
+RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py
+MOVED = "moved"  # the journal event for containers whose record names another node than before
+# The cleanup playbook keeps its journal in this folder. It lists containers that appeared after a run was killed.
+CLEANUP = "cleanup"
+
+
+class ServiceRow(t.TypedDict, total=False):
+    """The history of one service and its containers, according to the journal.
+
+    See service_histories() for the fields.
+    """
+
+    id: str
+    sent: float | None
+    replicas: int | None
+    deleted: float | None
+    ids: list[str]
+    running: list[tuple[float, int]]
+    probe: bool
+    failing: bool
+    rollouts: list[list[t.Any]]
+    retired: list[str]
+
+
+class Journaling(t.Protocol):
+    """The part of a Reporter that this file uses. Importing Reporter would send the load engine to every worker."""
+
+    phase: str
+    journal: Journal
+
+
+class ContainerRecorder:
+    """Records each of the run's container ids in a journal, the first time that a poll returns the container.
+
+    ``into`` is the journal to write to. The default is the phase's own journal.
+    """
+
+    def __init__(self, reporter: Journaling, into: journal.Journal | None = None) -> None:
+        self._phase = reporter.phase
+        self._journal = into or reporter.journal
+        self._known = {each for row in service_histories(journal.read(self._journal.path)) for each in row["ids"]}
+
+    def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
+        """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""
+        new: dict[str, list[str]] = {}
+        placed: dict[str, list[str]] = {}
+        for one in records:
+            if one.id not in self._known:
+                self._known.add(one.id)
+                new.setdefault(one.service_id, []).append(one.id)
+                placed.setdefault(one.node_id, []).append(one.id)
+        if new:
+            when = round(time.time(), 3) if at is None else at
+            self._journal.write(self._phase, {"event": EVENT, "of": new, "on": placed, "at": when})
+
+
+def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
+    """Return the history of each service that had containers, built from a run's journal events.
+
+    Each row has the service's ``id``, its ``replicas`` and its container ``ids``. ``sent`` is when the create request
+    was sent, and ``deleted`` is when the service was deleted. ``running`` has a (time, count) pair for each change in
+    the number of running containers. ``probe`` is true for a probe service, and ``failing`` for a service that is
+    expected to fail.
+
+    For a resized or updated service, ``rollouts`` lists [start time, convergence time, replicas] for each rollout, and
+    ``retired`` lists any containers that the rollouts stopped. Times are Unix times, or None if unknown.
+    """
+    sent: dict[str, ServiceRow] = {}  # the services whose create was sent, by name
+    rows: dict[str, ServiceRow] = {}
+    for event in events:
+        name, kind, when = str(event.get("service", "")), event.get("event"), event.get("t")
+        if kind == "create" and name:
+            sent.setdefault(name, {"sent": when, "replicas": event.get("replicas")})
+            if run_id_of_failing(name):
+                sent[name]["failing"] = True
+        elif event.get("id") and name in sent:
+            _row(rows, str(event["id"])).update(sent[name])
+        elif kind == "probed" and event.get("id"):
+            _row(rows, str(event["id"]))["probe"] = True
+        elif kind == "delete":
+            for service_id in event.get("ids") or []:
+                row = _row(rows, str(service_id))
+                row["deleted"] = row["deleted"] or when
+        elif kind == EVENT:
+            for service_id, ids in (event.get("of") or {}).items():
+                _row(rows, str(service_id))["ids"] += [str(each) for each in ids]
+        elif kind == "rollout":
+            for service_id, replicas in event["replicas"].items():
+                _row(rows, str(service_id)).setdefault("rollouts", []).append([when, None, replicas])
+        elif kind == "rolled-out":
+            for service_id in event["converged"]:
+                for rollout in _row(rows, str(service_id)).get("rollouts", [])[-1:]:
+                    rollout[1] = when
+        elif kind == "retired":
+            for service_id, ids in event["of"].items():
+                _row(rows, str(service_id)).setdefault("retired", []).extend(ids)
+        elif kind == RECORDS:
+            for service_id, count in (event.get("of") or {}).items():
+                _row(rows, str(service_id))["running"].append((event["at"], count))
+    # Remove duplicate ids: two concurrent phases may both have journaled the same container.
+    return [{**row, "ids": list(dict.fromkeys(row["ids"]))} for row in rows.values() if row["ids"]]
+
+
+def nodes_of(events: Iterable[dict[str, t.Any]]) -> dict[str, str]:
+    """Return the node on which each container was last seen, by container id."""
+    found: dict[str, str] = {}
+    for event in events:
+        if event.get("event") == EVENT:
+            found |= {one: node for node, ids in (event.get("on") or {}).items() for one in ids}
+        elif event.get("event") == MOVED:
+            found |= event.get("to") or {}
+    return found
+
+
+def ids_by_run(runs_dir: str) -> dict[str, list[str]]:
+    """Return the container ids of every run that has a journal under ``runs_dir``, by run id."""
+    names = sorted(filter(is_run_id, os.listdir(runs_dir))) if os.path.isdir(runs_dir) else []
+    names.append(CLEANUP)
+    found = {name: service_histories(journal.read(os.path.join(runs_dir, name, "journal.jsonl"))) for name in names}
+    return {name: [each for row in rows for each in row["ids"]] for name, rows in found.items() if rows}
+
+
+def _row(rows: dict[str, ServiceRow], service_id: str) -> ServiceRow:
+    return rows.setdefault(
+        service_id, {"id": service_id, "sent": None, "replicas": None, "deleted": None, "ids": [], "running": []}
+    )
+
+
+# Deprecated aliases
+Roll = ContainerRecorder
+of_run = service_histories
+of_runs = ids_by_run

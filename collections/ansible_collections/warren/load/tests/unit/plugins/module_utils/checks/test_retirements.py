@@ -1,0 +1,82 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which containers must stop, and by when."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.checks.excuses import History
+from ansible_collections.warren.load.plugins.module_utils.checks.retirements import retired
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
+
+RUNNING = [
+    {"t": 1, "event": "create", "service": "a", "replicas": 1},
+    {"t": 1, "event": "created", "service": "a", "id": "a"},
+    {"t": 2, "at": 2, "event": "containers", "of": {"a": ["c"]}, "on": {"w": ["c"]}},
+]
+
+
+def ended(at):
+    return {"t": at, "at": at, "event": "records", "of": {"a": 0}, "ended": ["c"]}
+
+
+def fault(since, back):
+    return {"t": 999, "event": "back", "since": since, "at": {"w": back}}
+
+
+def deleted(at):
+    return {"t": at, "event": "delete", "ids": ["a"]}
+
+
+def due(events, active=(), ready=("w",), listed=("a",)):
+    return retired(History([*RUNNING, *events]), active, ready, listed, 30).get("c", {}).get("due")
+
+
+@pytest.mark.parametrize(
+    ("events", "expected"),
+    [
+        ([], None),
+        ([ended(100)], 130),
+        ([ended(100), ended(110)], 140),
+        ([ended(100), fault(60, 150)], 180),
+        ([ended(100), fault(120, 150)], 180),
+        ([ended(100), fault(60, 150), fault(170, 200)], 230),
+        ([ended(100), fault(10, 50), fault(140, 200)], 130),
+        ([ended(100), fault(60, None)], None),
+        ([ended(100), {"t": 9, "phase": "capacity", "event": "excused", "since": 90, "until": 200}], 230),
+        ([ended(100), deleted(200)], 130),
+        ([ended(100), deleted(120)], None),
+        ([deleted(90), ended(100)], None),
+    ],
+)
+def test_a_worker_gets_the_timeout_from_when_it_could_know(events, expected):
+    assert due(events) == expected
+
+
+@pytest.mark.parametrize(("faults", "until"), [([fault(60, 150)], 60), ([fault(10, 50), fault(120, 150)], 100)])
+def test_a_container_is_wanted_until_the_fault_that_retires_it(faults, until):
+    assert retired(History([*RUNNING, ended(100), *faults]), (), ["w"], ["a"], 30)["c"]["wanted_until"] == until
+
+
+@pytest.mark.parametrize("at_the_end", [{"active": ["c"]}, {"ready": []}, {"listed": []}])
+def test_nothing_is_due_for_a_revived_record_a_lost_worker_or_a_service_that_a_user_deleted(at_the_end):
+    assert due([ended(100)], **at_the_end) is None
+
+
+@pytest.mark.parametrize("timeout", [0.0, 0.2])
+def test_nothing_is_deleted_before_the_workers_have_had_their_time(cluster, run_phase, monkeypatch, timeout):
+    monkeypatch.setattr("ansible_collections.warren.load.plugins.module_utils.checks.final_checks.CLOCK_MARGIN", 0.01)
+    run_phase(create, create.Options(RUN_ID, 1, 1, "one"))
+    (service,) = cluster.services.values()
+    old = cluster.add_container(service)
+    run_phase(cleanup, cleanup.Options(RUN_ID, claim_only=True))  # the run sees the container
+    del cluster.containers[old.id]
+    ran = run_phase(cleanup, cleanup.Options(RUN_ID, claim_only=True, _stop_timeout=timeout))
+    found = ran.reporter.returned.get("_retired", {})
+    assert list(found) == [old.id] * bool(timeout)
+    assert all(one["since"] + timeout == one["due"] <= time.time() for one in found.values())
