@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import json
 import os
-import shlex
-import shutil
-import sys
 from collections.abc import Mapping
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.masking import masked
+import yaml
+from ansible import constants, context
+from ansible.parsing.splitter import parse_kv
 
+from .shell import Command
 from .wording import display_path
 
 # Maps the keys of Ansible's parsed arguments to the corresponding command-line flags.
@@ -37,6 +37,13 @@ _OPTIONS = {
     **{f"{name}_extra_args": f"--{name}-extra-args" for name in ("ssh", "scp", "sftp")},
     "ssh_common_args": "--ssh-common-args",
 }
+# The options that Ansible fills in from its configuration.
+_DEFAULTS = {
+    "connection": "DEFAULT_TRANSPORT",
+    **{
+        key: f"DEFAULT_{key.upper()}" for key in ("forks", "become", "become_method", "remote_user", "private_key_file")
+    },
+}
 _PROMPTS = {"ask_vault_pass": "--ask-vault-pass", "ask_pass": "--ask-pass", "become_ask_pass": "--ask-become-pass"}
 
 
@@ -56,17 +63,38 @@ def prompts_of(options: Mapping[str, object]) -> list[str]:
     return [flag for key, flag in _PROMPTS.items() if options.get(key)]
 
 
+def typed() -> Command:
+    """Return the command that started this playbook."""
+    options = dict(context.CLIARGS)
+    inventory = list(options.get("inventory") or ())
+    if inventory == constants.DEFAULT_HOST_LIST and "ANSIBLE_INVENTORY" not in os.environ:
+        inventory = []
+    variables: dict[str, object] = {}
+    for given in options.get("extra_vars") or ():
+        variables |= _variables(given)
+    defaults = {key: getattr(constants, name, None) for key, name in _DEFAULTS.items()}
+    others = options.keys() - {"inventory", "extra_vars", "verbosity"}
+    chosen = {key: options[key] for key in others if options[key] != defaults.get(key)}
+    return Command(
+        [display_path(Path(playbook)) for playbook in options.get("args") or ()],
+        [display_path(Path(source)) for source in inventory],
+        variables,
+        [*options_of(chosen), *prompts_of(chosen)],
+    )
+
+
+def _variables(given: str) -> dict[str, object]:
+    """Parse the argument of -e as Ansible does, but read no file and decrypt nothing."""
+    if given.startswith("@"):
+        return {given: None}
+    if not given.startswith("{"):
+        return {str(name): str(value) for name, value in parse_kv(given).items()}
+    try:
+        return dict(json.loads(json.dumps(yaml.safe_load(given), default=str)))
+    except yaml.YAMLError:  # it has a tag, such as !vault
+        return {}
+
+
 def with_settings(**settings: object) -> str:
-    """Return the command that started this playbook, with more settings, which override earlier ones."""
-    program, *words = sys.argv
-    if os.path.basename(program) != "ansible-playbook":  # as with `python -m ansible playbook`
-        program, words = "ansible-playbook", words[1:] if words[:1] == ["playbook"] else words
-    elif shutil.which("ansible-playbook") == program:
-        program = "ansible-playbook"
-    else:
-        program = display_path(Path(program))
-    for name, value in settings.items():
-        # A setting's long name wins over its short one, wherever it stands.
-        typed = f"warren_load_{name}" if any(f"warren_load_{name}" in word for word in words) else name
-        words += ["-e", json.dumps({typed: value}) if " " in str(value) else f"{typed}={value}"]
-    return masked(shlex.join(["sudo"] * ("SUDO_USER" in os.environ) + [program, *words]))
+    """Return the line that repeats this playbook with more settings, which override earlier ones."""
+    return typed().setting(**settings).text()

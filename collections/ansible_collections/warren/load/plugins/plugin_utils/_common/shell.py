@@ -1,0 +1,175 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Format the commands that we print, so that they work in the caller's shell. PRIVATE to the collection.
+
+Print a command last on its line, without a full stop. To build a Command, see `command_line.typed` for the present
+playbook, and `settings/follow_up.py` for another playbook on the same cluster.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import re
+import shlex
+import shutil
+import stat
+import sys
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret, masked
+
+from .paths import COLLECTION, caller_folder
+from .wording import display_path
+
+INHERITED = "_WARREN_LOAD_SHELL"  # the environment variable that describes the caller's shell to a child playbook
+# Matches SUDO_COMMAND after `sudo -i`, `sudo -s` or `sudo su`, but not if the shell got a command or a script.
+_INTERACTIVE = re.compile(r"(\S*/)?((ba|da|a|z|k|c|tc|fi)?sh( -[il]+| --\w+)*|su( -[lmp]?| root)*|(tmux|screen)( .*)?)")
+_PLAIN_VALUE = re.compile(r"[\w./:@+,~%-]*(\{arch\}[\w./:@+,~%-]*)*")  # Ansible's name=value leaves these unchanged
+_SEARCH_PATH = "ANSIBLE_COLLECTIONS_PATH"
+
+
+@dataclasses.dataclass(frozen=True)
+class Shell:
+    """The shell from which the user started this playbook."""
+
+    root: bool = False  # whether the shell itself belongs to root
+    sudo: bool = False  # whether the user put sudo before this playbook
+    programs: str = ""  # the folder of Ansible's programs
+    on_path: bool = True  # whether the shell finds those programs by name
+    environment: Mapping[str, str] = dataclasses.field(default_factory=dict)  # the variables that Ansible needed
+
+
+@dataclasses.dataclass(frozen=True)
+class Command:
+    """A call of ansible-playbook. A variable named ``@FILE`` stands for a file of variables."""
+
+    playbooks: Sequence[str]
+    inventory: Sequence[str] = ()
+    variables: Mapping[str, object] = dataclasses.field(default_factory=dict)
+    options: Sequence[str] = ()
+
+    def setting(self, **variables: object) -> Command:
+        """Return this command with more variables, which override earlier ones."""
+        # A setting's long name wins over its short one, wherever it stands.
+        added = {
+            long if (long := f"warren_load_{name}") in self.variables else name: value
+            for name, value in variables.items()
+        }
+        kept = {name: value for name, value in self.variables.items() if name not in added}
+        return dataclasses.replace(self, variables=kept | added)
+
+    def text(self, *, sudo: bool | None = None, user: str = "") -> str:
+        """Return the line to paste. For ``sudo`` and ``user``, see `ansible`."""
+        words = [word for source in self.inventory for word in ("-i", source)] + [*self.playbooks]
+        words += [option for option in self.options if not _holds_secret(option)]
+        for name, value in self.variables.items():
+            words += variable(name, value)
+        return ansible("playbook", *words, sudo=sudo, user=user)
+
+
+def playbook(name: str) -> str:
+    """Return how to name one of our playbooks, such as ``cluster-down``, from the caller's folder."""
+    file, full_name = Path("playbooks", f"{name}.yml"), f"warren.load.{name.replace('-', '_')}"
+    try:  # the user may have an unrelated playbook of that name
+        return str(file) if full_name in file.read_text("utf-8", "replace").split() else full_name
+    except OSError:
+        return full_name
+
+
+def starter_file(path: str) -> str:
+    """Return the path of an example or inventory: the caller's copy, or else the collection's."""
+    return path if os.path.exists(path) else display_path(Path(COLLECTION, "starter", path))
+
+
+def variable(name: str, value: object) -> list[str]:
+    """Return the arguments that set a variable, or none if they would reveal a secret."""
+    if name.startswith("@"):
+        return ["-e", name]
+    plain = isinstance(value, (str, int, float)) and _PLAIN_VALUE.fullmatch(str(value))
+    word = f"{name}={value}" if plain else json.dumps({name: value}, ensure_ascii=False)
+    return [] if is_secret(name) or _holds_secret(word) else ["-e", word]
+
+
+def ansible(tool: str, *words: str, sudo: bool | None = None, user: str = "") -> str:
+    """Return a call of ``ansible-TOOL``, by default for the account that runs this playbook.
+
+    With ``sudo=True`` it runs as root, with ``sudo=False`` as the owner of the shell, and with ``user`` as that user.
+    """
+    caller, name = shell(), f"ansible-{tool}"
+    prefix, environment = _sudo(caller, sudo, user), dict(caller.environment)
+    if caller.programs and (prefix or not caller.on_path):  # sudo has a PATH of its own
+        name = executable(os.path.join(caller.programs, name))
+    collections = Path(COLLECTION).parents[2]
+    if prefix and not caller.sudo and collections.is_relative_to(os.path.expanduser("~/.ansible")):
+        environment.setdefault(_SEARCH_PATH, str(collections))  # the other account has another home
+    return " ".join([*prefix, *(f"{key}={quote(value)}" for key, value in environment.items()), join(name, *words)])
+
+
+def program(*words: str, sudo: bool | None = None) -> str:
+    """Return a call of another program on this machine. For ``sudo``, see `ansible`."""
+    return " ".join([*_sudo(shell(), sudo), join(*words)])
+
+
+def executable(path: str) -> str:
+    """Return the shortest word that makes the shell run this very file."""
+    shown = display_path(Path(path))
+    return shown if os.sep in shown and "=" not in shown else path
+
+
+def join(*words: str) -> str:
+    return " ".join(map(quote, words))
+
+
+def quote(word: str) -> str:
+    quoted = shlex.quote(str(word))
+    return f"'{word}'" if quoted.startswith("=") else quoted  # zsh replaces =name with the path of a program
+
+
+def shell() -> Shell:
+    if inherited := os.environ.get(INHERITED):
+        return Shell(**json.loads(inherited))
+    root = os.geteuid() == 0
+    sudo = root and os.environ.get("SUDO_USER", "root") != "root"
+    sudo = sudo and not _INTERACTIVE.fullmatch(os.environ.get("SUDO_COMMAND", ""))
+    # `make` adds .venv to PATH, and saves the original.
+    found = shutil.which("ansible-playbook", path=os.environ.get("CALLERS_PATH"))
+    folders = (os.path.dirname(os.path.abspath(one)) for one in (sys.argv[0], sys.executable, found) if one)
+    programs = next((one for one in folders if os.path.isfile(f"{one}/ansible-playbook")), "")
+    on_path = not sudo and _same_file(found or "", f"{programs}/ansible-playbook")
+    return Shell(root and not sudo, sudo, programs, on_path, _environment())
+
+
+def for_child() -> dict[str, str]:
+    """Return the environment variables that make a child playbook print commands for our caller's shell."""
+    return {INHERITED: json.dumps(dataclasses.asdict(shell()))}
+
+
+def _sudo(caller: Shell, sudo: bool | None, user: str = "") -> list[str]:
+    if user:
+        return ["sudo", "-H", "-u", quote(user)]
+    return ["sudo"] if (caller.sudo if sudo is None else sudo) and not caller.root else []
+
+
+def _environment() -> dict[str, str]:
+    """Return the variables to repeat, because sudo drops them, or because they were set for one command only."""
+    names = ("ANSIBLE_CONFIG", _SEARCH_PATH, "ANSIBLE_VAULT_PASSWORD_FILE")
+    found = {name: os.environ[name] for name in names if os.environ.get(name)}
+    # Ansible finds the ansible.cfg of the current folder by itself, unless everybody can write there.
+    if _same_file(found.get(names[0], ""), "ansible.cfg") and not os.stat(caller_folder()).st_mode & stat.S_IWOTH:
+        del found[names[0]]
+    return found
+
+
+def _same_file(one: str, other: str) -> bool:
+    try:
+        return os.path.samefile(one, other)
+    except OSError:
+        return False
+
+
+def _holds_secret(word: str) -> bool:
+    return REMOVED in masked(word)
