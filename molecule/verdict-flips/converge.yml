@@ -59,7 +59,9 @@
         endings: >-
           {%- set told = {} -%}
           {%- for run in verdict_flips_short.results + verdict_flips_ended.results -%}
-          {%- set said = run.stdout.partition('Verdict:')[2].partition('PLAY RECAP')[0].split() | join(' ') -%}
+          {#- An invalid verdict only counts the objectives. The problems at the top of the summary name them. -#}
+          {%- set start = 'Load Test Results' if 'verdict: invalid' in run.stdout else 'Verdict:' -%}
+          {%- set said = run.stdout.partition(start)[2].partition('Test Configuration:')[0].partition('PLAY RECAP')[0].split() | join(' ') -%}
           {%- set _ = told.update({(run.item if run.item is defined else run.run.item).defect: {'rc': run.rc, 'said': said}}) -%}
           {%- endfor -%}
           {{ told }}

@@ -16,6 +16,7 @@ verdict_flips_long:
   warren_load_latency_rate: 10
   load_shortest_trend: 90  # the simulator has no collector whose saw-tooth takes longer
 # defect: what is seeded; missed: the objectives that are missed with it, and no others; with: what differs from the settings above.
+# cause: what the verdict says in place of an objective's label.
 verdict_flips:
   - {defect: "", port: 21600, missed: [], long: true}
   - {defect: leak=1, port: 21700, missed: [memory-bounded], long: true}
@@ -29,11 +30,12 @@ verdict_flips:
       - reads-during-create-p99
       - reads-during-delete-p50
       - reads-during-delete-p99
-  - {defect: lost-delete=1, port: 21800, missed: [no-leftover, writes-applied]}
+  - {defect: lost-delete=1, port: 21800, missed: [no-leftover, writes-applied], cause: deletes without effect}
   # Warren's workers know one manager, the one that died. Without them, no probe service is placed.
   - defect: crash=15
     port: 21800
     missed: [containers-running, containers-stable, process-stability, scheduler-latency]
+    cause: crashed during the run
     with: {warren_load_managers: 3, warren_load_await_deadline: 15}
   # Every 5 s: with the fast clock it would stand still for ever.
   - defect: freeze=1500

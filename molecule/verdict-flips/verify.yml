@@ -24,7 +24,7 @@
         missed: "{{ rows | selectattr('level', 'in', ['missed', 'critical']) | map(attribute='id') | sort }}"
         failed: "{{ rows | selectattr('verdict', 'equalto', 'fail') | map(attribute='id') | sort }}"
         labels: "{{ rows | selectattr('id', 'in', item.missed) | map(attribute='label') }}"
-        named: "{{ labels | select('in', endings[item.defect].said) }}"
+        named: "{{ ([item.cause] if item.cause is defined else labels) | select('in', endings[item.defect].said) }}"
       loop: "{{ verdict_flips }}"
       loop_control: {label: "{{ item.defect or 'healthy' }}"}
 

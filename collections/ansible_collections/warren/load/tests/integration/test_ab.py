@@ -178,5 +178,8 @@ def test_a_program_that_does_not_start_fails_the_comparison(place, tmp_path):
     place.variables["warren_load_clock_factor"] = 1
     play = place.start("ab", base_binary=os.environ["WARREN_BINARY"], new_binary=str(broken), runs=3)
     assert play.wait() == 2
-    assert "crashed at start-up in 2 of 2 new runs" in read(place, "latest-ab/summary.json")["summary"]
+    summary = read(place, "latest-ab/summary.json")["summary"]
+    assert summary.startswith("2 of 2 new runs ended with an error: ")
+    assert "is not a Warren program" in summary  # it fails on --help, before any start
+    assert summary.endswith("The series stopped after 2 errors in a row.")
     place.wait_until_gone()

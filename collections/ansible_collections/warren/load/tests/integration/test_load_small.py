@@ -208,7 +208,7 @@ def test_a_cluster_that_does_not_come_up(sandbox: Sandbox) -> None:
     results = json.loads((latest / "results.json").read_text(encoding="utf-8"))
     assert results["judgement"]["verdict"] == "error"
     assert [finding["sentence"] for finding in results["findings"]] == [f"The phase bring-up failed: {sentence}"]
-    assert set(results["measurements"]) <= {"defects", "manager_starts"}
+    assert set(results["measurements"]) == {"defects"}
     assert [(phase["name"], phase["error"]) for phase in results["run"]["phases"] if phase["status"] == "failed"] == [
         ("bring-up", sentence)
     ]

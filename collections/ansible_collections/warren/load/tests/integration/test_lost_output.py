@@ -24,7 +24,7 @@ PLAYBOOK = """
         run: {id: only}
         results_dir: "{{ playbook_dir }}/results"
         findings: ["{{ 'word ' * 4000 }}"]
-    - ansible.builtin.wait_for: {timeout: 4}
+    - ansible.builtin.wait_for: {timeout: 11}
     - warren.load.state_folder: {path: "{{ playbook_dir }}/ended"}
     - ansible.builtin.fail:
       when: red

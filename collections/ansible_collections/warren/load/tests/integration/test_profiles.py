@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
 import re
@@ -39,7 +40,11 @@ CLUSTER = "manager-1"  # a listed cluster has the name of its first manager
 @pytest.fixture
 def listed(sandbox: Sandbox, tmp_path: Path) -> Iterator[tuple[Path, RecordedProfiles]]:
     """A simulated cluster as an inventory lists one that is already there, whose profiles are recorded ones of Go."""
-    with World(simulator(Dialect.TASKS), managers=1) as world, RecordedProfiles() as listener:
+    # With "warren" in its name, the simulator would count as the manager, and this process as its wrapper.
+    script = tmp_path / "api.py"
+    script.write_text("import runpy\nrunpy.run_module('warren_simulator', run_name='__main__')\n", encoding="utf-8")
+    program = dataclasses.replace(simulator(Dialect.TASKS), argv=(sys.executable, str(script)))
+    with World(program, managers=1) as world, RecordedProfiles() as listener:
         here = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
         addresses = {
             "warren_load_api_address": world.first.api_address,

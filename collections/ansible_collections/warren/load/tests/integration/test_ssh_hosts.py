@@ -126,10 +126,11 @@ def test_real_containers_are_watched_and_removed_as_root(ssh_hosts: SshHosts) ->
     assert told["died"] >= 4
     ctr = "ctr --namespace warren containers list --quiet"
     there = set(ssh_hosts.run("worker-1", ctr).split())
-    # A record that came and went between two phases is in no journal. Its container is an orphan.
+    assert told["left"] == told["left_stopped"] == len(there)
+    # A record that came and went between two polls is in no journal, so cleanup.yml takes its container for an orphan.
     journal = (ssh_hosts.folder / "results/latest/samples/journal.jsonl").read_text()
     left = {one for one in there if one in journal}
-    assert told["left"] == told["left_stopped"] == len(left) >= 4
+    assert len(left) >= 4
 
     assert (
         ssh_hosts.run("worker-1", f"ctr --namespace warren run --detach --null-io {container_worlds.IMAGE} one") == ""
