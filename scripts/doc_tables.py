@@ -92,37 +92,52 @@ def limit(row: dict[str, t.Any], level: str) -> str:
     return "; ".join([words(value), *others])
 
 
-def _judged(*, advisory: bool = False) -> list[tuple[list[str], list[str]]]:
-    """For each objective, in the order of objectives.yml, its scenarios (empty: all) and its cells."""
-    found = []
-    for row in yaml.safe_load((ROLES / "load/files/objectives.yml").read_text(encoding="utf-8")):
-        if row.get("advisory", False) != advisory:
-            continue
-        limits = [limit(row, level) for level in ("target", "acceptable", "critical")]
-        found.append((row.get("scenarios") or [], [f"`{row['id']}`", row["statistic"], *limits]))
-    return found
+def built_in(*, advisory: bool = False) -> list[dict[str, t.Any]]:
+    rows = yaml.safe_load((ROLES / "load/files/objectives.yml").read_text(encoding="utf-8"))
+    return [row for row in rows if row.get("advisory", False) == advisory]
+
+
+def objective_table(rows: list[dict[str, t.Any]]) -> str:
+    """A table of objectives, without the columns that would say nothing about any of them."""
+    columns = {
+        "id": [f"`{row['id']}`" for row in rows],
+        "label": [row["label"] for row in rows],
+        "meaning": [plain(row["sentence"]) for row in rows],
+        "statistic": [row["statistic"] for row in rows],
+        **{level: [limit(row, level) for row in rows] for level in ("target", "acceptable", "critical")},
+    }
+    shown = {name: cells for name, cells in columns.items() if set(cells) - {"", "count"}}
+    return table(list(shown), [list(cells) for cells in zip(*shown.values(), strict=True)])
+
+
+def _by_kind(rows: list[dict[str, t.Any]]) -> str:
+    """One table of the objectives with limits, and one of those that demand an exact count."""
+    limited = objective_table([row for row in rows if row["direction"] != "equal"])
+    exact = objective_table([row for row in rows if row["direction"] == "equal"])
+    return f"{limited}\n\nThe *exact* objectives are counts that allow no deviation:\n\n{exact}"
+
+
+def _of_load_tests(row: dict[str, t.Any]) -> bool:
+    return "load" in (row.get("scenarios") or ["load"])
 
 
 def objectives() -> str:
     """A row for each objective of the load test."""
-    rows = [cells for scenarios, cells in _judged() if not scenarios or "load" in scenarios]
-    return table(["objective", "statistic", "target", "acceptable", "critical"], rows)
+    return _by_kind([row for row in built_in() if _of_load_tests(row)])
 
 
 def advisory_objectives() -> str:
     """A row for each objective that counts only on request."""
-    rows = [cells[:3] for _scenarios, cells in _judged(advisory=True)]
-    return table(["objective", "statistic", "target"], rows)
+    return objective_table(built_in(advisory=True))
 
 
 def scenario_objectives() -> str:
-    """A row for each objective that only other scenarios have."""
-    rows = [
-        [cells[0], ", ".join(scenarios), *cells[1:]]
-        for scenarios, cells in _judged()
-        if scenarios and "load" not in scenarios
-    ]
-    return table(["objective", "scenario", "statistic", "target", "acceptable", "critical"], rows)
+    """The objectives that only other scenarios have, under the names of those scenarios."""
+    groups: dict[str, list[dict[str, t.Any]]] = {}
+    for row in built_in():
+        if not _of_load_tests(row):
+            groups.setdefault(" and ".join(row["scenarios"]), []).append(row)
+    return "\n\n".join(f"### {names}\n\n{objective_table(rows)}" for names, rows in groups.items())
 
 
 def _paths(path: str, shape: schema.Shape) -> t.Iterator[tuple[str, str, str]]:

@@ -59,6 +59,21 @@ def test_limits_are_written_with_their_direction_and_scales() -> None:
     assert doc_tables.limit(equal, "target") == "= `a.b`"
 
 
+def test_every_objective_is_listed_once_with_its_label_and_meaning() -> None:
+    page = (COLLECTION / "docs/objectives.md").read_text(encoding="utf-8")
+    for row in (*doc_tables.built_in(), *doc_tables.built_in(advisory=True)):
+        assert row["label"], row["id"]
+        assert re.fullmatch(r"(\S+ ){3,}\S+\.", row["sentence"]), row["id"]
+        assert page.count(f"| `{row['id']}` | {row['label']} | {row['sentence']} |") == 1, row["id"]
+
+
+@pytest.mark.parametrize(("page", "run"), [(README, "slow-scheduler"), (COLLECTION / "docs/verdicts.md", "passing")])
+def test_sample_output_is_what_a_run_prints(page: Path, run: str) -> None:
+    golden = COLLECTION / f"tests/unit/plugins/plugin_utils/golden/runs/{run}.txt"
+    (sample,) = re.findall(r"```text\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)
+    assert set(sample.splitlines()) <= set(golden.read_text(encoding="utf-8").splitlines())
+
+
 def test_the_readme_is_short_and_names_every_playbook_inventory_and_page() -> None:
     text = README.read_text(encoding="utf-8")
     assert len(text.splitlines()) <= 150

@@ -238,9 +238,9 @@ argument_specs:
       # Connection and folders
       warren_load_dialect:
         description: >-
-          Version of Warren's API, V(tasks) before v1.1 and V(containers) since. V(auto) detects it. The simulated
-          sandbox defaults to V(containers) with one manager at scale V(small), and otherwise to V(tasks). One of
-          V(auto), V(tasks), V(containers).
+          Version of Warren's API, V(tasks) as before v1.1 or V(containers) as in v1.6.0. V(auto) detects it. The
+          simulated sandbox defaults to V(containers) with one manager at scale V(small), and otherwise to V(tasks). One
+          of V(auto), V(tasks), V(containers).
         type: str
         default: auto
       warren_load_tls:

@@ -4,12 +4,12 @@
 # The other rows are the guide's "Key Metrics", and further checks that a trustworthy test needs.
 # To change, add or disable rows, put only the differences in your own file (warren_load_objectives_file): see docs/objectives.md.
 # The keys of a row are explained in plugins/module_utils/objectives/rows.py.
-# Reword `sentence` freely, but never `junit_name`: CI servers track test cases by it.
+# `label` and `sentence` also explain a row in docs/objectives.md. Reword `sentence` freely, but never `junit_name`: CI servers track test cases by it.
 
 - id: manager-memory
   label: Manager memory
   family: memory
-  sentence: The resident memory of every manager stays within its target through the whole run.
+  sentence: The resident memory of every manager stays within the limit.
   junit_name: The resident memory of every manager stays within its target through the whole run.
   source: "load testing guide, Performance Targets: Manager Memory; Test Scales: < 512 MB at large"
   statistic: max
@@ -29,7 +29,7 @@
 - id: worker-memory
   label: Worker memory
   family: memory
-  sentence: The resident memory of every worker, without its containers, stays within its target through the whole run.
+  sentence: The resident memory of every worker, without its containers, stays within the limit.
   junit_name: The resident memory of every worker, without its containers, stays within its target through the whole run.
   source: "load testing guide, Performance Targets: Worker Memory"
   statistic: max
@@ -538,7 +538,7 @@
   family: refusals
   folded: true
   if_missed: "Warren refused or never answered {value}"
-  sentence: Every RPC that the run or its hollow workers call works. Each read RPC is called at least three times.
+  sentence: Every RPC that the run or its hollow workers call works.
   junit_name: No RPC refuses a valid call.
   source: "an invariant of every run: a valid request gets an answer"
   statistic: count
@@ -616,7 +616,7 @@
   family: containers
   folded: true
   if_missed: "{value} kept running after being retired"
-  sentence: A container that Warren has retired stops on its worker.
+  sentence: A container that Warren no longer wants really stops on its worker.
   junit_name: A container that Warren has retired stops on its worker.
   source: "an invariant of every run; Warren's worker polls every 3 s, and kills a container 10 s after SIGTERM"
   statistic: count
@@ -835,7 +835,7 @@
   label: Polls unanswered
   family: calls
   if_missed: "No manager answered {value} of the polls"
-  sentence: While the load is held, at least one manager answers every poll.
+  sentence: While the load is held, some manager answers whenever the run checks the containers.
   junit_name: While the load is held, some manager always answers who looks.
   source: "load testing guide, Overview: Cluster stability - verify sustained operation under load"
   statistic: count

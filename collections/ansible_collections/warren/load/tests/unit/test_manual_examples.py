@@ -1,0 +1,119 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The manual's worked examples agree with the code, and the product accepts the commands that show known defects."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import changes, sizes
+from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_waits, raft_times, waste
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.tests.support.clouds import fake_warren
+from ansible_collections.warren.load.tests.support.documented import DOCS, REPOSITORY, adapted, commands
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
+from ansible_collections.warren.load.tests.support.runs import make_run
+
+BUSY = cpu_waits.Waits(" ".join(f"{second}:{400 * second}" for second in range(61)))
+
+
+def page(name):
+    return (DOCS / name).read_text(encoding="utf-8")
+
+
+def judged(objective, measurements):
+    """Judge one objective, beside one that passes."""
+    rows = [row for row in load_rows(built_in_objectives()) if row.id in (objective, "wrong-replies")]
+    return judge(measurements | {"replies": {"wrong": 0}}, {}, rows, scale="small")
+
+
+def median(value, low, high):
+    figure = {"value": value, "low": low, "high": high, "unit": "ms", "n": 1000}
+    return {"latency": {"started": 1, "ended": 59, "response_time": {"p50": figure}}}
+
+
+def on_a_busy_host(measurements):
+    return cpu_waits.with_starved_fractions(measurements, {"manager-1": BUSY}, busy=True)
+
+
+@pytest.mark.parametrize(("value", "green"), [(90, True), (110, False)])
+def test_an_inconclusive_run(value, green):
+    found = judged("api-latency-p50", median(value, 80, 120))
+    assert (found["verdict"], found["green"]) == ("inconclusive", green)
+
+
+@pytest.mark.parametrize(("value", "verdict"), [(150, "invalid"), (300, "fail")])
+def test_a_median_on_a_busy_host(value, verdict):
+    assert judged("api-latency-p50", on_a_busy_host(median(value, value - 1, value + 1)))["verdict"] == verdict
+
+
+def test_a_steady_wait_excuses_no_tail():
+    assert BUSY.tail_wait_fraction((1, 59), [{"start": 20, "end": 21}]) == pytest.approx(0, abs=1e-9)
+
+
+def test_the_scheduler_on_a_busy_host():
+    waited = {
+        "scheduler": {"rows": [{"duration": 1.5}]},
+        "overall_scheduling_latency": {"p99": {"value": 12, "unit": "s"}},
+    }
+    found = on_a_busy_host({"await": waited, "latency": {"response_time": {"max": {"value": 1000}}}})
+    assert f"excuses {12 * found['await']['overall_scheduling_latency']['p99']['starved']:.1f} s" in page("trust.md")
+    assert judged("scheduler-latency", found)["verdict"] == "invalid"
+
+
+def test_creates_on_a_busy_host():
+    assert f"take 2 ms, the wait explains at most {2 * cpu_waits.READS_PER_CREATE} ms" in page("trust.md")
+
+
+@pytest.mark.parametrize("workers", [100, 1])
+def test_the_limit_for_a_sync(workers):
+    limit = raft_times.sync_limit_ms(600, workers, 600 // workers)
+    assert f"= {5000 / limit:.0f} | {limit:.1f} ms |" in page("trust.md")
+
+
+def test_a_burst_of_bytes_written():
+    usual = 100 * 50 * waste.KB
+    totals = {"cpu": [0] * 4, "commits": [0, 100, 200, 300], "written": [0, usual, 2 * usual, 2 * usual + (100 << 20)]}
+    counters = {name: " ".join(f"{5 + 5 * at}:{one}" for at, one in enumerate(each)) for name, each in totals.items()}
+    manager = {"name": "manager-1", "kind": "manager", "restarts": 0, "counters": counters, "disk": {"written": 110}}
+    (found,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": 5}}, {})
+    spare = waste.WRITTEN_SLACK >> 20
+    excess = found["used"]["value"] - found["allowed"]["value"] + spare
+    assert f"the excess of {excess:.0f} MB is more than the spare {spare} MB" in page("runs.md")
+
+
+def test_the_rounds_of_a_large_cluster():
+    rows = re.findall(r"^\| median of a (\w+) \| (.+) % \| (.+) \|$", page("compare.md"), re.MULTILINE)
+    assert rows
+    for call, percents, result in rows:
+        measure = Measure({"list": "api-latency-p50", "create": "create-p50"}[call], call, "ms")
+        new = [100 + float(one) for one in percents.split(", ")]
+        found = changes.compute_changes({measure: [100] * 3}, {measure: new}, 5, [measure], sizes.tolerance_factor)
+        assert found[0].verdict == (changes.UNKNOWN if result.startswith("undecided") else result.strip("`"))
+        assert sizes.is_close_call(found) == ("more rounds" in result)
+
+
+def test_each_known_defect_has_a_command_or_says_that_none_shows_it():
+    parts = page("known-defects.md").split("\n## ")
+    sections = {part.partition("\n")[0].lower().replace(" ", "-"): part for part in parts}
+    for defect in DEFECTS.values():
+        assert re.search(r"\n    sudo |No command shows", sections[defect.section]), defect.id
+
+
+@pytest.mark.parametrize("command", commands(DOCS / "known-defects.md", "warren_load_binary"), ids=lambda one: one[2])
+def test_the_settings_that_show_a_known_defect_are_valid(command, tmp_path):
+    big = tmp_path / "big.yml"
+    big.write_text(f"- {{replicas: 10, env: {{BIG: {'x' * 250_000}}}}}\n")
+    paths = {"bin/warren": fake_warren(tmp_path / "warren"), "examples": REPOSITORY / "examples", "big.yml": big}
+    given = dict(word.removeprefix("warren_load_").split("=", 1) for word in adapted(command, paths)[4::2])
+    scenario = Path(command[2]).stem
+    if scenario.startswith("load-"):
+        scenario, given["scale"] = scenario.split("-")
+    assert make_run(tmp_path, scenario, **given).settings["errors"] == []
