@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     other_than_timeouts,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, NODE_DOWN_WITHIN, SCHEDULER_TICK
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import EXCUSED
+from ansible_collections.warren.load.plugins.module_utils.checks.events import EXCUSED
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplySummary, merge_summaries
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge, limit_text
 from ansible_collections.warren.load.plugins.module_utils.phases import latency

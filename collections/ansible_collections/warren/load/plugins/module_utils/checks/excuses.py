@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.workload import
 from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import EVENT as CAME
 from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import MOVED, RECORDS
 
-from .expected_services import BACK, EDITED, EXCUSED, HIT, LOST, UNDELETED
+from .events import BACK, EDITED, EXCUSED, HIT, LOST, UNDELETED, intact
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -83,11 +83,8 @@ class History:
         self._hits: dict[str, list[tuple[Period, float]]] = defaultdict(list)  # with the time when the node was back
         self._overloads: list[Period] = []
         self._silences: dict[str, list[Period]] = defaultdict(list)
-        for event in events:
-            try:
-                self._apply(event)
-            except (AttributeError, KeyError, TypeError, ValueError):
-                continue  # skip a damaged event
+        for event in intact(events):
+            self._apply(event)
 
     def fault_period(self, container: Container) -> Period | None:
         """Return the period in which the container may end because of what happened to its node, if there is one."""
@@ -140,7 +137,7 @@ class History:
         kind, when = event["event"], float(event["t"])
         if kind == "create":
             self._creates[event["service"]] = event
-        elif kind in ("created", "found"):
+        elif kind in ("created", "found") and event["service"] in self._creates:
             name, create = event["service"], self._creates[event["service"]]
             self.services[event["id"]] = Service(
                 event["id"], name, int(create["replicas"]), create.get("mode") == GLOBAL, bool(run_id_of_failing(name))
@@ -154,7 +151,7 @@ class History:
             for service in filter(None, map(self.services.get, event["ids"])):
                 service.edited = min(service.edited, float(event["since"]))
         elif kind == HIT:
-            period = float(event["since"]), float(event["until"] or math.inf)
+            period = float(event["since"]), float(event.get("until") or math.inf)
             self._hits[event["node"]].append((period, float(event.get("back") or math.inf)))
         elif kind == BACK:
             for node, back in event["at"].items():
@@ -162,7 +159,7 @@ class History:
         elif kind == EXCUSED and event.get("phase") == "capacity":
             open_ended = self._overloads and self._overloads[-1][1] == math.inf
             since = self._overloads.pop()[0] if open_ended else float(event["since"])
-            self._overloads.append((since, float(event["until"] or math.inf)))
+            self._overloads.append((since, float(event.get("until") or math.inf)))
         elif kind == MOVED:
             self._apply_moves(event["to"], float(event["at"]))
         elif kind in (CAME, RECORDS):
@@ -172,7 +169,7 @@ class History:
 
     def _apply_poll(self, event: Mapping[str, t.Any]) -> None:
         at = float(event["at"])
-        node_of = {one: node for node, ids in event.get("on", {}).items() for one in ids}
+        node_of = {one: node for node, ids in (event.get("on") or {}).items() for one in ids}
         for service_id, seen in event["of"].items():
             if (service := self.services.get(service_id)) is None:
                 continue
@@ -182,7 +179,7 @@ class History:
             for one in (one for one in seen if one not in self.containers):
                 self.containers[one] = Container(one, service, node_of.get(one, ""), at)
                 service.containers.append(self.containers[one])
-        for container in filter(None, map(self.containers.get, event.get("ended", ()))):
+        for container in filter(None, map(self.containers.get, event.get("ended") or ())):
             container.ended = at if container.ended is None else min(at, container.ended)
             container.last_ended = max(at, container.last_ended or at)
 
@@ -204,6 +201,6 @@ class History:
                 self.services[service_id].rollouts.append((when, math.inf))
         elif kind == "rolled-out":
             for service in filter(None, map(self.services.get, event["converged"])):
-                service.rollouts[-1] = service.rollouts[-1][0], when
+                service.rollouts[-1:] = [(since, when) for since, _until in service.rollouts[-1:]]
         elif kind == "retired":
             self._retired.update(container for ids in event["of"].values() for container in ids)

@@ -16,6 +16,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import i
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, Workload, workload
 
+from .events import CREATING_PHASES, EDITED, LOST, UNDELETED, intact
+
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
@@ -23,18 +25,6 @@ USER_TASKS_PHASE = "tasks"  # the phase name that the journal records for a step
 UPDATING_PHASES = ("scale", "rolling_update")
 EDITABLE = ("replicas", "image", "env")
 FAULT_PHASES = ("fault_target", "recovery")
-# Journal events for a create (LOST) or delete (UNDELETED) that Warren acknowledged but did not apply.
-LOST, UNDELETED = "lost", "undeleted"
-# The journal event with which a capacity search marks a period in which any container may change. A period with no end
-# lasts until the next one ends, or else until the run ends.
-EXCUSED = "excused"
-# The journal event for a fault on a worker. The containers that came to ``node`` before it was ``back`` may end between
-# ``since`` and ``until``.
-HIT = "hit"
-# The journal event after any fault, which began at ``since``. ``at`` says when each worker was back, if ever.
-BACK = "back"
-# The journal event at the end of a user's step, which began at ``since`` and changed the services in ``ids``.
-EDITED = "edited"
 
 
 @dataclasses.dataclass
@@ -74,21 +64,18 @@ class ExpectedServices:
         self._running_tasks: dict[str, float] = {}  # when each unfinished step of the user's began, by step
         self._requested_fields: dict[str, dict[str, object]] = {}
         self._workloads: dict[str, list[tuple[range | None, Workload]]] = {}
-        for event in events:
-            try:
-                self._apply_event(event)
-            except (KeyError, TypeError, ValueError):
-                continue  # skip a damaged event
+        for event in intact(events):
+            self._apply_event(event)
         # Until a user's step has ended, it is unknown which services it changes.
         self.updates_began = min([self.updates_began, *self._running_tasks.values()])
         self.by_name = {service.name: service for service in self.services.values()}
 
     def _apply_event(self, event: Mapping[str, t.Any]) -> None:
-        kind, phase, when = event["event"], event["phase"], float(event["t"])
+        kind, phase, when = event["event"], event.get("phase", ""), float(event["t"])
         self.faults = self.faults or phase in FAULT_PHASES
         if phase in UPDATING_PHASES:
             self.updates_began = min(self.updates_began, when)
-        if kind == BEGINS and phase in ("create", "hold"):
+        if kind == BEGINS and phase in CREATING_PHASES:
             self._workloads.setdefault(phase, []).append(_workload(event["options"]))
         elif kind in ("create", "probe"):
             self._requested_fields[event["service"]] = self._fields(event)
@@ -118,7 +105,7 @@ class ExpectedServices:
         if event.get("mode") == GLOBAL:
             del fields["replicas"]  # the journal has the number of nodes there
         number = index_of(event["service"])
-        for numbers, work in reversed(self._workloads.get(event["phase"], [])):
+        for numbers, work in reversed(self._workloads.get(event.get("phase", ""), [])):
             if number and (numbers is None or number in numbers):
                 kind = work.of(number)
                 return {

@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.workload import
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import defect_signs, failing_services, invariants, lost_writes, read_checks, retirements
+from .events import read_intact
 from .excuses import History
 from .placement import Spread
 
@@ -132,7 +133,7 @@ class FinalChecks:
 
     def measurements(self) -> dict[str, object]:
         path, damaged = self._reporter.journal.path, Tally()
-        events = list(journal.read(path, damaged.callback_for(path.name)))
+        events = read_intact(path, damaged)
         found = invariants.check(events, self._wanted, self.polled_at, self.spread)
         failing = failing_services.measure(events, self._records, self.polled_at)
         others = {"workers_ready": self._ready, "unreadable": damaged.rows()}

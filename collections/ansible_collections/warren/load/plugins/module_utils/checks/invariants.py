@@ -19,8 +19,8 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import MAX_NODES, describe_skipped_nodes
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
+from .events import LOST, UNDELETED
 from .excuses import History, Service
-from .expected_services import LOST, UNDELETED
 from .placement import Slot
 
 if t.TYPE_CHECKING:

@@ -17,7 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import NotF
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
-from .expected_services import LOST, UNDELETED, ExpectedServices
+from .events import LOST, UNDELETED
+from .expected_services import ExpectedServices
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping

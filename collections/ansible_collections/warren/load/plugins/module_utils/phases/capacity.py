@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.search import
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.trial import TrialRunner
 from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import ResourceMonitor
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import EXCUSED
+from ansible_collections.warren.load.plugins.module_utils.checks.events import EXCUSED
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
 from ansible_collections.warren.load.plugins.module_utils.units import clock, some
 

@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     run_id_of_claim,
     run_id_of_node,
 )
+from ansible_collections.warren.load.plugins.module_utils.checks.events import read_intact
 from ansible_collections.warren.load.plugins.module_utils.checks.excuses import History
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
@@ -197,7 +198,7 @@ def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks
     if not checks.polled_at:
         Changes(reporter).take(cleanup.containers_left.values(), now)
     damaged = Tally()
-    events = list(journal.read(reporter.journal.path, damaged.callback_for(reporter.journal.path.name)))
+    events = read_intact(reporter.journal.path, damaged)
     history = History(events, checks.spread.listed if checks.spread else None)
     return {
         "time": now,

@@ -14,7 +14,8 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import EDITED, USER_TASKS_PHASE
+from ansible_collections.warren.load.plugins.module_utils.checks.events import EDITED
+from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import USER_TASKS_PHASE
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import Journal
 
 from .observing import Observer, nanoseconds

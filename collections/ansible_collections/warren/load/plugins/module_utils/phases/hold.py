@@ -94,6 +94,10 @@ class Options:
         """Return the Workload that defines the services. Raise ValueError if ``kinds`` is invalid."""
         return workload(self.kinds, self.image, self.replicas)
 
+    def journaled(self) -> dict[str, t.Any]:
+        """Return the options for the run's journal, without the values of environment variables."""
+        return {**dataclasses.asdict(self), "kinds": [kind.journaled() for kind in self.workload().kinds]}
+
 
 @dataclasses.dataclass(frozen=True)
 class _Batch:

@@ -29,8 +29,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     RECONCILER_TICK,
     SCHEDULER_TICK,
 )
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import BACK
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import HIT as HIT_EVENT
+from ansible_collections.warren.load.plugins.module_utils.checks.events import BACK
+from ansible_collections.warren.load.plugins.module_utils.checks.events import HIT as HIT_EVENT
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import (
     Sizes,
     Slot,

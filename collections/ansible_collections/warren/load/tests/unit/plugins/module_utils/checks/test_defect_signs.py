@@ -45,7 +45,7 @@ def test_only_the_first_replicas_show_the_placement(later, counts):
     [([], [], [], 0), (["x"], [], [], 1), (["x"], ["x"], [], 0), (["x"], [], ["x"], 0)],
 )
 def test_a_command_is_dropped_if_no_reply_has_it(sent, stored, in_record, dropped):
-    options = {"kinds": [{"image": "i", "replicas": 1, "command": sent}]}
+    options = {"image": "i", "replicas": 1, "kinds": [{"image": "i", "replicas": 1, "command": sent}]}
     events = [{"event": BEGINS, "phase": "create", "t": 0.0, "options": options}, *service(1, "a")]
     records = [message("Container")(service_id="s1", command=in_record)]
     found = commands(events, [message("Service")(id="s1", command=stored)], records)
