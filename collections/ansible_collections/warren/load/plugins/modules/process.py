@@ -192,6 +192,21 @@ options:
     description: Private to the collection. With V(stopped), fail afterwards with this text and the end of O(log_file).
     type: str
     version_added: 0.6.0
+  _isolation:
+    description:
+      - Private to the collection. How to keep a node off the fixed paths of another Warren on the host.
+      - V(sandbox) gives a manager its own socket. V(manager) also links the usual path to it, if that is free.
+      - V(worker) guards the C(resolv.conf) of containers.
+    type: str
+    choices: [none, sandbox, manager, worker]
+    default: none
+    version_added: 0.6.0
+  _peers:
+    description: Private to the collection. Addresses as C(host:port) that Warren must reach without a proxy.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
   _panic_retries:
     description: Private to the collection. How often to start again after Warren's known panic at start-up.
     type: int
@@ -306,6 +321,8 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "_before": {"type": "list", "elements": "str", "default": []},
     "_confirmed_later": {"type": "bool", "default": False},
     "_failure": {"type": "str"},
+    "_isolation": {"type": "str", "choices": ["none", "sandbox", "manager", "worker"], "default": "none"},
+    "_peers": {"type": "list", "elements": "str", "default": []},
     "_panic_retries": {"type": "int", "default": 0},
 }
 
@@ -344,6 +361,8 @@ class _Params(t.TypedDict):
     _before: list[str]
     _confirmed_later: bool
     _failure: str | None
+    _isolation: str
+    _peers: list[str]
     _panic_retries: int
 
 
@@ -384,6 +403,8 @@ def program_from_params(params: _Params) -> supervision.Program:
         ready_timeout=params["ready_timeout"],
         compared_argv=params["compared_argv"],
         before=params["_before"],
+        isolation=params["_isolation"],
+        peers=params["_peers"],
         confirmed_later=params["_confirmed_later"],
     )
 
@@ -500,6 +521,7 @@ def main() -> None:
     except supervision.SupervisionError as error:
         module.fail_json(
             msg=error.with_last_words(),
+            **({"_needs_root": True} if isinstance(error, supervision.NeedsRootError) else {}),
             log_tail=error.log_tail,
             returncode=error.returncode,
             _crash=error.crash,

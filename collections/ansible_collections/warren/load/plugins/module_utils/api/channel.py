@@ -25,7 +25,14 @@ if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
 # Use the system's DNS resolver, like the rest of the collection, because gRPC's own cannot resolve some host names.
-os.environ.setdefault("GRPC_DNS_RESOLVER", "native")
+os.environ["GRPC_DNS_RESOLVER"] = "native"
+# The caller's settings must not change our connections. This proxy would be used in spite of `grpc.enable_http_proxy`.
+os.environ.pop("GRPC_ADDRESS_HTTP_PROXY", None)
+os.environ.pop("GRPC_EXPERIMENTS", None)
+os.environ.pop("GRPC_POLL_STRATEGY", None)
+# Warren accepts only TLS 1.3, but gRPC has no setting for the minimum TLS version. So that the simulator refuses
+# TLS 1.2, allow only an ECDSA cipher suite, which cannot work with its RSA key. TLS 1.3 is unaffected.
+os.environ["GRPC_SSL_CIPHER_SUITES"] = "ECDHE-ECDSA-AES128-GCM-SHA256"
 
 try:
     import grpc

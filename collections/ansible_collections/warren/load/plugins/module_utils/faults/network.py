@@ -35,6 +35,19 @@ def _run(*words: str) -> str | None:
     return commands.run(words, TIMEOUT)[1]
 
 
+def _bystander_refusal(ask: FaultRequest, *, all_ports: bool) -> str | None:
+    """Refuse a fault for a node of ours if it would also hit a Warren that someone else runs on the host."""
+    if ask.anyway or not (ask.pid_file and identity.running_record(ask.pid_file)):
+        return None
+    hit = [pid for pid in identity.foreign_nodes() if all_ports or traffic.sockets(pid, ask)]
+    if not hit:
+        return None
+    return (
+        f"Fault `{ask.kind}` would also hit another Warren (process {hit[0]}) on the host of {ask.name}: set "
+        "warren_load_fault to `pause`, or warren_load_fault_anyway to true."
+    )
+
+
 class Cut(Kind):
     """Cuts a host off from the cluster, using blackhole routing rules that drop outgoing TCP packets on Warren's ports.
 
@@ -70,6 +83,8 @@ class Cut(Kind):
             return (
                 "Fault `cut` needs the program ip: install iproute2 on the host, or set warren_load_fault to `pause`."
             )
+        if bystander := _bystander_refusal(ask, all_ports=False):
+            return bystander
         # Test for kernel support by briefly adding a rule that matches no real traffic.
         trial = Rule(RULE_PRIORITY + 1, "ipproto tcp dport 1 blackhole")
         refused = Change("-4", "add", trial).run()
@@ -175,6 +190,8 @@ class PacketLoss(Kind):
                 f"Fault `packet_loss` needs separate hosts: the traffic of {ask.name} does not leave its host; use "
                 "inventory netns, or set warren_load_fault to `pause`."
             )
+        if bystander := _bystander_refusal(ask, all_ports=True):
+            return bystander
         if used and ask.interface and ask.interface not in used:
             return (
                 f"Fault `packet_loss` on {ask.interface} would miss {ask.name}, whose traffic uses {used[0]}: leave "
@@ -235,8 +252,8 @@ class PacketLoss(Kind):
         # If the interface no longer exists, its qdisc is gone too, so the error can be ignored.
         if refused is not None and interface in [name for _number, name in socket.if_nameindex()]:
             raise FaultError(
-                f"Cannot determine whether {plan['name']} still loses packets ({refused}): check on the host with tc "
-                f"qdisc show dev {interface}, and run playbook cleanup."
+                f"Cannot determine whether {plan['name']} still loses packets ({refused}): check on the host with `tc "
+                f"qdisc show dev {interface}`, and run playbook cleanup."
             )
         if re.search(r"(?m)^qdisc netem \S+ root\b", shown):  # a netem below another qdisc is not ours
             return [Remnant(f"{plan['name']} still loses packets", shlex.join(_qdisc_removal(plan)))]

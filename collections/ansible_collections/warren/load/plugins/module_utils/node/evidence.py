@@ -33,6 +33,7 @@ CPU_SAMPLE_SECONDS = 0.5  # seconds over which CPU use is measured
 HTTP_TIMEOUT = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
 MAX_LOG_BYTES = 8 << 20  # maximum bytes that are read from the end of each log
 # The purpose of each hard-coded Warren port. Ports 8080 and 7946 are not listed, because they are configurable.
+FOREIGN_PAGE = "the port belongs to another process"
 PORTS = {"9090": "metrics and profiles", "8000": "the ingress", "6060": "a worker's profiles"}
 STAMP = re.compile(rb"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[-+]\d\d:?\d\d)?")
 STARTED = re.compile(rb"(?:Manager|Worker) is running\.")
@@ -102,7 +103,7 @@ def inspect_host(processes: list[dict[str, Any]], path: str, cluster: list[str] 
 
     Process and disk sizes are in bytes, free memory is in MB, and CPU use is in percent of a core.
     """
-    expected = [targets.Target(**{key: one[key] for key in one if key != "version"}) for one in processes]
+    expected = [_target(one) for one in processes]
     rows = [_process_row(*found) for found in targets.find_all(expected, cluster)]
     if sum(row["kind"] == "worker" for row in rows[: len(expected)]) == 1 and any(row["containerd"] for row in rows):
         # The host's one listed worker may be a hybrid manager, or several processes.
@@ -131,6 +132,10 @@ def inspect_host(processes: list[dict[str, Any]], path: str, cluster: list[str] 
         "containers": _container_counts(sockets) if sockets else None,
         "time": time.time(),
     }
+
+
+def _target(spec: dict[str, Any]) -> targets.Target:
+    return targets.Target(**{key: spec[key] for key in spec if key != "version"})
 
 
 def _container_counts(sockets: set[str]) -> dict[str, int | str]:
@@ -173,6 +178,9 @@ def _process_row(target: targets.Target, pid: int | None, why: str) -> ProcessSt
     if pid and target.kind in ("manager", "worker"):
         program, _why = host.identify_program(pid)
         row["version"] = program["version"] if program else ""
+    if pid and not targets.serves_metrics_page(target, pid):
+        row["page"] = FOREIGN_PAGE
+        return row
     if pid and target.metrics_url:
         try:
             row["metrics"] = metrics_page.parse_metrics(metrics_page.get(target.metrics_url, HTTP_TIMEOUT))
@@ -281,10 +289,13 @@ def pack(processes: list[dict[str, Any]], host_state: HostState, target: str, on
                     _add_to_archive(archive, f"{row['name']}.log{suffix}", content.decode("utf-8", "replace"))
         if only_logs:
             return
+        pids = {row["name"]: row["pid"] for row in host_state["processes"]}
         for spec in processes:
+            is_own = targets.serves_metrics_page(_target(spec), pids.get(spec["name"]))
             for name, url in _page_urls(spec).items():
                 try:
-                    _add_to_archive(archive, f"{spec['name']}.{name}", metrics_page.get(url, HTTP_TIMEOUT))
+                    page = metrics_page.get(url, HTTP_TIMEOUT) if is_own else f"{url}: {FOREIGN_PAGE}\n"
+                    _add_to_archive(archive, f"{spec['name']}.{name}", page)
                 except (OSError, ValueError) as error:
                     _add_to_archive(archive, f"{spec['name']}.{name}", f"{url}: {error}\n")
         _add_to_archive(archive, "disk.txt", commands.output(["df", "-h"]) + commands.output(["df", "-i"]))

@@ -108,6 +108,17 @@ def running_node_names(folder: str) -> list[str]:
     return sorted(os.path.basename(one) for one in folders if os.path.dirname(one) == os.path.realpath(folder))
 
 
+def is_ours(pid: int) -> bool:
+    """Return whether we started a process, or one of its ancestors."""
+    return any(one.startswith(f"{MARKER_VARIABLE}=".encode()) for one in process_table.environment(pid))
+
+
+def foreign_nodes() -> list[int]:
+    """Return the managers and workers in our network namespace that someone else started."""
+    nodes = filter(warren_nodes.is_node, process_table.read_process_table())
+    return [pid for pid in nodes if not (is_ours(pid) or process_table.has_own_network(pid))]
+
+
 def _marked_pid_file(pid: int) -> str:
     """Return the pid file path from a process's WARREN_LOAD_PROCESS variable.
 

@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import (
     commands,
+    isolation,
     ports,
     process_table,
     start_crash,
@@ -85,6 +86,8 @@ class Program:
 
     With ``confirmed_later``, the caller finds out elsewhere whether the program is ready. The start then only watches
     for an early exit, until the pattern shows, a port opens or ``ready_timeout`` is over.
+
+    ``isolation`` and ``peers`` are the options `_isolation` and `_peers` of module `process`.
     """
 
     name: str
@@ -110,6 +113,8 @@ class Program:
     compared_argv: list[str] | None = None
     confirmed_later: bool = False
     before: list[str] = field(default_factory=list)  # a command to try once the directories exist
+    isolation: str = "none"
+    peers: list[str] = field(default_factory=list)
 
     def fingerprint(self) -> str:
         """Return a hash that detects changes to the program or its arguments, without revealing any secrets in them."""
@@ -125,6 +130,7 @@ def start(program: Program) -> tuple[Record, float]:
     """
     check_safe_to_delete(program.pid_file, program.wipe, [*program.unused, *program.files])
     validate_readiness_options(program)
+    isolation.remove_dead_link()
     check_permissions(program)
     for port in dict.fromkeys([*program.ready_ports, *program.free_ports]):
         if ports.is_in_use(port):
@@ -133,6 +139,8 @@ def start(program: Program) -> tuple[Record, float]:
                 f"{program.name} cannot start: {ports.describe_listener(port)} listens on {port} already; "
                 f"stop it, or {remedy}."
             )
+    private = _isolate(program)
+    prefix = [*private, *isolation.bypass_proxy(program.peers)]
     _make_directories([os.path.dirname(program.pid_file)])
     remove(program.wipe)
     for path in existing_paths(program.unused):
@@ -146,10 +154,12 @@ def start(program: Program) -> tuple[Record, float]:
     )
     for path, content in program.files.items():
         state_folder.write(path, content)
+    if program.isolation == "worker":
+        isolation.claim_resolv_conf(program.pid_file)
     if program.before:
-        commands.run(program.before, program.ready_timeout)
+        commands.run([*prefix, *program.before], program.ready_timeout)
     began = time.monotonic()
-    child = _Unit(program) if program.unit and systemd.is_available() else _Child(program)
+    child = _Unit(program, prefix) if program.unit and systemd.is_available() else _Child(program, prefix)
     record = Record(
         program.name,
         child.pid,
@@ -168,10 +178,26 @@ def start(program: Program) -> tuple[Record, float]:
     except BaseException:
         _terminate(record, 2.0)
         child.clean_up()
+        isolation.release(program.pid_file)
         remove([program.pid_file, *program.unused])
         raise
     child.detach()
+    if private and program.isolation == "manager":
+        isolation.link_socket(node.pid)
     return node, time.monotonic() - began
+
+
+def _isolate(program: Program) -> list[str]:
+    """Return what to put before a node's command to keep it off another Warren's paths, or raise SupervisionError."""
+    prefix: list[str] = []
+    conflict = ""
+    if program.isolation == "worker":
+        conflict = isolation.resolv_conf_conflict(program.peers)
+    elif program.isolation != "none" and not (prefix := isolation.private_run()):
+        conflict = isolation.socket_conflict(program.argv)
+    if conflict:
+        raise SupervisionError(f"{program.name} cannot start: {conflict}.")
+    return prefix
 
 
 def start_retrying(program: Program, retries: int, starts: start_crash.Starts) -> tuple[Record, float]:
@@ -242,6 +268,7 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
         raise SupervisionError(
             f"{record.name} cannot be stopped: something keeps restarting it (process {record.pid})."
         )
+    isolation.release(pid_file)
     remove([*wipe, pid_file])
     return stopped, killed
 
@@ -284,6 +311,10 @@ def validate_readiness_options(program: Program) -> None:
             raise SupervisionError(f"ready_ports: {port!r} is not an address: write host:port, such as 127.0.0.1:8080.")
 
 
+class NeedsRootError(SupervisionError):
+    """The current user may not start the program."""
+
+
 def check_permissions(program: Program) -> None:
     """Raise SupervisionError if the current user may not write to the program's files or listen on its ports.
 
@@ -294,7 +325,7 @@ def check_permissions(program: Program) -> None:
     refused = refused or next((f"listen on {port}" for port in addresses if ports.is_forbidden(port)), "")
     if refused:
         user = state_folder.user_name(os.geteuid())
-        raise SupervisionError(
+        raise NeedsRootError(
             f"{program.name} cannot start: it needs to {refused}, which {user} is not allowed to do; run the "
             "playbook with sudo, or set ansible_become to true if this is a remote host."
         )
@@ -344,7 +375,7 @@ class _Child:
 
     unit = ""
 
-    def __init__(self, program: Program) -> None:
+    def __init__(self, program: Program, prefix: Sequence[str] = ()) -> None:
         _rotate_logs(program)
         environment = {**os.environ, **program.environment, **marker_environment(program.pid_file, program.argv)}
         try:
@@ -352,7 +383,7 @@ class _Child:
                 os.chmod(program.log_file, 0o600)  # the log may contain tokens
                 # Ansible's run_command cannot start a process that outlives the module.
                 self._process = subprocess.Popen(  # pylint: disable=ansible-bad-function
-                    program.argv,
+                    [*prefix, *program.argv],
                     stdin=subprocess.DEVNULL,
                     stdout=log,
                     stderr=subprocess.STDOUT,
@@ -382,16 +413,17 @@ class _Child:
 class _Unit:
     """The program, run as a transient systemd unit so that it outlives the login session."""
 
-    def __init__(self, program: Program) -> None:
+    def __init__(self, program: Program, prefix: Sequence[str] = ()) -> None:
         self.unit = program.unit
         _rotate_logs(program)
         with open(program.log_file, "wb"):
             os.chmod(program.log_file, 0o600)  # the log may contain tokens
         # Put the command and its secrets in a private script, because systemd units and the journal are world-readable.
         script = f"{program.pid_file}.start"
-        environment = {**program.environment, **marker_environment(program.pid_file, program.argv)}
+        inherited = isolation.pull_settings() if program.peers else {}
+        environment = {**inherited, **program.environment, **marker_environment(program.pid_file, program.argv)}
         with open(os.open(script, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o700), "w", encoding="utf-8") as stream:
-            stream.write(systemd.start_script(program.argv, environment, program.log_file))
+            stream.write(systemd.start_script([*prefix, *program.argv], environment, program.log_file))
         try:
             self.pid = systemd.start(program.unit, script, program.name, program.chdir, program.stop_timeout)
         except systemd.SystemdError as error:
@@ -487,7 +519,10 @@ def _terminate(record: Record, timeout: float) -> bool:
 def _stop_process(record: Record, timeout: float) -> bool:
     if not record.is_running:
         return False
-    _signal(record.pid, signal.SIGTERM, group=False)
+    if isolation.would_delete_foreign_socket(record.pid):
+        timeout = 0.0
+    else:
+        _signal(record.pid, signal.SIGTERM, group=False)
     deadline = time.monotonic() + timeout
     while time.monotonic() < deadline:
         if not record.is_running:

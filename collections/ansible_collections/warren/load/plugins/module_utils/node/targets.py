@@ -9,11 +9,18 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 from __future__ import annotations
 
 import re
+import socket
 from collections.abc import Sequence
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
-from ansible_collections.warren.load.plugins.module_utils.node import addresses, identity, process_table, warren_nodes
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    addresses,
+    commands,
+    identity,
+    process_table,
+    warren_nodes,
+)
 
 LOOPBACK = ("127.0.0.1", "localhost", "::1")
 PORTS = {"manager": 9090, "worker": 6060}
@@ -89,15 +96,32 @@ def _hybrid_managers(cluster: Sequence[str]) -> list[tuple[Target, int | None, s
     return [(target, pid, "") for target in own if (pid := find(target)[0]) and warren_nodes.is_hybrid(pid)]
 
 
-def serves_metrics_page(target: Target, pid: int) -> bool:
+def serves_metrics_page(target: Target, pid: int | None) -> bool:
     """Return whether the process ``pid`` serves the target's metrics page. Return True if this cannot be checked.
 
     Only loopback URLs can be checked. Warren's HTTP port is fixed, so only one manager on a host can listen on it.
+    If the process was not found, a tunnel may lead to it, but the page of another node does not count.
     """
     where = urlsplit(target.metrics_url or target.pprof_url or "")
     if where.hostname not in LOOPBACK:
         return True
-    return process_table.is_listening(pid, where.port or 80) is not False
+    port = where.port or 80
+    if pid is None:
+        owner = process_table.listener_pid(port) if target.api_addresses else None
+        return owner is None or not warren_nodes.is_node(owner)
+    if process_table.has_proc():
+        return process_table.is_listening(pid, port) is not False
+    listed = commands.output(["lsof", "-w", "-nP", "-a", "-p", str(pid), "-iTCP", "-sTCP:LISTEN", "-Fn"])
+    own = [addresses.parse(line[1:]).port for line in listed.splitlines() if line.startswith("n")]
+    return not own or port in own or not _answers(where.hostname, port)
+
+
+def _answers(host: str | None, port: int) -> bool:
+    try:
+        with socket.create_connection((host, port), timeout=0.5):
+            return True
+    except OSError:
+        return False
 
 
 def base_url(target: Target) -> str:

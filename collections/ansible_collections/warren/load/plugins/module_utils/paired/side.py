@@ -16,7 +16,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import Han
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
 from ansible_collections.warren.load.plugins.module_utils.engine.recording import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder, supervision
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    isolation,
+    process_table,
+    state_folder,
+    supervision,
+)
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler
 from ansible_collections.warren.load.plugins.module_utils.node.targets import Target
 from ansible_collections.warren.load.plugins.module_utils.phases import admission
@@ -89,7 +94,8 @@ class Side:
             # A new copy in each round turns that bias into noise.
             namespaces.copy_to_memory(self.spec["binary"], copy)
         try:
-            self.pid = _start(self.spec["manager"], self._network.prefix, self._starts)
+            prefix = [*self._network.prefix, *isolation.bypass_proxy([self.spec["api_address"]])]
+            self.pid = _start(self.spec["manager"], prefix, self._starts)
         except supervision.SupervisionError as error:
             self._crash = error.crash
             raise self.break_off(error.with_last_words()) from error

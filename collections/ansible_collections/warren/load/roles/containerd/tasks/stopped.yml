@@ -2,10 +2,11 @@
 - name: Clear the network namespace of containers
   when: containerd_here
   block:
-    # Warren leaves its containers running when it exits.
+    # Warren leaves its containers running when it exits. The caller's CONTAINERD_ADDRESS would lead ctr to the user's own containerd.
     - name: Stop and delete the containers
       ansible.builtin.shell: |
-        test -S /run/containerd/containerd.sock || exit 0
+        export CONTAINERD_ADDRESS=/run/containerd/containerd.sock
+        test -S "$CONTAINERD_ADDRESS" || exit 0
         for one in $(ctr --namespace warren tasks list --quiet); do ctr --namespace warren tasks kill --signal KILL "$one" && echo "$one"; done
         for one in $(ctr --namespace warren tasks list --quiet); do ctr --namespace warren tasks delete --force "$one"; done
         for one in $(ctr --namespace warren containers list --quiet); do ctr --namespace warren containers delete "$one"; done

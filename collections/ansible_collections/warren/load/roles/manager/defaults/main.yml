@@ -25,6 +25,14 @@ manager_port_remedies: >-
                 manager_cluster.me.raft_address: 'give it another with warren_load_raft_address'}) }}
 manager_fixed_remedy: >-
   take another host into the group managers, as the program of warren_load_binary has no other port for this
+# A script hides whether its Warren has a socket, so the dialect counts too.
+_manager_isolation: >-
+  {{ ('sandbox' if manager_cluster.sandbox else 'manager')
+     if manager_cluster.binary and (manager_cluster.dialect == 'containers' or binary_program.writes | default([])) else 'none' }}
+# Warren's ingress makes gRPC calls to the Raft address.
+_manager_peers: >-
+  {{ manager_cluster.managers | map(attribute='api_address') | list + manager_cluster.managers | map(attribute='raft_address') | list
+     if manager_cluster.binary else [] }}
 manager_unit: "{{ '' if manager_cluster.sandbox else 'warren-load-' ~ manager_cluster.name ~ '-' ~ inventory_hostname }}"
 # The managers that are running or have just been started.
 manager_running: >-

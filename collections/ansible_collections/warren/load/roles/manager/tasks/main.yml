@@ -41,6 +41,8 @@
     free_ports: "{{ manager_free_ports }}"
     port_remedies: "{{ manager_port_remedies }}"
     writes: "{{ binary_program.writes | default([]) if manager_cluster.binary else [] }}"
+    _isolation: "{{ _manager_isolation }}"
+    _peers: "{{ _manager_peers }}"
     unit: "{{ manager_unit }}"
     ready_pattern: "{{ _manager_start.ready_pattern }}"
     ready_ports: ["{{ manager_cluster.me.api_address }}"]

@@ -76,6 +76,8 @@
     # Remove the certificates of a previous cluster: the worker would present them, and the manager would reject them.
     wipe: ["{{ worker_data_dir }}", "{{ worker_home }}"]
     writes: [/run/containerd/containerd.sock]
+    _isolation: "{{ 'worker' if worker_program.dialect == 'containers' else 'none' }}"
+    _peers: "{{ worker_cluster.managers | map(attribute='api_address') | list }}"
     port_remedies:
       127.0.0.1:6060: take another host into the group workers, as the program of warren_load_binary has no other port for profiles
     unit: "warren-load-{{ worker_cluster.name }}-{{ worker_cluster.worker_dir | basename }}"

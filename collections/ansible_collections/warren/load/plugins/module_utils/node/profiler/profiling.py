@@ -208,8 +208,9 @@ class ProfileCapturer:
     ) -> None:
         pid, why = sampling.find(target)
         base: ProfileRow = {"process": target.name, "kind": target.kind, "moment": moment, "pid": pid}
-        if pid is not None and not sampling.serves_metrics_page(target, pid):
-            self._append_row(rows, {**base, "profile": "", "error": port_conflict_message(target, pid)})
+        if not sampling.serves_metrics_page(target, pid):
+            error = port_conflict_message(target, pid) if pid else f"{target.name} has no profile: {why}."
+            self._append_row(rows, {**base, "profile": "", "error": error})
             return
         idle = self._background_cpu(pid) if pid is not None else 0.0
         for profile in profiles:

@@ -34,7 +34,6 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     csv_cells,
     process_table,
     state_folder,
-    warren_nodes,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.targets import (
     LOOPBACK,
@@ -447,8 +446,7 @@ class Sampler:
         port = where.port or 80
         if any(process_table.is_listening(other.pid, port) for other in self.watches if other.pid is not None):
             return False
-        owner = process_table.listener_pid(port) if watch.target.api_addresses and where.hostname in LOOPBACK else None
-        return owner is None or not warren_nodes.is_node(owner)
+        return serves_metrics_page(watch.target, None)
 
     @staticmethod
     def _usage_line(now: float, name: str, usage: process_table.Usage | None) -> str:

@@ -16,10 +16,6 @@ import time
 import typing as t
 from pathlib import Path
 
-# Warren accepts only TLS 1.3, but gRPC has no setting for the minimum TLS version.
-# To refuse TLS 1.2, allow only an ECDSA cipher suite, which cannot work with our RSA key. TLS 1.3 is unaffected.
-# gRPC reads GRPC_SSL_CIPHER_SUITES only once, so the variable must be set before gRPC is imported.
-os.environ["GRPC_SSL_CIPHER_SUITES"] = "ECDHE-ECDSA-AES128-GCM-SHA256"
 # Silence gRPC: it logs every failed handshake, which would let any client fill the disk.
 os.environ.setdefault("GRPC_VERBOSITY", "NONE")
 

@@ -21,8 +21,10 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.faults import network
 from ansible_collections.warren.load.plugins.module_utils.node import (
     addresses,
+    evidence,
     identity,
     process_table,
     runtimes,
@@ -31,6 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     warren_command,
     warren_nodes,
 )
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiling
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 from ansible_collections.warren.load.plugins.module_utils.node.warren_nodes import Fit
 
@@ -233,6 +236,34 @@ def test_the_metrics_page_of_another_manager_is_not_used_but_a_tunnel_is(start, 
     target = sampling.Target("m", api_addresses=["127.0.0.1:1"], metrics_url=f"http://127.0.0.1:{port}/metrics")
     with contextlib.closing(sampling.Sampler([target], str(tmp_path), 1.0, 1.0)) as sampler:
         assert sampler._serves_own_page(sampler.watches[0]) is used
+
+
+@linux
+def test_neither_profiles_nor_evidence_come_from_another_manager(start, port, tmp_path):
+    start("exec ./node cluster init", f"127.0.0.1:{port}")
+    target = sampling.Target("m", api_addresses=["127.0.0.1:1"], metrics_url=f"http://127.0.0.1:{port}/metrics")
+    assert evidence._process_row(target, os.getpid(), "")["page"] == "the port belongs to another process"
+    (row,) = profiling.ProfileCapturer([target], str(tmp_path), 0).take("end", profiles=("heap",))
+    assert "url" not in row
+
+
+def test_without_proc_lsof_tells_whose_page_it_is(monkeypatch, port):
+    monkeypatch.setattr(process_table, "has_proc", lambda: False)
+    target = sampling.Target("m", metrics_url=f"http://127.0.0.1:{port}/metrics")
+    with socket.create_server(("127.0.0.1", port)):
+        for listed, own in (("", True), ("p7\nf3\nn*:1\n", False), (f"p7\nn*:1\nn127.0.0.1:{port}\n", True)):
+            monkeypatch.setattr(targets.commands, "output", lambda _argv, text=listed: text)
+            assert targets.serves_metrics_page(target, 7) is own
+
+
+@linux
+@pytest.mark.parametrize(("mark", "anyway", "refused"), [("", False, True), ("", True, False), ("x", False, False)])
+def test_a_cut_spares_the_users_warren_on_the_same_port(start, port, monkeypatch, mark, anyway, refused):
+    start(f"{mark and identity.MARKER_VARIABLE + '=x'} exec ./node cluster init", f"127.0.0.1:{port}")
+    monkeypatch.setattr(identity, "running_record", bool)
+    for cut in (port, 1):
+        ask = network.FaultRequest("cut", "w", "pid.json", addresses=[f"192.0.2.1:{cut}"], anyway=anyway)
+        assert bool(network._bystander_refusal(ask, all_ports=False)) is (refused and cut == port)
 
 
 @linux
