@@ -199,3 +199,12 @@ def test_every_known_defect_has_its_id_in_its_section():
     parts = (documented.DOCS / "known-defects.md").read_text(encoding="utf-8").split("\n## ")
     sections = {part.partition("\n")[0].lower().replace(" ", "-"): part for part in parts}
     assert [name for name, defect in DEFECTS.items() if f"`{name}`" not in sections[defect.section]] == []
+
+
+def test_the_guide_renews_the_base_build(tmp_path):
+    copy = documented.command(documented.DOCS / "guide-developers.md", "cp -R")
+    (tmp_path / "warren/bin").mkdir(parents=True)
+    for build in ("first", "second"):
+        (tmp_path / "warren/bin/warren").write_text(build)
+        subprocess.run(documented.adapted(copy, {"~/": f"{tmp_path}/"}), check=True)
+        assert [path.read_text() for path in (tmp_path / "warren-base").iterdir()] == [build]
