@@ -17,15 +17,19 @@ PYTHON ?=
 export CALLERS_PATH := $(PATH)
 export PATH := $(CURDIR)/$(BIN):$(PATH)
 unexport ANSIBLE_INVENTORY ANSIBLE_COLLECTIONS_PATH PYTHONPATH PYTHONHOME
-# Images for containers often set it. Nothing in .venv is compiled yet, so every start would compile Ansible again.
+# Images for containers often set it. Only a part of .venv is compiled yet, so every start would compile the rest again.
 unexport PYTHONDONTWRITEBYTECODE
 # Ansible ignores the ansible.cfg of a folder that everybody can write to, as CI runners make them, unless it is named.
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 # It starts in no locale without UTF-8, nor in one that this machine lacks. macOS has no C.UTF-8.
 export LC_ALL := $(or $(shell locale -a 2>/dev/null | grep -Eixm1 'C\.utf-?8'),en_US.UTF-8)
+# Not empty under sudo in a checkout that the caller of sudo can write to.
+UNDER_SUDO := $(shell [ "$$(id -u)" = 0 ] && [ "$${SUDO_UID:-0}" != 0 ] && find . -prune \( -user "$$SUDO_UID" -o -perm -002 \))
 # In a container the user may have no home, or one that cannot be written; Ansible and pip need some.
+ifeq ($(UNDER_SUDO),)
 ifneq ($(shell (test -w "$${HOME:?}/.ansible" || mkdir "$$HOME/.ansible") 2>/dev/null || echo closed),)
 export HOME := $(shell mkdir -p .cache/no-home && pwd -P)/.cache/no-home
+endif
 endif
 export PIP_DISABLE_PIP_VERSION_CHECK := 1
 
@@ -57,12 +61,25 @@ help:
 RUN_READY := $(VENV)/.ready-run
 TEST_READY := $(VENV)/.ready-test
 
+# Follows a command that failed: only root can change what an earlier release, or a test, wrote under sudo.
+OR_ADVISE := || { [ "$$(id -u)" = 0 ] || [ -z "$$(find . -type d -user 0 ! -perm -002 2>/dev/null)" ] || \
+	echo 'Some folders here belong to root. Take them back, and try again: sudo chown -RhP "$$(id -u):$$(id -g)" .' >&2; exit 1; }
+
+ifneq ($(UNDER_SUDO),)
+# The caller of sudo sets up, and so owns .venv. One that an earlier release made as root is replaced.
+.PHONY: $(RUN_READY) $(TEST_READY)
+$(RUN_READY) $(TEST_READY):
+	@[ -L $(VENV) ] || [ ! -O $(VENV)/.made ] || rm -rf $(VENV)
+	@PATH="$$CALLERS_PATH"; python="$(or $(PYTHON),$(BIN)/python)"; \
+	"$$python" -Bc '' 2>/dev/null || python=$$(PYTHONDONTWRITEBYTECODE=1 scripts/find-python) && \
+	"$$python" -B scripts/as_caller.py $(MAKE) --silent --no-print-directory $@
+else
 # .made holds the folder it was made in: a virtual environment does not survive a move.
 ifneq ($(shell cat $(VENV)/.made 2>/dev/null),$(CURDIR))
 .PHONY: $(VENV)/.made
 endif
 $(VENV)/.made:
-	@rm -rf $(VENV)
+	@rm -rf $(VENV) $(OR_ADVISE)
 	@python="$(PYTHON)"; [ -n "$$python" ] || python=$$(PATH="$$CALLERS_PATH" scripts/find-python) && \
 	echo "==> making $(VENV) with $$python" && \
 	"$$python" -m venv $(VENV)
@@ -70,18 +87,19 @@ $(VENV)/.made:
 	@mkdir -p results
 	@pwd -P >$@
 
-RUN_REQUIREMENTS := constraints.txt requirements.txt $(COLLECTION)/requirements.txt
+RUN_REQUIREMENTS := scripts/packages.py constraints.txt requirements.txt $(COLLECTION)/requirements.txt
 $(RUN_READY): $(VENV)/.made $(RUN_REQUIREMENTS)
 	@echo "==> installing requirements.txt into $(VENV)"
-	@$(BIN)/python scripts/packages.py -r requirements.txt
+	@test -w $(VENV) && $(BIN)/python scripts/packages.py -r requirements.txt $(OR_ADVISE)
 	@touch $@
 
 # All files at once, so that a fresh clone resolves once.
 TEST_REQUIREMENTS := requirements.txt $(TESTS)/requirements.txt $(TESTS)/lint-requirements.txt
 $(TEST_READY): $(VENV)/.made $(RUN_REQUIREMENTS) $(TEST_REQUIREMENTS)
 	@echo "==> installing $(TEST_REQUIREMENTS) into $(VENV)"
-	@$(BIN)/python scripts/packages.py $(addprefix -r ,$(TEST_REQUIREMENTS))
+	@test -w $(VENV) && $(BIN)/python scripts/packages.py $(addprefix -r ,$(TEST_REQUIREMENTS)) $(OR_ADVISE)
 	@touch $(RUN_READY) $@
+endif
 
 .PHONY: setup setup-test
 setup: $(RUN_READY)
@@ -136,4 +154,4 @@ constraints: $(TEST_READY)
 
 .PHONY: clean
 clean:
-	rm -rf .venv .cache .ansible .mypy_cache .pytest_cache .ruff_cache .hypothesis .coverage $(TESTS)/output
+	@rm -rf .venv .cache .ansible .mypy_cache .pytest_cache .ruff_cache .hypothesis .coverage $(TESTS)/output $(OR_ADVISE)

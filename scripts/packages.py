@@ -33,6 +33,25 @@ OLDEST_ON_HOSTS = "3.10"
 INTEL_MACS = 'cryptography<49; sys_platform == "darwin" and platform_machine == "x86_64"'
 # ansible-core imports what current versions of cryptography warn about, in every run.
 NO_WARNING = 'import warnings; warnings.filterwarnings("ignore", "DSA is deprecated")\n'
+# A user cannot delete the folders that root creates. So in a user's environment, root writes no bytecode, and has its
+# temporary files in its own home even if sudo keeps HOME. The collection's sudo_traces.py loads too late for that.
+AS_ROOT = """\
+import os, sys
+if os.geteuid() == 0 and os.stat(sys.prefix).st_uid:
+    sys.dont_write_bytecode = True
+    home = os.path.expanduser("~root")
+    if os.environ.get("HOME", home) != home and os.access(home, os.W_OK):
+        os.environ.setdefault("ANSIBLE_LOCAL_TEMP", home + "/.ansible/tmp")
+"""
+# So the user compiles what a run imports. Compiling all packages would take several times as long.
+COMPILE = """\
+import compileall, re, sys
+sys.dont_write_bytecode = False
+import ansible
+compileall.compile_dir(ansible.__path__[0], quiet=2, rx=re.compile("/ansible/(modules|galaxy|module_utils/facts)/"))
+import ansible.cli.playbook, cryptography.x509, grpc.aio, hpack, jmespath, junit_xml
+from google.protobuf import descriptor_pb2, json_format, timestamp_pb2
+"""
 OTHER_HASH = re.compile(r"Hash mismatch|DO NOT MATCH THE HASHES")
 
 # What uv calls pip's settings, and what it puts between several values.
@@ -126,14 +145,23 @@ def pin_host_libraries(command: list[str], env: dict[str, str]) -> int:
 
 
 def main(arguments: list[str]) -> int:
-    pip = [sys.executable, "-m", "pip", "install", "--quiet"]
     uv = [sys.executable, "-m", "uv"]
     settings = callers_pip_settings()
     env = os.environ | uv_variables(settings)
     if arguments == ["--update"]:
         return update(uv, env)
-    Path(sysconfig.get_path("purelib"), "warren_load.pth").write_text(NO_WARNING, encoding="utf-8")
-    if "no-index" not in settings and install_uv(pip):
+    at_start = f"{NO_WARNING}import sys; exec({AS_ROOT!r}, {{}})\n"  # Python runs only lines that begin with `import`
+    Path(sysconfig.get_path("purelib"), "warren_load.pth").write_text(at_start, encoding="utf-8")
+    if failed := install(arguments, uv if "no-index" not in settings else None, env):
+        return failed
+    # Only the speed of runs depends on this, so it may fail.
+    subprocess.run([sys.executable, "-I", "-c", COMPILE], stdin=subprocess.DEVNULL, capture_output=True, check=False)
+    return 0
+
+
+def install(arguments: list[str], uv: list[str] | None, env: dict[str, str]) -> int:
+    pip = [sys.executable, "-m", "pip", "install", "--quiet"]
+    if uv and install_uv(pip):
         command = [*uv, "pip", "install", "--quiet", "--python", sys.executable, *arguments]
         if installs([*command, "--constraint", str(CONSTRAINTS)], env):
             return 0

@@ -23,8 +23,9 @@ def checkout(tmp_path: Path) -> Path:
     folder = tmp_path / "my checkout"
     folder.mkdir()
     folder.chmod(0o777)
-    for name in ("Makefile", "constraints.txt", "requirements.txt"):
-        shutil.copy(ROOT / name, folder)
+    (folder / "scripts").mkdir()
+    for name in ("Makefile", "constraints.txt", "requirements.txt", "scripts/packages.py"):
+        shutil.copy(ROOT / name, folder / name)
     requirements = "collections/ansible_collections/warren/load/requirements.txt"
     (folder / requirements).parent.mkdir(parents=True)
     shutil.copy(ROOT / requirements, folder / requirements)
@@ -35,7 +36,7 @@ def checkout(tmp_path: Path) -> Path:
 
 
 def make(folder: Path, *words: str, **environment: str) -> str:
-    everything = {**os.environ, **environment}
+    everything = {**os.environ, "SUDO_UID": "", **environment}
     done = subprocess.run(["make", *words], cwd=folder, env=everything, check=True, capture_output=True, text=True)
     return done.stdout
 
@@ -52,7 +53,6 @@ def test_the_virtual_environment_is_made_once(checkout: Path) -> None:
 def test_make_stops_if_there_is_no_python(checkout: Path) -> None:
     """Also make 3.81, which macOS ships and which ignores .SHELLFLAGS."""
     finder = checkout / "scripts/find-python"
-    finder.parent.mkdir()
     finder.write_text("#!/bin/sh\necho No Python >&2\nexit 1\n", encoding="utf-8")
     finder.chmod(0o755)
     with pytest.raises(subprocess.CalledProcessError) as failed:

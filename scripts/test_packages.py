@@ -76,6 +76,8 @@ def test_an_index_gives_what_constraints_name_or_lacks_it(tmp_path: Path, monkey
     constraints = tmp_path / "constraints.txt"
     constraints.write_text(f"pure==1.0 \\\n    --hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}\n")
     monkeypatch.setattr(packages, "CONSTRAINTS", constraints)
+    monkeypatch.setattr(packages, "COMPILE", "")
+    monkeypatch.setattr(sysconfig, "get_path", lambda _name: str(tmp_path))
 
     def version(place: str) -> str:
         assert packages.main(["--target", str(tmp_path / place), "pure"]) == 0
@@ -97,6 +99,7 @@ def test_no_program_of_the_environment_repeats_a_known_warning(tmp_path: Path, m
     monkeypatch.setattr(sysconfig, "get_path", lambda _name: str(tmp_path))
     monkeypatch.setattr(packages, "callers_pip_settings", lambda: {"no-index": "1"})
     monkeypatch.setattr(subprocess, "call", lambda _command: 0)
+    monkeypatch.setattr(packages, "COMPILE", "")
     assert packages.main([]) == 0
     monkeypatch.undo()
 
@@ -107,3 +110,9 @@ def test_no_program_of_the_environment_repeats_a_known_warning(tmp_path: Path, m
 
     assert warned("DSA is deprecated and support will be removed in a future release.") == ""
     assert "RSA is deprecated" in warned("RSA is deprecated")
+
+
+def test_all_that_is_compiled_ahead_exists() -> None:
+    """The installation ignores a failure of this step."""
+    command = [sys.executable, "-I", "-c", packages.COMPILE]
+    subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, check=True)

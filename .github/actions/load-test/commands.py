@@ -58,8 +58,6 @@ class Ansible:
             "LC_ALL": "en_US.UTF-8" if sys.platform == "darwin" else "C.UTF-8",
             "PYTHONUNBUFFERED": "1",
         }
-        if sudo:  # keeps root's files out of the checkout, which the runner must be able to delete
-            self.environment["PYTHONPYCACHEPREFIX"] = str(self.venv / "pycache")
 
     def install(self) -> None:
         if (self.venv / "ready").exists():
@@ -105,8 +103,7 @@ class Ansible:
         """Gives the files that root wrote to the runner's user."""
         if self.sudo:
             owner = f"{os.getuid()}:{os.getgid()}"
-            paths = [path for path in (folder, self.venv) if path.exists()]
-            subprocess.run(["sudo", "-n", "chown", "-RhP", owner, *paths], check=False)
+            subprocess.run(["sudo", "-n", "chown", "-RhP", owner, folder], check=False)
 
     def _missing(self, *programs: str) -> list[str]:
         """The programs that the playbooks would not find. sudo gives them another PATH than the job's."""

@@ -1,12 +1,17 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Redirect imports of moved modules outside Ansible, using the same meta/runtime.yml entries as Ansible's loader."""
+"""Runs before any other code of the collection.
+
+Outside Ansible, it redirects imports of moved modules, using the same meta/runtime.yml entries as Ansible's loader.
+On a controller under sudo, it keeps root's files out of the caller's folders.
+"""
 
 from __future__ import annotations
 
 import importlib
 import importlib.machinery
+import os
 import sys
 import types
 from pathlib import Path
@@ -33,3 +38,6 @@ class _Redirects:
 
 if isinstance(__loader__, importlib.machinery.SourceFileLoader):  # type: ignore[name-defined]
     sys.meta_path.append(_Redirects())
+elif "SUDO_UID" in os.environ and "ansible.cli" in sys.modules:
+    # Not an import statement, because modules take this file to their hosts.
+    importlib.import_module(f"{__name__}.plugin_utils.results.sudo_traces").prevent()

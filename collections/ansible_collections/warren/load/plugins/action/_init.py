@@ -13,8 +13,10 @@ from pathlib import Path
 
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 
 STARTER = Path(COLLECTION) / "starter"
 
@@ -55,7 +57,7 @@ def init(project: Path, *, check: bool = False) -> dict[str, object]:
     if Path("ansible.cfg") in kept:
         lines.append(f"The recommended settings are in {STARTER / 'ansible.cfg'}.")
     if not check:
-        lines.append("Next: ansible-playbook load-small.yml")
+        lines.append(f"Next: {shell.Command(['load-small.yml']).text()}")
     return {
         "changed": bool(missing),
         "written": [str(name) for name in missing],
@@ -77,7 +79,7 @@ def _user_inventory_folders(project: Path, names: list[Path]) -> set[Path]:
 
 
 def _create(path: Path, content: str) -> None:
-    path.parent.mkdir(parents=True, exist_ok=True)
+    sudo_owner.make_folder(path.parent)
     file = path.open("x", encoding="utf-8")
     try:
         with file:
@@ -85,6 +87,7 @@ def _create(path: Path, content: str) -> None:
     except OSError:
         path.unlink()  # delete the partly written file, because init never overwrites an existing file
         raise
+    sudo_owner.hand_over(path)
 
 
 def _render_ansible_cfg(content: str, project: Path) -> str:
@@ -97,6 +100,8 @@ def _render_ansible_cfg(content: str, project: Path) -> str:
             paths.append(str("~" / path.relative_to(Path.home())))
         else:
             paths.append(str(path))
+    if paths[-1].startswith("~"):
+        paths.append(str(Path(COLLECTION).parents[2]))  # under sudo, ~ is root's home
     line = f"collections_path = {os.pathsep.join(dict.fromkeys(paths))}"
     return re.sub(r"(?m)^collections_path = .*$", lambda _match: line, content)
 

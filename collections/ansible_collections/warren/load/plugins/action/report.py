@@ -18,7 +18,6 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import ReportOptions, assemble
 from ansible_collections.warren.load.plugins.plugin_utils._run.controller import describe_controller
@@ -26,7 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit, reports
-from ansible_collections.warren.load.plugins.plugin_utils.report.command import settings
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import record
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING, callback_writes
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
@@ -64,7 +63,8 @@ class ActionModule(ControllerAction):
         environment = {"program": None, "hosts": [], **options["environment"]}
         options["environment"] = {**environment, "controller": describe_controller()}
         secrets = collect_secrets(task_vars, self._templar.template)
-        if not self.of_killed and (command := self._command_line()):
+        inventory = context.CLIARGS.get("inventory") or ()
+        if not self.of_killed and (command := record(inventory, ansible_compat.load_extra_vars(self._loader))):
             options["run"] = {"command": command, **options["run"]}
         problem = ""
         lines: list[Line] = []
@@ -121,17 +121,6 @@ class ActionModule(ControllerAction):
             result["warnings"] = [MISSING]
         return {**result, "failed": True, "msg": problem} if problem else result
 
-    def _command_line(self) -> dict[str, object]:
-        """Return the playbooks, inventory and settings on the ansible-playbook command line, or {} if there is none."""
-        playbooks = context.CLIARGS.get("args")
-        if not isinstance(playbooks, (list, tuple)) or not playbooks:
-            return {}
-        return {
-            "playbooks": [display_path(Path(playbook)) for playbook in playbooks],
-            "inventory": [display_path(Path(source)) for source in context.CLIARGS.get("inventory") or ()],
-            "settings": settings(ansible_compat.load_extra_vars(self._loader)),
-        }
-
     def _fetch(self, work_dir: str | None, folder: Path, wanted: tuple[str, ...] = FETCHED_SUFFIXES) -> list[str]:
         """Copy the sample files and the journal from the load generator. Return an error message on failure."""
         if not work_dir:
@@ -143,7 +132,7 @@ class ActionModule(ControllerAction):
             listing = self._low_level_execute_command(f"cd {shell.quote(work_dir)} && ls -1")
             if listing.get("rc"):
                 return [f"Samples and journal were not fetched: {work_dir} cannot be read on the generator."]
-            folder.mkdir(exist_ok=True)
+            sudo_owner.make_folder(folder)
             listed = str(listing["stdout"]).splitlines()
             # Do not trust the file names that a remote host lists.
             names = [name for name in listed if name.endswith(wanted) and state_folder.NAME.fullmatch(name)]

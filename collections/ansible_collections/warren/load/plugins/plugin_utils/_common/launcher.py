@@ -14,7 +14,13 @@ import importlib
 import marshal
 import os
 import sys
-from importlib.machinery import FileFinder, SourceFileLoader
+from importlib.machinery import (
+    EXTENSION_SUFFIXES,
+    ExtensionFileLoader,
+    FileFinder,
+    SourceFileLoader,
+    SourcelessFileLoader,
+)
 from importlib.util import source_hash
 from types import CodeType
 
@@ -43,11 +49,20 @@ def launch(collection: str, ansible: str, cache: str, loader: str, arguments: di
         def get_code(self, fullname: str) -> CodeType:
             return compiled(self.path, self.get_data(self.path), cache)
 
+    class LibraryLoader(SourceFileLoader):
+        def source_to_code(self, *_source: object, **_options: object) -> CodeType:  # type: ignore[override]
+            """Python calls this only for a file without valid bytecode."""
+            return compiled(self.path, self.get_data(self.path), cache)
+
     def find_in_collection(path: str) -> FileFinder:
         if path != collection and not path.startswith(f"{collection}/plugins"):
             raise ImportError
         return FileFinder(path, (CachingLoader, [".py"]))
 
+    if sys.dont_write_bytecode:  # as under sudo, where every module would compile Ansible and the libraries again
+        loaders = (ExtensionFileLoader, EXTENSION_SUFFIXES), (LibraryLoader, [".py"]), (SourcelessFileLoader, [".pyc"])
+        sys.path_hooks.insert(0, FileFinder.path_hook(*loaders))
+        sys.path_importer_cache.clear()
     sys.path_hooks.insert(0, find_in_collection)
     sys.path[:] = [os.path.normpath(f"{collection}/../../.."), *sys.path, os.path.dirname(ansible)]
     # Imports leave no garbage, but scanning their objects, then and at exit, takes a quarter of a short module's time.

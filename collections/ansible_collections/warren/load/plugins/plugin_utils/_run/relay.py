@@ -22,6 +22,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine import shares
 from ansible_collections.warren.load.plugins.module_utils.files import ISSUED_CERTIFICATE, is_issued_certificate
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 
 from .lanes import Lanes
 
@@ -114,7 +115,7 @@ class _Relay:
         name = shares.samples_file(self._step, place)
         for file in (f"{name}.gz", name):
             with contextlib.suppress(AnsibleError, OSError):
-                self._samples_dir.mkdir(exist_ok=True)
+                sudo_owner.make_folder(self._samples_dir)
                 self._host.get(f"{self._work_dir}/{file}", self._samples_dir / file)
                 return
 

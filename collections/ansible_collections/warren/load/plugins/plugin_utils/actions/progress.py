@@ -148,14 +148,14 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             f"test -O {quote(work_dir)} || {{ echo it belongs to another user; exit 1; }}; "
             f"rm -f {old} && touch {lease} && {{ printf %s {owner} >{lease}; }} 2>/dev/null || "
             f"test -f {lease} || exit 1; "
-            f"mkdir -p {JOBS} 2>/dev/null && test -w {JOBS} && echo {MARK} || :"
+            f"test -O ~ && mkdir -p {JOBS} 2>/dev/null && test -w {JOBS} && echo {MARK} || :"
         )
         if prepared.get("rc"):
             reason = (prepared.get("stderr") or prepared.get("stdout") or "").strip().splitlines()
             return self._failure(
                 f"the folder {work_dir} cannot be written ({reason[-1] if reason else 'no reason given'})"
             )
-        if MARK not in str(prepared.get("stdout")):  # Ansible's async folder is not writable (e.g. a read-only home)
+        if MARK not in str(prepared.get("stdout")):  # the home is read-only, or another user's, as with `sudo -E`
             self._connection._shell.set_option("async_dir", work_dir)
         self._task.async_val = int(MAX_ASYNC_TIMEOUT if self.deadline_moves else limit)
         try:

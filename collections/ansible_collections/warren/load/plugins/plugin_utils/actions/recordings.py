@@ -58,7 +58,7 @@ def fetch_files(action: ActionBase, host: str, replies: Sequence[Reply]) -> None
 def _fetch_samples(fetch: Fetcher, result: Result, folder: Path, label: str) -> None:
     result["fetched"] = []
     try:
-        folder.mkdir(parents=True, exist_ok=True)
+        sudo_owner.make_folder(folder)
         for path in result["files"]:
             stem = path.rpartition("/")[2].partition(".")[0]
             name = f"{stem}-{label}.csv.gz"

@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import make_private
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
@@ -50,7 +51,7 @@ def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]
                 suffix = f"-{site.pop('dump') + 1}" if "dump" in site else ""
                 path = folder / f"{process}-{reason.replace('+', '-')}-{number}-{kind}{suffix}.pb.gz"
                 if site["function"]:
-                    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+                    sudo_owner.make_folder(folder, 0o700)
                     write_whole(path, content)
                     make_private(path)
                 profile = display_path(path.absolute()) if site["function"] else ""

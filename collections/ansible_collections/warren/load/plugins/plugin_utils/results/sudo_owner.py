@@ -12,46 +12,63 @@ import stat
 from pathlib import Path
 
 
+def caller() -> tuple[int, int] | None:
+    """Return the uid and gid of the ordinary user who made this process root with sudo, if any."""
+    user, group = (os.environ.get(name, "") for name in ("SUDO_UID", "SUDO_GID"))
+    if os.geteuid() or not (user.isdecimal() and group.isdecimal() and int(user)):
+        return None
+    return int(user), int(group)
+
+
+def is_callers(folder: os.stat_result) -> bool:
+    """Return whether a folder belongs to the caller of sudo, or is open to all, like /tmp or a checkout on GitLab."""
+    owner = caller()
+    return owner is not None and (folder.st_uid == owner[0] or bool(folder.st_mode & (stat.S_IWOTH | stat.S_ISVTX)))
+
+
 def make_folder(folder: Path, mode: int = 0o777) -> None:
     """Create a folder and its parents, and give the new ones to the caller of sudo. Raises OSError."""
     created = [one for one in (folder, *folder.parents) if not one.exists()]
     folder.mkdir(mode, parents=True, exist_ok=True)
     for one in reversed(created):
-        hand_over(one)
+        hand_over(one, contents=False)
 
 
-def hand_over(path: Path) -> None:
-    """Give a file or a folder, with all that root wrote into it, to the caller of sudo.
+def hand_over(path: Path, *, contents: bool = True) -> None:
+    """Give a file or a folder, by default with all that root wrote into it, to the caller of sudo.
 
     Only what lies in a folder of that user changes its owner. Links are never followed.
     """
-    user, group = (os.environ.get(name, "") for name in ("SUDO_UID", "SUDO_GID"))
-    if os.geteuid() or not (user.isdecimal() and group.isdecimal() and int(user)):
+    if not caller():
         return
     with contextlib.suppress(OSError):
         parent = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY)
         try:
-            shared = os.fstat(parent).st_mode & stat.S_ISVTX  # such as /tmp
-            if shared or os.fstat(parent).st_uid == int(user):
-                _give(parent, path.name, int(user), int(group))
+            if is_callers(os.fstat(parent)):
+                give(parent, path.name, contents=contents)
         finally:
             os.close(parent)
 
 
-def _give(parent: int, name: str, user: int, group: int) -> None:
-    status = os.stat(name, dir_fd=parent, follow_symlinks=False)
-    if stat.S_ISLNK(status.st_mode):
-        os.chown(name, user, group, dir_fd=parent, follow_symlinks=False)
+def give(parent: int, name: str, *, contents: bool) -> None:
+    """Give an entry of an open folder to the caller of sudo, if it is root's and the file system allows it."""
+    if not (owner := caller()):
         return
-    # Work on the open file, so that the user cannot swap it for another between the check and the change.
-    opened = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=parent)
-    try:
-        status = os.fstat(opened)
-        folder = stat.S_ISDIR(status.st_mode)
-        if status.st_uid == 0 and (folder or (stat.S_ISREG(status.st_mode) and status.st_nlink == 1)):
-            os.fchown(opened, user, group)
-        for child in os.listdir(opened) if folder and status.st_uid in (0, user) else ():
-            with contextlib.suppress(OSError):
-                _give(opened, child, user, group)
-    finally:
-        os.close(opened)
+    with contextlib.suppress(OSError):
+        status = os.stat(name, dir_fd=parent, follow_symlinks=False)
+        if status.st_uid and not stat.S_ISDIR(status.st_mode):
+            return
+        if stat.S_ISLNK(status.st_mode):
+            os.chown(name, *owner, dir_fd=parent, follow_symlinks=False)
+            return
+        # Work on the open file, so that the user cannot swap it for another between the check and the change.
+        opened = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=parent)
+        try:
+            status = os.fstat(opened)
+            folder = stat.S_ISDIR(status.st_mode)
+            if status.st_uid == 0 and (folder or (stat.S_ISREG(status.st_mode) and status.st_nlink == 1)):
+                os.fchown(opened, *owner)
+            for child in os.listdir(opened) if contents and folder and status.st_uid in (0, owner[0]) else ():
+                give(opened, child, contents=True)
+        finally:
+            os.close(opened)

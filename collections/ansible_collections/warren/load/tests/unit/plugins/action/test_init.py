@@ -52,6 +52,13 @@ def test_a_file_in_place_of_a_folder_is_refused_before_anything_is_written(tmp_p
     assert list(contents(tmp_path)) == ["playbooks"]
 
 
+def test_the_new_configuration_finds_the_collection_under_sudo_too(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", "/home/pat")
+    monkeypatch.setattr(_init, "COLLECTION", "/home/pat/.ansible/collections/ansible_collections/warren/load")
+    _init.init(tmp_path)
+    assert ":/home/pat/.ansible/collections\n" in (tmp_path / "ansible.cfg").read_text()
+
+
 def test_the_new_configuration_hides_no_collection(tmp_path, monkeypatch):
     monkeypatch.setattr(constants, "COLLECTIONS_PATHS", [str(Path.home() / ".ansible/collections"), "/srv/collections"])
     monkeypatch.setattr(_init, "COLLECTION", "/opt/all/ansible_collections/warren/load")

@@ -74,6 +74,14 @@ def test_only_modules_that_run_elsewhere_are_packed(tmp_path):
     assert {cache.parent.name for cache in installed.rglob("__pycache__")} <= {"action"}  # which Ansible itself writes
 
 
+def test_libraries_are_compiled_once_if_python_may_write_no_bytecode(tmp_path):
+    (tmp_path / "library.py").write_text("def run_module(): print('ran')")
+    arguments = (str(COLLECTION), str(tmp_path / "ansible"), str(tmp_path), "library", {})
+    code = f"{Path(launcher.__file__).read_text(encoding='utf-8')}\nlaunch(*{arguments!r})"
+    assert subprocess.check_output([sys.executable, "-B", "-c", code], text=True) == "ran\n"
+    assert sorted(path.suffix for path in tmp_path.iterdir()) == [".code", ".py"]
+
+
 class Action(ansible_compat.UnpackedLocalModules):
     def __init__(self, transport, become):
         self._connection = SimpleNamespace(transport=transport, become=become)
@@ -113,7 +121,7 @@ def test_a_module_is_packed_for_those_who_keep_remote_files(monkeypatch):
 @pytest.mark.parametrize("loader", ["ansible.no_such_loader", "json", "runpy"], ids=["gone", "emptied", "changed"])
 def test_a_module_is_packed_if_ansibles_loader_is(loader, monkeypatch):
     class Packing(ActionBase):
-        def _configure_module(self, **arguments):
+        def _configure_module(self, *arguments):
             return "packed", ""
 
     class Changed(Action, Packing):

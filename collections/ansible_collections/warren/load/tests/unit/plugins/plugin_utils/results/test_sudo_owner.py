@@ -52,5 +52,5 @@ def test_a_folder_of_another_user_is_not_called_full(tmp_path, monkeypatch):
         raise PermissionError(13, "Permission denied")
 
     monkeypatch.setattr(run_folders, "write_whole", refuse)
-    with pytest.raises(run_folders.ResultsError, match="sudo chown -R"):
+    with pytest.raises(run_folders.ResultsError, match="chown -R"):
         run_folders.write(tmp_path / "report.txt", b"")
