@@ -6,8 +6,15 @@
 
 from __future__ import annotations
 
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_sudo
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 
 
 class ActionModule(ReachingAction):
-    pass
+    def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
+        result = super().act(task_vars)
+        if result.pop("_needs_root", False) and self._connection.transport == "local":
+            result["msg"] = f"{result['msg'].removesuffix('.')}:\n{with_sudo()}"
+        return result

@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import r
 from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import relocate
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
@@ -24,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     reporting_damaged_results,
     write,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.settings import other_account
 
 
 class ActionModule(ReportAction):
@@ -40,6 +42,7 @@ class ActionModule(ReportAction):
         path = find_run(home, str(options["run"]))
         document = load(path)
         with reporting_damaged_results(path):
+            relocate(document, path.parent)
             # Keep the run's original junit.xml, which also lists failed tasks and unreachable hosts.
             made = reports.files(document, path.parent, junit=not (path.parent / "junit.xml").exists())
         files = [] if self._task.check_mode else list(reports.write_all(path.parent, made, write))
@@ -62,6 +65,9 @@ class ActionModule(ReportAction):
         if not self._task.check_mode:
             work_dir = unfinished.read_begun(folder)["work_dir"]
             missing = self._fetch(work_dir, folder / "samples", (*FETCHED_SUFFIXES, unfinished.STATUS_FILE, FAULT_OVER))
+            if missing and self._connection.transport == "local":
+                for text in other_account.journal_warnings(work_dir):
+                    self._display.warning(text)
         with reporting_damaged_results(folder / unfinished.BEGUN):
             found = unfinished.options(folder)
         found["findings"] += missing

@@ -67,11 +67,10 @@ from pathlib import Path
 
 from ansible import constants, context
 from ansible.plugins.callback import CallbackBase
-from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat, shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import PhaseLog, State
@@ -211,10 +210,9 @@ class CallbackModule(CallbackBase):
             return
         self._default_path_checked = True
         if self._load_test and not self._path:
-            manager = self._play.get_variable_manager()
-            host = host or ansible_compat.first_host(manager)  # the host's group variables may set the results folder
-            variables = manager.get_vars(play=self._play, host=host)
-            templar = Templar(loader=self._play.get_loader(), variables=variables)
+            host = host or ansible_compat.first_host(self._play)  # its group variables may set the results folder
+            variables = ansible_compat.play_variables(self._play, host=host)
+            templar = ansible_compat.play_templar(self._play, variables)
             folder = str(templar.template(variables.get("warren_load_results_dir")) or results_home())
             self._path = os.path.join(folder, "junit.xml")
             self._write()
@@ -489,7 +487,7 @@ def _message(data: t.Mapping[str, t.Any]) -> str:
         if isinstance(item, dict) and (item.get("failed") or item.get("unreachable")):
             return _message(item)
     text = data.get("msg") or data.get("censored") or data.get("stderr") or "failed without a message"
-    return " ".join(str(text).split())[:_MAX_TEXT_LENGTH]
+    return shell.shortened(str(text), _MAX_TEXT_LENGTH)
 
 
 def _details(data: t.Mapping[str, t.Any]) -> str:

@@ -158,6 +158,7 @@ compose:
 """
 
 import os
+import shutil
 import typing as t
 
 from ansible.errors import AnsibleParserError
@@ -333,8 +334,11 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
                 f"Lima cannot read {instance['dir']}/lima.yaml: instance {instance['name']} was left out."
             )
         elif instance["status"] == "Broken":
+            limactl = Limactl(
+                shutil.which(str(self.get_option("limactl"))) or "limactl", instance["home"]
+            ).shell_command()
             self.display.warning(
-                f"Instance {instance['name']} is Broken, and was left out: to repair it, run `limactl stop -f "
+                f"Instance {instance['name']} is Broken, and was left out: to repair it, run `{limactl} stop -f "
                 f"{instance['name']}` and start it; to include it anyway, set statuses: [Running, Broken]."
             )
 

@@ -43,7 +43,7 @@ from ansible import constants as C  # noqa: N812, Ansible's own name for it
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat, shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import (
     Variables,
     inventory_sources,
@@ -78,8 +78,8 @@ class LookupModule(LookupBase):
             return []
         if not os.path.exists(source):
             return [
-                f"Inventory {source} does not exist: correct -i, ANSIBLE_INVENTORY or ansible.cfg, or run "
-                "ansible-playbook warren.load.init to write the standard inventories."
+                f"Inventory {source} does not exist: correct -i, ANSIBLE_INVENTORY or ansible.cfg, or write the "
+                f"standard inventories:\n{shell.Command([shell.playbook('init')]).text()}"
             ]
         files = _inventory_files(source)
         if not files:

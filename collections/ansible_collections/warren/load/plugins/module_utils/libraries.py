@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import platform
+import shlex
 import sys
 
 
@@ -14,5 +15,5 @@ def lacking(library: str) -> str:
     """Return an error message that says a library is missing and how to install it. ``library`` is its PyPI name."""
     return (
         f"The generator {platform.node()} lacks the library {library} (its Python is {sys.executable}): install it "
-        f"with the role warren.load.generator, or with {sys.executable} -m pip install {library}."
+        f"with the role warren.load.generator, or with `{shlex.quote(sys.executable)} -m pip install {library}`."
     )

@@ -79,7 +79,9 @@ def test_a_rebuild_is_refused_until_it_replaces_the_cluster_on_ssh_hosts(tmp_pat
         assert pids() == before
 
         (offered,) = (line for line in said.splitlines() if line.endswith("-e wipe=true"))
-        assert there.ansible("ansible-playbook", *shlex.split(offered)[1:]).returncode == 0
+        assert (
+            there.ansible("ansible-playbook", *shlex.split(offered.partition("ansible-playbook ")[2])).returncode == 0
+        )
         tested = results(tmp_path)["environment"]["program"]
         assert (len(tested["builds"]), tested["unchecked_nodes"]) == (1, 0)
         assert all(new and new != old for new, old in zip(pids(), before, strict=True))

@@ -43,6 +43,6 @@ def test_there_is_one_summary_and_it_begins_with_the_first_cause(tmp_path):
     summary = said.partition("━━")[2]
     for text in (summary, (run / "report.txt").read_text()):
         assert list(dict.fromkeys(re.findall(r"The phase (\S+) failed", text))) == failed
-        assert "ansible-playbook warren.load.cleanup" in " ".join(text.split())
+        assert re.search(r"ansible-playbook .*cleanup", text)
     cases = ElementTree.parse(run / "junit.xml").iterfind(".//testcase[@classname='warren.load.phases'][error]")
     assert [name for case in cases if (name := case.get("name")) != "judge"] == failed

@@ -9,9 +9,18 @@ from __future__ import annotations
 import gc
 
 import hypothesis
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 
 hypothesis.settings.register_profile("untimed", deadline=None)
 hypothesis.settings.load_profile("untimed")
 
 # Each worker keeps all tests and their imports in memory. At the default threshold, it scans them far too often.
 gc.set_threshold(50_000)
+
+
+@pytest.fixture
+def plain_shell(monkeypatch):
+    """Format commands for an ordinary user who has Ansible on PATH, however the tests were started."""
+    monkeypatch.setenv(shell.INHERITED, "{}")

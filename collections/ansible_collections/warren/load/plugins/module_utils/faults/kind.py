@@ -154,6 +154,6 @@ class Kind:
             problems = " and ".join(dict.fromkeys(one.problem for one in left))
             repair = " && ".join(one.repair for one in left)
             raise FaultError(
-                f"{problems}{reason}: run playbook cleanup, and if that fails, run `{repair}` on the host."
+                f"{problems}{reason}: run playbook cleanup, and if that fails, run `{repair}` as root on the host."
             )
         return outcome

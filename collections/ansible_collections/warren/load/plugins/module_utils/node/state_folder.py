@@ -19,6 +19,7 @@ import json
 import os
 import pwd
 import re
+import shlex
 import shutil
 import stat
 from contextlib import contextmanager
@@ -244,7 +245,7 @@ def _check_permissions(path: str, status: os.stat_result, last: bool) -> bool:
     if others and (last or not status.st_mode & stat.S_ISVTX):
         raise StateFolderError(
             f"{path}, which belongs to {user_name(status.st_uid)}, can be written to by other users, {danger}: remove "
-            f"that permission (chmod go-w), or {instead}."
+            f"that permission (`chmod go-w {shlex.quote(str(path))}`), or {instead}."
         )
     return not others
 

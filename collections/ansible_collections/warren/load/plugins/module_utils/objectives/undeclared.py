@@ -8,7 +8,9 @@ Only this file reads the prefix of an id, or takes a stored sentence apart. New 
 
 from __future__ import annotations
 
+import json
 import re
+import shlex
 import typing as t
 
 # For each family, the id prefixes of its objectives and of its findings.
@@ -92,15 +94,31 @@ def advice_and_command(text: str) -> tuple[str, str]:
     return (found[1], found[2]) if found else (text, "")
 
 
+def _offer(command: str) -> dict[str, object]:
+    """Return the keys ``offer`` and ``arguments`` for a command that an earlier release stored only as text."""
+    if "warren.load.profile_view" in command:
+        arguments = {}
+        try:
+            for word in shlex.split(command)[3::2]:
+                arguments.update(json.loads(word) if word.startswith("{") else [word.split("=", 1)])
+        except ValueError:  # it was cut short
+            return {}
+        return {"offer": "profile-view", "arguments": arguments}
+    if "warren.load.cleanup" in command:
+        return {"offer": "cleanup"}
+    return {"offer": "real-workers"} if "warren_load_worker_kind=real" in command else {}
+
+
 def finding(row: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return a stored finding with the keys that link it to its cause."""
     if "families" in row:
-        return dict(row)
+        return dict(row) if "offer" in row else {**row, **_offer(row.get("command", ""))}
     name = str(row.get("id"))
     families = [found for found, (_objectives, own) in _PREFIXES.items() if re.match(own, name)]
     role = next((found for found, pattern in _ROLES.items() if re.match(pattern, name)), "")
     advice, command = advice_and_command(row["because"])
     return {
+        **_offer(command),
         **row,
         "id": name,
         "families": name.split("-")[1].split("+") if name.startswith("cause-") else families,

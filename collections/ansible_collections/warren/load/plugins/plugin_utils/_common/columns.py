@@ -86,6 +86,12 @@ def wrapped(text: object, lead: str, below: str | None = None, style: str = "") 
     return [[(part, style)] for part in wrap(str(text), WIDTH, lead, below)]
 
 
+def note_lines(note: str, lead: str, below: str | None = None) -> list[Line]:
+    """Wrap a note. Any line after its first is a shell command, which stays whole."""
+    text, *commands = note.split("\n")
+    return [*wrapped(text, lead, below), *([(f"    {clean(command)}", "")] for command in commands)]
+
+
 def _columns(character: str) -> int:
     if unicodedata.category(character) in ("Mn", "Me", "Cf"):
         return 0

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
 from collections.abc import Mapping
@@ -12,11 +13,12 @@ from pathlib import Path
 
 import yaml
 from ansible import constants, context
-from ansible.parsing.splitter import parse_kv
 
-from .shell import Command
+from .ansible_compat import parse_kv
+from .shell import INHERITED, Command, shell
 from .wording import display_path
 
+_PARENT = "_WARREN_LOAD_PARENT"  # the environment variable in which a child playbook finds what the user typed
 # Maps the keys of Ansible's parsed arguments to the corresponding command-line flags.
 _OPTIONS = {
     "inventory": "--inventory",
@@ -95,6 +97,29 @@ def _variables(given: str) -> dict[str, object]:
         return {}
 
 
+def parent() -> Command | None:
+    """Return the command that the user typed, if this playbook was started by another, such as ab.yml."""
+    return Command(**json.loads(os.environ[_PARENT])) if _PARENT in os.environ else None
+
+
+def for_child() -> dict[str, str]:
+    """Return the environment variables that make a child playbook print commands for our caller."""
+    return {
+        INHERITED: json.dumps(dataclasses.asdict(shell())),
+        _PARENT: json.dumps(dataclasses.asdict(typed().without_secrets())),
+    }
+
+
+def _repeated() -> Command:
+    command = parent() or typed()
+    return dataclasses.replace(command, options=[*command.options, *["--check"] * bool(context.CLIARGS.get("check"))])
+
+
 def with_settings(**settings: object) -> str:
-    """Return the line that repeats this playbook with more settings, which override earlier ones."""
-    return typed().setting(**settings).text()
+    """Return the line that repeats the user's command with more settings, which override earlier ones."""
+    return _repeated().setting(**settings).text()
+
+
+def with_sudo() -> str:
+    """Return the line that repeats the user's command as root."""
+    return _repeated().text(sudo=True)

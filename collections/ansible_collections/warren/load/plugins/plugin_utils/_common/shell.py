@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Format the commands that we print, so that they work in the caller's shell. PRIVATE to the collection.
 
-Print a command last on its line, without a full stop. To build a Command, see `command_line.typed` for the present
-playbook, and `settings/follow_up.py` for another playbook on the same cluster.
+In a message, a command comes last, after a colon and a line break, and without a full stop. To build a Command, see
+`command_line.typed` for the present playbook, and `settings/follow_up.py` for another playbook on the same cluster.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret, masked
 
+from .columns import width
 from .paths import COLLECTION, caller_folder
 from .wording import display_path
 
@@ -29,6 +30,8 @@ INHERITED = "_WARREN_LOAD_SHELL"  # the environment variable that describes the 
 # Matches SUDO_COMMAND after `sudo -i`, `sudo -s` or `sudo su`, but not if the shell got a command or a script.
 _INTERACTIVE = re.compile(r"(\S*/)?((ba|da|a|z|k|c|tc|fi)?sh( -[il]+| --\w+)*|su( -[lmp]?| root)*|(tmux|screen)( .*)?)")
 _PLAIN_VALUE = re.compile(r"[\w./:@+,~%-]*(\{arch\}[\w./:@+,~%-]*)*")  # Ansible's name=value leaves these unchanged
+_PLAYBOOK_CALL = re.compile(r"((sudo |ANSIBLE_|').*|\S*)ansible-playbook'? .*")
+_WORD = re.compile(r"""(?:-[ei] |sudo )?(?:'[^']*'|"'"|\S)+""")
 _SEARCH_PATH = "ANSIBLE_COLLECTIONS_PATH"
 
 
@@ -62,12 +65,22 @@ class Command:
         kept = {name: value for name, value in self.variables.items() if name not in added}
         return dataclasses.replace(self, variables=kept | added)
 
+    def without_secrets(self) -> Command:
+        variables = {
+            name: value
+            for name, value in self.variables.items()
+            if name.startswith("@") or not (is_secret(name) or _holds_secret(assignment(name, value)))
+        }
+        options = [option for option in self.options if not _holds_secret(option)]
+        return dataclasses.replace(self, variables=variables, options=options)
+
     def text(self, *, sudo: bool | None = None, user: str = "") -> str:
         """Return the line to paste. For ``sudo`` and ``user``, see `ansible`."""
         words = [word for source in self.inventory for word in ("-i", source)] + [*self.playbooks]
-        words += [option for option in self.options if not _holds_secret(option)]
-        for name, value in self.variables.items():
-            words += variable(name, value)
+        public = self.without_secrets()
+        words += public.options
+        for name, value in public.variables.items():
+            words += ["-e", assignment(name, value)]
         return ansible("playbook", *words, sudo=sudo, user=user)
 
 
@@ -85,13 +98,12 @@ def starter_file(path: str) -> str:
     return path if os.path.exists(path) else display_path(Path(COLLECTION, "starter", path))
 
 
-def variable(name: str, value: object) -> list[str]:
-    """Return the arguments that set a variable, or none if they would reveal a secret."""
+def assignment(name: str, value: object) -> str:
+    """Return the argument of -e that sets a variable."""
     if name.startswith("@"):
-        return ["-e", name]
+        return name
     plain = isinstance(value, (str, int, float)) and _PLAIN_VALUE.fullmatch(str(value))
-    word = f"{name}={value}" if plain else json.dumps({name: value}, ensure_ascii=False)
-    return [] if is_secret(name) or _holds_secret(word) else ["-e", word]
+    return f"{name}={value}" if plain else json.dumps({name: value}, ensure_ascii=not str(value).isprintable())
 
 
 def ansible(tool: str, *words: str, sudo: bool | None = None, user: str = "") -> str:
@@ -114,10 +126,43 @@ def program(*words: str, sudo: bool | None = None) -> str:
     return " ".join([*_sudo(shell(), sudo), join(*words)])
 
 
+def pip_install(*packages: str) -> str:
+    """Return the command that installs packages for Ansible's Python, as the account that owns that Python."""
+    theirs = os.stat(sys.prefix).st_uid == 0 and sys.prefix != sys.base_prefix
+    return program(executable(sys.executable), "-m", "pip", "install", *packages, sudo=theirs)
+
+
 def executable(path: str) -> str:
     """Return the shortest word that makes the shell run this very file."""
     shown = display_path(Path(path))
     return shown if os.sep in shown and "=" not in shown else path
+
+
+def split_error(message: str) -> tuple[str, str]:
+    """Return an error's text, and the playbook command on its last line, if any, which must not be wrapped.
+
+    Ansible passes on the error of a task or of a child playbook only as a string.
+    """
+    text, found, last = message.rpartition(":\n")
+    return (f"{text}.", last) if found and _PLAYBOOK_CALL.fullmatch(last) else (message, "")
+
+
+def shortened(message: str, length: int) -> str:
+    """Return an error as one line of at most ``length`` characters, followed by its whole command, if any."""
+    text, command = split_error(message)
+    text = " ".join(text.split())[:length]
+    return f"{text.removesuffix('.')}:\n{command}" if command else text
+
+
+def continued(command: str, columns: int) -> list[str]:
+    """Break a command into lines that end with a backslash. A word or option is never split."""
+    first, *words = _WORD.findall(command)
+    lines = [first]
+    for word in words:
+        if width(f"{lines[-1]} {word}") > columns:
+            lines[-1:] = [f"{lines[-1]} \\", " "]
+        lines[-1] += f" {word}"
+    return lines
 
 
 def join(*words: str) -> str:
@@ -141,11 +186,6 @@ def shell() -> Shell:
     programs = next((one for one in folders if os.path.isfile(f"{one}/ansible-playbook")), "")
     on_path = not sudo and _same_file(found or "", f"{programs}/ansible-playbook")
     return Shell(root and not sudo, sudo, programs, on_path, _environment())
-
-
-def for_child() -> dict[str, str]:
-    """Return the environment variables that make a child playbook print commands for our caller's shell."""
-    return {INHERITED: json.dumps(dataclasses.asdict(shell()))}
 
 
 def _sudo(caller: Shell, sudo: bool | None, user: str = "") -> list[str]:

@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion 
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import offered
 from ansible_collections.warren.load.plugins.plugin_utils.report.problems import problems, verdict_reason
 from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage, defects, failed_starts
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
@@ -42,7 +43,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     truncate_to_fit,
 )
 
-from .real_workers import real_workers_command
 from .timeline import timeline
 
 # The version of the measurement method. Results that record no version are treated as version 1.
@@ -128,7 +128,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     }
     secrets = _secrets_in(secrets, [raw, options["findings"]])
     document = t.cast("Results", plain(raw, secrets=secrets))
-    findings = [found.row() for found in find(document, real_workers_command(document["run"]))]
+    findings = [offered(found, document["run"]).row() for found in find(document)]
     if lasted is not None and lasted < 0:
         findings.insert(0, _clock_set_back(-lasted))
     known = {finding["sentence"] for finding in findings}

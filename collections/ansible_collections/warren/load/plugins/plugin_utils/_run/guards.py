@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import Forecast
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, some
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 
 from . import memory_fit
 from .run import Run
@@ -82,10 +83,12 @@ def _inotify(run: Run, forecast: Forecast) -> Iterator[str]:
                 short["this machine" if run.settings["_embedded"] else facts["name"]] = containers, inotify["limit"]
     if short:
         containers, limit = max(short.values())
+        words = "sysctl", "-w", f"fs.inotify.max_user_instances={max(MIN_INOTIFY_ADVICE, 2 * containers)}"
+        command = shell.program(*words, sudo=True) if run.settings["_embedded"] else shell.join("sudo", *words)
         yield (
             f"On {some(list(short), 3)}, {many(containers, 'container')} would each take one of root's {limit} inotify "
-            "instances, and other programs could then fail with 'too many open files'. First run there: "
-            f"sudo sysctl -w fs.inotify.max_user_instances={max(MIN_INOTIFY_ADVICE, 2 * containers)}"
+            "instances, and other programs could then fail with 'too many open files'. First run there:\n"
+            f"{command}"
         )
 
 

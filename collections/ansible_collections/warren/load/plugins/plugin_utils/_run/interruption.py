@@ -24,6 +24,7 @@ from ansible.utils.display import Display
 from ansible_collections.warren.load.plugins.module_utils.node.process_table import ENDED_OWNER
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import follow_up
 
 from .state import State
 
@@ -49,11 +50,12 @@ def _clean_up(state: State) -> None:
     arguments = [*command_line.options_of(context.CLIARGS), *command_line.prompts_of(context.CLIARGS)]
     arguments += [f"-eload_only_run={run_id}", "-ewarren_load_confirm=false"]
     environment = {ENDED_OWNER: str(os.getpid()), "ANSIBLE_COLLECTIONS_PATH": _collections_path()}
+    environment |= command_line.for_child()
     command = [sys.executable, "-P", "-m", "ansible", "playbook", *arguments, "warren.load.cleanup"]
     # Name the standard streams, because Ansible has marked them close-on-exec.
     if subprocess.run(command, env=os.environ | environment, stdin=0, stdout=1, stderr=2, check=False).returncode:
         with contextlib.suppress(OSError):
-            Display().display("The cleanup did not finish: run cleanup.yml with the same inventory and settings.")
+            Display().display(f"The cleanup did not finish. Run it again:\n{follow_up('cleanup').text()}")
 
 
 def _collections_path() -> str:

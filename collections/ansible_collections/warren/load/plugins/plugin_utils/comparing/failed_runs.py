@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import collections
-import shlex
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
@@ -77,7 +77,8 @@ def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, 
     failed = failed_objectives(RunSet([one.document for one in alike if one.document]))
     effects = [one for one in failed if one.id not in elsewhere and not derives_from(one.id, CERTAIN_FAILURES)]
     log = runs.logs.get(error)
-    advice = "Read the log of the last such run" if log else ""
+    error, command = shell.split_error(error)
+    advice = "Run" if command else "Read the log of the last such run" if log else ""
     stack, evidence, brief = list[str](), list[str](), ""
     if crash:
         title = at_size(size, f"{crash.what} in {share}")
@@ -91,7 +92,8 @@ def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, 
         made, wanted = (value_at(document, f"measurements.create.{key}") for key in ("created", "services"))
         if made is not None and wanted and made < wanted:
             evidence.append(f"By then, {made:.0f} of {wanted:.0f} services had been created.")
-        evidence += [sentence(f"Another run ended with: {one.error}") for one in alike if one.error != error][:1]
+        others = (shell.split_error(one.error)[0] for one in alike)
+        evidence += [sentence(f"Another run ended with: {other}") for other in others if other != error][:1]
     return Block(
         "fail",
         sentence(title),
@@ -99,7 +101,7 @@ def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, 
         evidence,
         [f"Checks that failed with it: {some([one.label for one in effects])}."] if effects else [],
         advice,
-        f"less {shlex.quote(display_path(log))}" if log else "",
+        command or (shell.join("less", display_path(log)) if log else ""),
         brief,
         [one.id for one in effects] + [_STABILITY] * bool(crash),
         cause=alike[-1].cause if crash else error,

@@ -11,6 +11,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import verdict_parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
@@ -123,7 +124,7 @@ def abort_reason(document: Results) -> str:
     # A round has only one phase.
     errors = (f"in the phase {one['name']}, " * (one["name"] != "round") + str(one["error"]) for one in failed)
     reason = next(errors, "") or run.get("incomplete") or verdict_parts(document)[1]
-    return " ".join(str(reason).split())[:_MAX_ERROR_LENGTH]
+    return shell.shortened(str(reason), _MAX_ERROR_LENGTH)
 
 
 def read_set(paths: Iterable[Path]) -> RunSet:

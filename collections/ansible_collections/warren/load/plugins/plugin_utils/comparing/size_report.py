@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-import shlex
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import follow_up
 
 from . import change_text, defect_report, failed_runs
 from .causes import Block, named
@@ -27,8 +27,8 @@ def problems(size: SizeOutcome) -> list[Block]:
     if size.green:
         return []
     if any(one["run"].get("profiling") for one in rounds.new.documents):
-        sides = (f"{side}={display_path(rounds.traces.parent / side)}" for side in ("base", "new"))
-        command = " -e ".join(["ansible-playbook warren.load.compare", *map(shlex.quote, sides)])
+        sides = {side: display_path(rounds.traces.parent / side) for side in ("base", "new")}
+        command = follow_up("compare").setting(**sides).text()
         step = "Draw the flame graphs of these rounds", command
     failures = failed_runs.all_failures(rounds.new, "new", rounds.label) if size.verdict == BROKEN else []
     losses = change_text.moved(size.changes, SLOWER, size.gains, rounds.label, step)

@@ -5,9 +5,8 @@
 
 from __future__ import annotations
 
-import json
+import dataclasses
 import re
-import shlex
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
@@ -29,6 +28,7 @@ from .evidence import (
     COMMITS,
     HARDWARE,
     PROFILE,
+    PROFILE_VIEW,
     Evidence,
     Finding,
     about,
@@ -170,8 +170,8 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
         state = text_at(site, "holder.state") or text_at(site, "state")
         name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
-        role, (advice, command) = _ROLES.get(state, PROFILE), profile_view_advice(site)
-        yield Finding(name, severity, _sentence(site), "", sorted(families), role, advice=advice, command=command)
+        finding = Finding(name, severity, _sentence(site), "", sorted(families), _ROLES.get(state, PROFILE))
+        yield with_profile_view(finding, site)
     for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed else ():
         yield Finding("capture-failed", "note", error)
 
@@ -268,16 +268,14 @@ def where(site: Measurements) -> str:
     return function + "".join(f", {word} {frame}" for word, frame in zip(("called by", "from"), callers, strict=False))
 
 
-def profile_view_advice(site: Measurements) -> tuple[str, str]:
-    """Return advice, and the profile_view command that shows the suspected function's source lines or stacks."""
+def with_profile_view(finding: Finding, site: Measurements) -> Finding:
+    """Add the next step that shows the suspected function's source lines or stacks."""
     frame = (texts_at(site, "holder.frames") or texts_at(site, "frames"))[0]
     function = _function_regex(frame.rpartition(" (")[0])
     view = "list" if site["kind"] in ("cpu", "heap") else "stacks"
     options = {"file": text_at(site, "profile"), "view": view, "function": function}
-    words = ["ansible-playbook", "warren.load.profile_view"]
-    for name, value in options.items():
-        words += ["-e", f"{name}={value}" if shlex.quote(value) == value else json.dumps({name: value})]
-    return "See the stacks" if view == "stacks" else "See the lines that cost the most", shlex.join(words)
+    advice = "See the stacks" if view == "stacks" else "See the lines that cost the most"
+    return dataclasses.replace(finding, advice=advice, offer=PROFILE_VIEW, arguments=options)
 
 
 def _function_regex(function: str) -> str:

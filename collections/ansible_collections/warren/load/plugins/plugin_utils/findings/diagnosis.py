@@ -31,7 +31,7 @@ CRASH_LOOP_AGE = 60.0  # a container that exits within this many seconds counts 
 CRASH_LOOP_COUNT = 3
 MANY_STOPPED_CONTAINERS = 10  # report a host with at least this many stopped containers
 MAX_NAMES = 5  # the maximum number of names in a message
-_RESTART = "Start the manager with cluster-up. Only if that fails, run cluster-down -e wipe=true first"
+_RESTART = "Start the manager with cluster-up. Only if that fails, run cluster-down with -e wipe=true first"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -155,7 +155,7 @@ def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         signs = row.get("signs", {})
         remedy = "Start it with cluster-up"
         if "bootstrap" in signs:
-            remedy = "It refused to start on a used data directory: run cluster-down -e wipe=true, then cluster-up"
+            remedy = "It refused to start on a used data directory: run cluster-down with -e wipe=true, then cluster-up"
         elif "in_use" in signs:
             remedy = "Another program uses one of the manager's ports: stop that program, then run cluster-up"
         elif "disk" in signs:
@@ -182,7 +182,9 @@ def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         if "containerd" in signs:
             remedy = "The worker needs containerd and runc: install them on its host, then run cluster-up"
         elif "certificate" in signs:
-            remedy = "The worker has another cluster's certificates: run cluster-down -e wipe=true, then cluster-up"
+            remedy = (
+                "The worker has another cluster's certificates: run cluster-down with -e wipe=true, then cluster-up"
+            )
         elif "not_leader" in signs:
             remedy = "The worker's manager is not the leader: run cluster-up to connect the worker to the leader"
         stopped.setdefault(remedy, {})[name] = _exit_evidence(row)
@@ -232,7 +234,7 @@ def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "The cluster has no leader, so it cannot create or delete anything.",
             f"{len(answering)} of {len(voters)} voters answer, and none leads.",
             "A majority of the voters must run and reach each other on port 7946; if the majority is lost for good, "
-            "run cluster-down -e wipe=true, then cluster-up.",
+            "run cluster-down with -e wipe=true, then cluster-up.",
         )
     down = [row["name"] for row in managers if not row["reachable"]]
     if down and picture.cluster.get("leader"):
@@ -283,7 +285,7 @@ def check_cpu_and_disk(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         },
         "The disk of {who} is nearly full.",
         "The disks of {count} hosts are nearly full: {who}.",
-        "Raft stops when the disk is full: free some space. cluster-down -e wipe=true deletes Warren's data.",
+        "Raft stops when the disk is full: free some space. cluster-down with -e wipe=true deletes Warren's data.",
     )
     yield from _grouped_finding(
         "disk",

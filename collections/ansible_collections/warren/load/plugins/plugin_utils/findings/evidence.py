@@ -42,7 +42,12 @@ __all__ = [
 ]
 
 MAX_HOSTS_NAMED = 5  # the maximum number of hosts that are named in findings of one kind
-CLEANUP_COMMAND = "ansible-playbook warren.load.cleanup"
+
+# The playbooks that a finding can offer. report/command.py makes a command of each, for the reader's shell.
+CLEANUP = "cleanup"
+FROM_ERROR = "from-error"  # the command that an error message came with
+PROFILE_VIEW = "profile-view"
+REAL_WORKERS = "real-workers"  # the same run with real workers
 
 # The roles of findings. One without a role is a symptom.
 CAUSE = "cause"  # explains the misses of its families
@@ -82,6 +87,10 @@ class Finding:
     advice: str = ""
     """The one next step. It introduces ``command``, if there is one. Together they are the default ``because``."""
     command: str = ""
+    """A rule sets it only for a program on another host. For a playbook, it sets ``offer``."""
+    offer: str = ""
+    arguments: t.Mapping[str, str] = dataclasses.field(default_factory=dict, hash=False)
+    """The variables for the offered playbook."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "because", self.because or ": ".join(filter(None, (self.advice, self.command))))
@@ -94,7 +103,9 @@ class Finding:
     def row(self) -> FindingRow:
         """Return the finding as results.json stores it."""
         kept = {name: value for name, value in vars(self).items() if value or name in ("because", "families")}
-        return t.cast("FindingRow", {name: one if isinstance(one, str) else list(one) for name, one in kept.items()})
+        return t.cast(
+            "FindingRow", {name: one if isinstance(one, (str, dict)) else list(one) for name, one in kept.items()}
+        )
 
 
 Rule = t.Callable[["Evidence"], t.Iterator[Finding]]
@@ -123,8 +134,7 @@ def is_scheduler_test(phases: t.Iterable[t.Mapping[str, object]]) -> bool:
 class Evidence:
     """The parts of a run's results that the rules read. Its accessors tolerate missing measurements."""
 
-    def __init__(self, document: t.Mapping[str, object], real_workers_command: str = "") -> None:
-        self.real_workers_command = real_workers_command
+    def __init__(self, document: t.Mapping[str, object]) -> None:
         self.measurements = tree_at(document, "measurements")
         self.audit = tree_at(document, "audit")
         self.environment = tree_at(document, "environment")

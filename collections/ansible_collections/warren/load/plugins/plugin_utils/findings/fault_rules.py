@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 
 from .evidence import (
     NOTICE,
+    REAL_WORKERS,
     Evidence,
     Finding,
     Rule,
@@ -61,13 +62,13 @@ def _if_stranded(evidence: Evidence, finding: Finding) -> Finding:
     if evidence.count("hollow.limits.stranded_calls"):
         why = "The hollow workers did not follow the new leader"
         details = [f"{why}, because they imitate {IMITATED_WORKER}."]
-        advice, command = FAILOVER.real_worker_advice, evidence.real_workers_command
+        advice = FAILOVER.real_worker_advice
         return dataclasses.replace(
             finding,
             because=f"{details[0]} {advice}.",
             details=details,
-            advice=advice + "." * (not command),
-            command=command,
+            advice=advice,
+            offer=REAL_WORKERS,
         )
     if "hollow" in evidence.marks or evidence.count("loss.ready_end"):
         return finding

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.record_fates i
 
 from .evidence import (
     CAUSE,
-    CLEANUP_COMMAND,
+    CLEANUP,
     MAX_HOSTS_NAMED,
     Evidence,
     Finding,
@@ -189,7 +189,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             "problem",
             f"{many(services, 'service')} of the run could not be deleted",
             advice=_REMOVE,
-            command=CLEANUP_COMMAND,
+            offer=CLEANUP,
         )
     stuck = evidence.count("cleanup.stuck")
     if stuck:
@@ -210,7 +210,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             "Run cleanup.yml to remove them.",
             objective="no-leftover",
             advice=_REMOVE,
-            command=CLEANUP_COMMAND,
+            offer=CLEANUP,
         )
     orphans = evidence.count("cleanup.orphans_found")
     if orphans and not evidence.get("leaks"):

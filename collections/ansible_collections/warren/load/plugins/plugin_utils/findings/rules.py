@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterator
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     require,
     rows_at,
@@ -34,7 +35,8 @@ from . import (
     worker_limit_rules,
 )
 from .evidence import (
-    CLEANUP_COMMAND,
+    CLEANUP,
+    FROM_ERROR,
     Evidence,
     Finding,
 )
@@ -49,12 +51,9 @@ _LEFTOVER_ADVICE = dict.fromkeys(LAST_PHASES, CLEANUP_ADVICE) | {
 }
 
 
-def find(document: t.Mapping[str, object], real_workers_command: str = "") -> list[Finding]:
-    """Apply all rules to a run's results, and return the findings, most serious first.
-
-    ``real_workers_command`` is the shell command that repeats the run with real workers.
-    """
-    evidence = Evidence(document, real_workers_command)
+def find(document: t.Mapping[str, object]) -> list[Finding]:
+    """Apply all rules to a run's results, and return the findings, most serious first."""
+    evidence = Evidence(document)
     found = [
         dataclasses.replace(finding, sentence=finding.sentence.rstrip(".") + ".")
         for rule in RULES
@@ -66,7 +65,8 @@ def find(document: t.Mapping[str, object], real_workers_command: str = "") -> li
 def phases_failed(evidence: Evidence) -> Iterator[Finding]:
     for phase in evidence.phases:
         if phase.get("status") == "failed":
-            reason = " ".join(str(phase.get("error") or "no reason was given").split())
+            error, command = shell.split_error(str(phase.get("error") or "no reason was given"))
+            reason = " ".join(error.split())
             name, family = str(phase.get("name")), causes.phase_family(phase)
             gave_up = family == "containers" and evidence.get("await.settled") is False
             no_join = name == "bring-up" and evidence.count("manager_starts.failed_joins")
@@ -78,8 +78,9 @@ def phases_failed(evidence: Evidence) -> Iterator[Finding]:
                 objective="containers-running" if gave_up else "",
                 phase=name,
                 defects=[MANAGER_JOIN.id] if no_join else [],
-                advice=_LEFTOVER_ADVICE.get(name, ""),
-                command=CLEANUP_COMMAND if name in _LEFTOVER_ADVICE else "",
+                advice="Run" if command else _LEFTOVER_ADVICE.get(name, ""),
+                command=command,
+                offer=FROM_ERROR if command else CLEANUP if name in _LEFTOVER_ADVICE else "",
             )
 
 

@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DATA_FOLDER, SEEN, START_PANIC
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, text_at, texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
@@ -88,11 +88,11 @@ def _where_to_look(log: Measurements) -> tuple[str, str, str]:
         first = "Start" if output == "discarded" else "Look for the reason there. Or start"
         return (
             f"the output of {name} goes to {_NOT_KEPT[output].format(place)}, where this run cannot read it",
-            f"{first} Warren with its output in a file, and run again",
-            "sudo warren ... >warren.log 2>&1",
+            f"{first} Warren with its output in a file (add >warren.log 2>&1 to its command), and run again.",
+            "",
         )
     if output in _COMMANDS:
-        command = _COMMANDS[output].format(shlex.quote(place))
+        command = _COMMANDS[output].format(shell.quote(place))
     elif pid := count_at(log, "pid"):
         command = _ANY_LOG.format(f"_PID={pid}", pid)
     else:

@@ -63,10 +63,9 @@ def _cpu(one: Measurements, evidence: Evidence) -> Iterator[Finding]:
     busy = [site for site in sites if 100 * cause_rules.amount(site) >= require(one, "used") / 4]
     if site := max(busy, key=cause_rules.amount, default=None):
         sentence += f". {require(site, 'share'):.0f} % of its CPU time is spent in {cause_rules.where(site)}"
-    advice, command = (
-        cause_rules.profile_view_advice(site) if site else ("To find the function, run with -e profile=true.", "")
-    )
-    yield Finding("waste-cpu", "warning", sentence, advice=advice, command=command)
+        yield cause_rules.with_profile_view(Finding("waste-cpu", "warning", sentence), site)
+    else:
+        yield Finding("waste-cpu", "warning", sentence, advice="To find the function, run with -e profile=true.")
 
 
 def _work(one: Measurements) -> str:

@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 
 from .evidence import (
     CAUSE,
+    REAL_WORKERS,
     Evidence,
     Finding,
 )
@@ -87,9 +88,8 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _finding(evidence: Evidence, limit: _Limit, sentence: str) -> Finding:
-    command = evidence.real_workers_command
-    advice = limit.defect.real_worker_advice + "." * (not command)
+    advice = limit.defect.real_worker_advice
     if set(limit.objectives).isdisjoint(evidence.missed):
-        return Finding(f"worker-limit-{limit.defect.id}", "warning", sentence, advice=advice, command=command)
+        return Finding(f"worker-limit-{limit.defect.id}", "warning", sentence, advice=advice, offer=REAL_WORKERS)
     name = f"cause-{'+'.join(limit.families)}-{limit.defect.id}"
-    return Finding(name, "problem", sentence, "", limit.families, CAUSE, advice=advice, command=command)
+    return Finding(name, "problem", sentence, "", limit.families, CAUSE, advice=advice, offer=REAL_WORKERS)

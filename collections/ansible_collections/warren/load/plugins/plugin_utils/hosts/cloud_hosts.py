@@ -21,6 +21,7 @@ from dataclasses import dataclass
 
 from ansible.module_utils.compat.version import LooseVersion
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
 from . import host_facts, suitability
@@ -135,13 +136,15 @@ def to_tag_value(text: str) -> str:
 def _missing_prerequisites(cloud: Provider, around: ExternalInputs) -> t.Iterator[str]:
     """Yield an error for each collection, library or credential that the cloud's modules need and that is missing."""
     lacks = [pip for module, pip in cloud.needs.items() if not around.installed(module)]
-    install = f"ansible-galaxy collection install --upgrade '{cloud.collection}:>={cloud.minimum_version}'"
+    install = shell.ansible(
+        "galaxy", "collection", "install", "--upgrade", f"{cloud.collection}:>={cloud.minimum_version}"
+    )
     if not around.installed(f"ansible_collections.{cloud.collection}"):
-        yield f"The collection {cloud.collection} is not installed: run {install}."
+        yield f"The collection {cloud.collection} is not installed. Run: {install}"
     elif (version := around.version(cloud.collection)) and LooseVersion(version) < LooseVersion(cloud.minimum_version):
-        yield f"The collection {cloud.collection} {version} is too old: run {install}."
+        yield f"The collection {cloud.collection} {version} is too old. Run: {install}"
     if lacks:
-        yield f"Ansible's Python lacks {' and '.join(lacks)}: pip install {' '.join(lacks)}."
+        yield f"Ansible's Python lacks {' and '.join(lacks)}. Run: {shell.pip_install(*lacks)}"
     if cloud.secrets and not any(around.environment.get(name) for name in cloud.secrets):
         yield (
             f"There are no credentials for {cloud.title}: set {' or '.join(cloud.secrets)} in the environment to an "

@@ -9,6 +9,7 @@ import datetime as dt
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import follow_up
 
 from .cloud_hosts import CLOUDS
 from .provider import ROLES, Row, parse_expiry
@@ -39,14 +40,14 @@ def table(there: t.Sequence[Row], now: dt.datetime, where: str) -> str:
     text = ["  ".join(f"{cell:<{width}}" for cell, width in zip(line, widths, strict=True)).rstrip() for line in lines]
     counted = f"{len(there)} host{'s' if len(there) != 1 else ''} ({where})"
     if over:
-        runs = sorted({row["run"] for row in over})
-        counted += (
-            f", {len(over)} of them expired: playbook hosts-down -e warren_load_cluster={runs[0]} removes the hosts "
-            f"of {runs[0]}" + (f", and so on for {', '.join(runs[1:])}" if runs[1:] else "")
-        )
+        counted += f", {len(over)} of them expired"
     if regions := sorted({row["region"] for row in there if row.get("region")}):
         counted += f". hosts-down removes the hosts in {', '.join(regions)} only if aws_ec2.yml names their region"
-    return "\n".join([*text, f"{counted}."])
+    removals = [
+        f"To remove the hosts of {name}, run: {follow_up('hosts-down').setting(warren_load_cluster=name).text()}"
+        for name in sorted({row["run"] for row in over})
+    ]
+    return "\n".join([*text, f"{counted}.", *removals])
 
 
 def _cells(row: Row, now: dt.datetime) -> tuple[str, ...]:

@@ -7,10 +7,10 @@
 from __future__ import annotations
 
 import re
-import shlex
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
 from . import other_regions
@@ -121,7 +121,7 @@ def login_failure(facts: Facts, login: FailedLogin) -> str:
     if re.search(r"Permission denied \(|Too many authentication failures|Please login as", error):
         private = private_key(key)
         unlock = (
-            f"unlock the key with ssh-add {shlex.quote(private)}"
+            f"unlock the key with `{shell.join('ssh-add', private)}`"
             if private
             else f"add the private key of {key} to ssh-agent"
         )

@@ -210,7 +210,11 @@ class VmManager:
                 try:
                     self._remove(instance)
                 except LimactlError as error:
-                    hint = f" Run `limactl unprotect {name}` first." if instance["protected"] else ""
+                    hint = (
+                        f" Run `{self.limactl.shell_command()} unprotect {name}` first."
+                        if instance["protected"]
+                        else ""
+                    )
                     change.failed.append(f"{error}{hint}")
                     continue
                 change.done.append(f"{name} was removed")

@@ -133,7 +133,7 @@ class Limactl:
         if done.code is None:
             raise LimactlError(
                 f"`{command}` (LIMA_HOME {self.home}) timed out after {done.timeout:g} s and was killed: a Lima host "
-                "agent may be hung (see ha.stderr.log of its VM); `limactl stop -f NAME` repairs that."
+                f"agent may be hung (see ha.stderr.log of its VM); `{self.shell_command()} stop -f NAME` repairs that."
             )
         if "must not run as the root user" in done.stderr:
             raise LimactlError(

@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import (
 )
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, Workload
 from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import (
     ARCH_PLACEHOLDER,
     dialect_of,
@@ -194,7 +195,8 @@ def _check_size(use: IntendedUse, workers: int, found: Findings) -> None:
         too_large = " or ".join(f"load-{name}.yml" for name, size in CONTAINERS.items() if size > HEAVY_NODE)
         found.warnings.append(
             f"Warren is unlikely to hold {too_large}, even with {workers} workers: {reason} To load every worker, add "
-            f"-e services_file={GLOBAL_EXAMPLE} -e services={max(1, CONTAINERS[LARGEST_SCALE] // workers)}. "
+            f"-e {shell.quote(shell.assignment('services_file', shell.starter_file(GLOBAL_EXAMPLE)))} "
+            f"-e services={max(1, CONTAINERS[LARGEST_SCALE] // workers)}. "
             f"{HEARTBEATS.assumption}"
         )
 

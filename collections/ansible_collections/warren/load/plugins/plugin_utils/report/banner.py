@@ -10,15 +10,16 @@ A line is a list of (text, style) pairs, so the same lines give both the colored
 from __future__ import annotations
 
 import itertools
-import shlex
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.undeclared import advice_and_command
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
     WIDTH,
     Line,
     clean,
+    note_lines,
     pad,
     width,
     with_command,
@@ -126,7 +127,7 @@ def plan_lines(facts: list[tuple[str, str]], notes: list[str], marks: list[str],
     for name, text in facts:
         lines += wrapped(text, f"  {pad(name + ':', name_width)}")
     for note in notes:
-        lines += wrapped(note, "  - ", style="")
+        lines += note_lines(note, "  - ")
     return lines
 
 
@@ -265,21 +266,9 @@ def _environment(report: Report) -> Iterator[Line]:
 
 
 def _command(command: str) -> Iterator[Line]:
-    """Yield a shell command, wrapped between options. A long option is never split, so that it can be copied."""
-    if not command:
-        return
-    yield [("Repeat the Run:", "")]
-    words = shlex.split(clean(command))
-    line = f"  {words[0]}"
-    for before, word in itertools.pairwise(map(shlex.quote, words)):
-        if word in ("-e", "-i"):
-            continue
-        option = f"{before} {word}" if before in ("-e", "-i") else word
-        if width(f"{line} {option}") > WIDTH:
-            yield [(f"{line} \\", "")]
-            line = "   "
-        line += f" {option}"
-    yield [(line, "")]
+    if command:
+        yield [("Repeat the Run:", "")]
+        yield from ([(f"  {line}", "")] for line in shell.continued(clean(command), WIDTH - 2))
 
 
 def _verdict(report: Report, path: str, label: str) -> Iterator[Line]:

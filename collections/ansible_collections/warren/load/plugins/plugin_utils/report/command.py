@@ -2,30 +2,46 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Build the shell commands that repeat a run, or that spread its load. PRIVATE to the collection."""
+"""Record the command of a run, and build those that its reports offer. PRIVATE to the collection."""
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
-import re
-import shlex
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
-from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.module_utils.masking import is_secret
+from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Command, RunInfo
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
+    CLEANUP,
+    PROFILE_VIEW,
+    REAL_WORKERS,
+    Finding,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, text_at, texts_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Command, Results, RunInfo
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
-from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import CLUSTER
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import (
+    RISKY,
+    follow_up,
+    setting_of,
+    with_only,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import ALL, CLUSTER
 
-_OMITTED_SETTINGS = ("resume", "confirm", "wipe")  # settings left out of the rerun command, because they are risky
-_NEEDS_NO_QUOTES = re.compile(r"[\w./:@+,-]+")
 _SCALES = ("small", "medium", "large", "massive")
 GLOBAL_EXAMPLE = "examples/global-services.yml"
 # The settings that say where and how a load runs, and so suit any other load on the same cluster.
 _SETUP = (CLUSTER - {"scale"}) | {"allow_foreign", "container_memory", "image", "image_archive", "image_pull"}
+# The settings that add hollow workers, or configure only them or the simulator.
+_HOLLOW = {"workers", "worker_kind", "repairs", "heartbeats", "clock_factor", "costs", "defects"}
+_WITHOUT_HOSTS = {"port_base", "endpoint"}  # the settings of a cluster that has no hosts for workers
+_PATHS = ("_file", "_dir", "_directory", "_archive", "binary", "wheels")  # how the names of settings for paths end
+_SANDBOX = "inventories/sandbox"
 
 
 def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
@@ -33,7 +49,7 @@ def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
     found = {}
     for name, value in extra_vars.items():
         is_setting = name.startswith(PREFIX) or name in SHORT_NAMES
-        if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in _OMITTED_SETTINGS:
+        if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in RISKY:
             try:
                 found[str(name)] = json.loads(json.dumps(value))
             except (TypeError, ValueError):
@@ -41,11 +57,31 @@ def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
     return found
 
 
+def record(inventory: t.Iterable[str], extra_vars: t.Mapping[str, object]) -> Command | None:
+    """Return the command of this playbook as results.json stores it, or None if it has no command line."""
+    typed, given = command_line.typed().without_secrets(), settings(extra_vars)
+    if not typed.playbooks:
+        return None
+    # A file is needed only for what is not recorded, such as a password.
+    needs_files = bool(extra_vars.keys() - given.keys() - command_line.typed().variables.keys())
+    own = ("ansible_", "@") if needs_files else ("ansible_",)
+    if series := command_line.parent():  # another run must not write into the folder of the series
+        given = {name: value for name, value in given.items() if setting_of(name) != "results_dir"}
+        given |= {name: value for name, value in series.variables.items() if setting_of(name) == "results_dir"}
+    return {
+        "playbooks": list(typed.playbooks),
+        "inventory": [display_path(Path(source)) for source in inventory],
+        "settings": given,
+        "options": list(typed.options),
+        "variables": {name: value for name, value in typed.variables.items() if name.startswith(own)},
+        "folder": caller_folder(),
+        "root": os.geteuid() == 0,
+    }
+
+
 def command(run: RunInfo) -> str:
     """Return the shell command that repeats a run. If none was recorded, reconstruct it from the run's metadata."""
-    recorded = run.get("command") or _derive_command(run)
-    seed = {} if run.get("seed") in (None, "") else {f"{PREFIX}seed": run.get("seed")}
-    return _format({**recorded, "settings": recorded["settings"] | seed})
+    return _seeded(_recorded(run), run).text(sudo=_needs_root(run))
 
 
 def global_command(run: RunInfo, per_node: int) -> str:
@@ -53,36 +89,111 @@ def global_command(run: RunInfo, per_node: int) -> str:
 
     Return "" if the run recorded no command, because its inventory and binary are then unknown.
     """
-    if not (recorded := run.get("command")):
+    if not run.get("command"):
         return ""
     # Keep the scale, because it sets the size of the sandbox.
-    scale = run["scale"] if run.get("scale") in _SCALES else "custom"
-    playbook = f"playbooks/load-{scale}.yml"
-    example = Path(GLOBAL_EXAMPLE if os.path.isfile(GLOBAL_EXAMPLE) else Path(COLLECTION, "starter", GLOBAL_EXAMPLE))
-    kept = {
-        name: value
-        for name, value in recorded["settings"].items()
-        if SHORT_NAMES.get(name, name).removeprefix(PREFIX) in _SETUP
-    }
-    return _format(
-        {
-            "playbooks": [playbook if os.path.isfile(playbook) else f"warren.load.load_{scale}"],
-            "inventory": recorded["inventory"],
-            "settings": kept | {"services_file": display_path(example), "services": per_node},
+    playbook = shell.playbook(f"load-{run['scale'] if run.get('scale') in _SCALES else 'custom'}")
+    load = dataclasses.replace(with_only(_recorded(run), _SETUP), playbooks=[playbook])
+    return load.setting(services_file=shell.starter_file(GLOBAL_EXAMPLE), services=per_node).text(sudo=_needs_root(run))
+
+
+def real_workers_command(run: RunInfo) -> str:
+    """Return the command that repeats a run with real workers, or "". The user fills in WARREN, if it is unknown."""
+    if not run.get("command"):
+        return ""
+    before, simulated = _recorded(run), "simulator" in run["marks"]
+    moves = "endpoint" in map(setting_of, before.variables)
+    after = with_only(before, ALL - _HOLLOW - _WITHOUT_HOSTS - ({"binary"} if simulated else set()))
+    if (simulated or moves) and "binary" not in map(setting_of, after.variables):
+        after = after.setting(warren_load_binary="WARREN")
+    if moves:
+        after = dataclasses.replace(after, inventory=[shell.starter_file(_SANDBOX)])
+    sudo = moves or _in_sandbox(run) or _needs_root(run)
+    return _seeded(after.setting(warren_load_worker_kind="real"), run).text(sudo=sudo)
+
+
+def offered(finding: Finding, run: RunInfo) -> Finding:
+    """Return a finding with the command that it offers, formatted for the present shell."""
+    if finding.offer == CLEANUP:
+        # A killed run recorded no command, but report.yml needs its inventory and settings too.
+        recorded = run.get("command")
+        sudo = recorded["root"] if recorded and "root" in recorded else _needs_root(run)
+        text = follow_up("cleanup", _recorded(run) if recorded else None).text(sudo=sudo)
+    elif finding.offer == PROFILE_VIEW:
+        arguments = {
+            **finding.arguments,
+            "file": display_path(Path(_from_here(finding.arguments.get("file", ""), run))),
         }
+        text = shell.Command([shell.playbook("profile-view")], variables=arguments).text()
+    elif finding.offer == REAL_WORKERS:
+        text = real_workers_command(run)
+    else:
+        return finding
+    because = "" if finding.because == dataclasses.replace(finding, because="").because else finding.because
+    if not text:
+        return dataclasses.replace(finding, because=because, advice=f"{finding.advice}.", command="", offer="")
+    return dataclasses.replace(finding, because=because, command=text)
+
+
+def relocate(document: Results, folder: Path) -> None:
+    """Point a run's findings at the profiles in ``folder``, since results can be moved or downloaded."""
+    for row in document["findings"]:
+        one = Finding.from_row(row)
+        if one.offer == PROFILE_VIEW:
+            file = folder.absolute() / "profiles" / Path(one.arguments.get("file", "")).name
+            row["offer"], row["arguments"] = one.offer, {**one.arguments, "file": str(file)}
+
+
+def _seeded(repeated: shell.Command, run: RunInfo) -> shell.Command:
+    return repeated if run.get("seed") in (None, "") else repeated.setting(warren_load_seed=run.get("seed"))
+
+
+def _in_sandbox(run: RunInfo) -> bool:
+    inventories = (Path(source).name for source in texts_at(run, "command.inventory"))
+    return "sandbox" in (run.get("cluster"), *inventories) and "endpoint" not in map(
+        setting_of, _recorded(run).variables
     )
 
 
-def _format(recorded: Command) -> str:
-    words = ["ansible-playbook"]
-    for inventory in recorded["inventory"]:
-        words += ["-i", inventory]
-    words += recorded["playbooks"]
-    given = {name: value for name, value in recorded["settings"].items() if REMOVED not in str(value)}
-    for name, value in given.items():
-        bare = isinstance(value, (str, int, float)) and _NEEDS_NO_QUOTES.fullmatch(str(value))
-        words += ["-e", f"{name}={value}" if bare else json.dumps({name: value}, ensure_ascii=False)]
-    return shlex.join(map(str, words))
+def _needs_root(run: RunInfo) -> bool | None:
+    """Return whether another run like this one needs root, or None if the present account will do."""
+    root = lookup(run, "command.root")
+    if _in_sandbox(run) and root is not False:
+        return None if "simulator" in texts_at(run, "marks") else True
+    return None if root is None else bool(root)
+
+
+def _recorded(run: RunInfo) -> shell.Command:
+    """Return a run's command, with paths that are valid in the current folder."""
+    recorded = run.get("command") or _derive_command(run)
+    variables = {
+        f"@{_from_here(name[1:], run)}" if name.startswith("@") else name: (
+            _from_here(value, run) if isinstance(value, str) and setting_of(name).endswith(_PATHS) else value
+        )
+        for name, value in (recorded.get("variables", {}) | recorded["settings"]).items()
+    }
+    inventory = [_from_here(str(source), run) for source in recorded["inventory"]]
+    return shell.Command(
+        [_playbook(_from_here(str(path), run)) for path in recorded["playbooks"]],
+        [shell.starter_file(source) if source == _SANDBOX else source for source in inventory],
+        variables,
+        recorded.get("options", []),
+    )
+
+
+def _from_here(path: str, run: RunInfo) -> str:
+    """Return how to name, in the current folder, a path that was given to a run."""
+    folder = text_at(run, "command.folder")
+    there = Path(folder, path)
+    # A program's name may hold {arch}, and so need not exist.
+    exists = os.path.exists(there.parent if "{" in there.name else there)
+    return display_path(there) if path and exists and folder != caller_folder() else path
+
+
+def _playbook(path: str) -> str:
+    """Replace one of our playbooks with the collection's, if the caller has no copy of it."""
+    ours = os.path.isfile(Path(COLLECTION, "starter", path))
+    return shell.playbook(Path(path).stem) if ours and not os.path.exists(path) else path
 
 
 def _derive_command(run: RunInfo) -> Command:
@@ -98,7 +209,8 @@ def _derive_command(run: RunInfo) -> Command:
         given[f"{PREFIX}fail_at"] = run["fail_at"]
     if run.get("profiling"):
         given[f"{PREFIX}profile"] = "true"
-    return {"playbooks": [f"warren.load.{playbook}"], "inventory": ["INVENTORY"], "settings": given}
+    inventory = _SANDBOX if run.get("cluster") == "sandbox" and "simulator" in texts_at(run, "marks") else "INVENTORY"
+    return {"playbooks": [f"warren.load.{playbook}"], "inventory": [inventory], "settings": given}
 
 
 def _scenarios_with_playbook() -> set[str]:

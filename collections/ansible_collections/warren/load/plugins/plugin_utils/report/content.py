@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import dataclasses
 import datetime
-import shlex
 import typing as t
 from collections import Counter
 
@@ -19,19 +18,20 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity, standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
     BUSY,
-    CLEANUP_COMMAND,
+    CLEANUP,
     HARDWARE,
     MAX_HOSTS_NAMED,
     NOTICE,
     PROFILES,
+    REAL_WORKERS,
     Finding,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, require, rows_at, texts_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, require, rows_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import AnatomyRow, Results
 
 from . import known_defects, nodes, wording
-from .command import command
+from .command import command, offered
 from .model import Objective, Problem, Report, Trust
 from .problem_text import MAX_EVIDENCE, busy_host
 from .problems import problems, verdict_reason
@@ -118,7 +118,7 @@ def _subject(document: Results, *, sized: bool) -> str:
 
 
 def _trust(document: Results, found: t.Sequence[Problem]) -> Trust:
-    advise = not any(wording.REAL_WORKERS in one.command for one in found)
+    advise = not any(one.offers(REAL_WORKERS) for one in found)
     marks = document["run"].get("marks") or []
     generator = (document.get("audit") or {}).get("generator")
     return Trust(
@@ -132,19 +132,18 @@ def _trust(document: Results, found: t.Sequence[Problem]) -> Trust:
 
 def _findings(document: Results) -> t.Iterator[Finding]:
     """Yield the findings. Of those that repeat, as for each of many workers, only the first few are listed."""
-    found = [Finding.from_row(one) for one in document["findings"]]
+    found = [offered(Finding.from_row(one), document["run"]) for one in document["findings"]]
     totals, seen = Counter((one.id, one.severity) for one in found), Counter[tuple[str, str]]()
     for one in found:
         kind = one.id, one.severity
         seen[kind] += 1
-        if one.id == "placement" and (offered := nodes.offer(document)):
+        if one.id == "placement" and (spread := nodes.offer(document)):
             other = document["run"].get("scenario") not in (None, "load")
             advice = "To load every node" + ", in a plain load test instead of this scenario" * other
-            yield dataclasses.replace(one, advice=advice, command=offered)
-        elif one.command == CLEANUP_COMMAND:
-            inventories = (f" -i {shlex.quote(name)}" for name in texts_at(document, "run.command.inventory"))
-            yield dataclasses.replace(one, command=one.command + "".join(inventories))
-        elif seen[kind] < MAX_HOSTS_NAMED or totals[kind] == MAX_HOSTS_NAMED or one.id == "given":
+            yield dataclasses.replace(one, advice=advice, command=spread)
+        elif (
+            one.offer == CLEANUP or seen[kind] < MAX_HOSTS_NAMED or totals[kind] == MAX_HOSTS_NAMED or one.id == "given"
+        ):
             yield one
         elif seen[kind] == MAX_HOSTS_NAMED:
             more = f"results.json has {many(totals[kind] - MAX_HOSTS_NAMED, 'more finding')} of this kind."

@@ -30,6 +30,7 @@ from ansible import constants as C  # noqa: N812, Ansible's own name for it
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
@@ -66,7 +67,7 @@ except ImportError as error:
     TestCase, TestSuite = None, object
     MISSING = (
         f"No junit.xml is written: the controller's Python ({sys.executable}) has no junit-xml ({error}); "
-        "install it with pip install junit-xml."
+        f"install it with: {shell.pip_install('junit-xml')}"
     )
 else:
     MISSING = ""

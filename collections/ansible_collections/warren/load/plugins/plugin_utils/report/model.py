@@ -73,6 +73,10 @@ class Problem:
     findings: Sequence[Finding] = ()
     """The findings that it covers, whether or not it quotes them."""
 
+    def offers(self, offer: str) -> bool:
+        """Return whether the next step is that of a finding with this offer."""
+        return any(one.offer == offer and one.command == self.command for one in self.findings)
+
 
 @dataclasses.dataclass(frozen=True)
 class Trust:

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 )
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
     BUSY,
-    CLEANUP_COMMAND,
+    CLEANUP,
     HARDWARE,
     NOTICE,
 )
@@ -107,8 +107,8 @@ def _warnings(report: Report, columns: int) -> Iterator[Line]:
     for one in offers:
         text = f"{one.sentence} {one.advice}" if one in report.warnings else f"{one.advice} despite that placement"
         yield from with_command(text, one.command, "! ", columns, one.severity)
-    left = [one for one in report.findings if one.command.startswith(CLEANUP_COMMAND)]
-    if left and not any(one.command.startswith(CLEANUP_COMMAND) for one in report.problems):
+    left = [one for one in report.findings if one.offer == CLEANUP]
+    if left and not any(one.offers(CLEANUP) for one in report.problems):
         yield from with_command(left[0].advice, left[0].command, "! ", columns, "warning")
     if hidden:
         yield from _text(f"The report has {many(len(hidden), 'more finding')}.", "  ", columns, "dim")

@@ -78,6 +78,10 @@ class Command(t.TypedDict):
     playbooks: list[str]
     inventory: list[str]
     settings: dict[str, object]
+    options: t.NotRequired[list[str]]
+    variables: t.NotRequired[dict[str, object]]
+    folder: t.NotRequired[str]
+    root: t.NotRequired[bool]
 
 
 class RunInfo(t.TypedDict):
@@ -205,6 +209,8 @@ class FindingRow(t.TypedDict):
     details: t.NotRequired[list[str]]
     advice: t.NotRequired[str]
     command: t.NotRequired[str]
+    offer: t.NotRequired[str]
+    arguments: t.NotRequired[dict[str, str]]
 
 
 class RunJudgement(Conclusion):

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 
 from . import sudo_owner
 from .errors import ResultsError
@@ -129,7 +130,8 @@ def write(path: Path, content: bytes) -> None:
     try:
         write_whole(path, content)
     except OSError as error:
-        remedy = f"run `sudo chown -R $USER {path.parent}`" if isinstance(error, PermissionError) else "free space"
+        chown = shell.program("chown", "-R", str(os.geteuid()), str(path.parent), sudo=True)
+        remedy = f"run `{chown}`" if isinstance(error, PermissionError) else "free space"
         raise ResultsError(
             f"{path} cannot be written ({error.strerror}): {remedy} or set warren_load_results_dir."
         ) from error

@@ -30,6 +30,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_o
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import NOTE, Remark, Span
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import ObjectiveRow, Options, RunOptions
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import span_text
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import follow_up
 
 from .schedule import Schedule
 from .short_plan import Fact
@@ -199,7 +200,8 @@ class Plan:
         per_node = self.schedule.demand.per_node
         if run["keep"]:
             found.append(
-                "The services stay because warren_load_keep is set: run cleanup.yml when you no longer need them."
+                "The services stay because warren_load_keep is set. To remove them later, run:\n"
+                + follow_up("cleanup").text()
             )
         elif containers and not run.get("discards_cluster") and self._assumes(RECORDS):
             found.append(

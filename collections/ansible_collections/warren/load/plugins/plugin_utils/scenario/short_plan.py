@@ -11,10 +11,10 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
     WIDTH,
     Line,
     clip,
+    note_lines,
     pad,
     width,
     wrap,
-    wrapped,
 )
 
 LINES = 10
@@ -77,11 +77,11 @@ def short_plan(facts: list[Fact], warnings: list[str], title: str) -> list[Line]
 
 def overflow_warnings(warnings: list[str]) -> list[Line]:
     """Return the lines of the warnings that do not fit into short_plan()."""
-    return [line for warning in warnings[_count_fitting(warnings) :] for line in wrapped(warning, "Warning: ", "  ")]
+    return [line for warning in warnings[_count_fitting(warnings) :] for line in note_lines(warning, "Warning: ", "  ")]
 
 
 def _warning_lines(text: str) -> list[Line]:
-    return wrapped(text, "  ! ")
+    return note_lines(text, "  ! ")
 
 
 def _count_fitting(warnings: list[str]) -> int:

@@ -14,6 +14,7 @@ import xml.etree.ElementTree as ET
 
 from ansible_collections.warren.load.plugins.module_utils.node.supervision import log_tail
 from ansible_collections.warren.load.plugins.module_utils.units import clock
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, prepare, runs_in
 
@@ -140,7 +141,7 @@ class Driver:
             # If a round exits with 0, a side has no results only because the other side broke off.
             if runs[side] or code or not any(runs.values()):
                 verdict, error = _outcome(self.series.folder / side, runs[side], code, log)
-            text = f"error: {error}" if error else verdict
+            text = f"error: {shell.split_error(error)[0]}" if error else verdict
             if error and (earlier := sum(one.error == error for one in self.series.attempts)):
                 text = f"error, as before ({earlier + 1} times now)"
             ended.append((Attempt(side, runs[side], error, seconds), text))
@@ -183,5 +184,7 @@ def _junit_error(junit: Path) -> str:
     with contextlib.suppress(OSError, ET.ParseError):
         for node in ET.parse(junit).iter():
             if node.tag in ("error", "failure") and node.get("type") != "interrupted":
-                return node.get("message", "")
+                message = node.get("message", "")  # an attribute can lose its line breaks
+                command = shell.split_error(node.text or "")[1]
+                return f"{message.removesuffix(command).rstrip()}\n{command}" if command else message
     return ""

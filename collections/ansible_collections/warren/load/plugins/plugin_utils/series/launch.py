@@ -15,7 +15,7 @@ import sys
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import options_of
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import for_child, options_of
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
@@ -73,7 +73,7 @@ def _start(job: supervisor.Job, held: Sequence[int], stack: contextlib.ExitStack
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
-        env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(dict.fromkeys(collections))},
+        env={**os.environ, **for_child(), "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(dict.fromkeys(collections))},
         pass_fds=held,
         start_new_session=True,
     )

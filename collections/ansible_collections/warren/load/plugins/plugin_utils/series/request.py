@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes impo
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import built_in_names
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import follow_up
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 
 if t.TYPE_CHECKING:
@@ -117,6 +118,6 @@ def check_cluster(kind: str, cluster: Settings, running: Sequence[RunningNode]) 
         )
     if kind == "ab" and any(node.get("labels", {}).get("run") != "yes" for node in running):
         raise ResultsError(
-            f"Cluster {cluster['name']} is up, and ab.yml needs a new one for each run: run cluster-down.yml -e "
-            "wipe=true first."
+            f"Cluster {cluster['name']} is up, and ab.yml needs a new one for each run. Remove it first:\n"
+            + follow_up("cluster-down").setting(wipe="true").text()
         )

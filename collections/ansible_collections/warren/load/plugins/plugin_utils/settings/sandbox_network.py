@@ -19,6 +19,8 @@ from collections.abc import Iterator
 from ansible_collections.warren.load.plugins.module_utils.node import identity, netns_hosts, state_folder
 from ansible_collections.warren.load.plugins.module_utils.node.netns import cgroups, ip_ranges, iproute
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_sudo
 
 from .model import ExistingNetwork, Settings
 
@@ -61,12 +63,13 @@ def machine_errors() -> Iterator[str]:
     if sys.platform != "linux":
         yield f"{wanted} Linux: use -i inventories/lima, or leave the setting out."
     elif not state_folder.is_root():
-        yield f"{wanted} root: run the playbook with sudo, or leave the setting out."
+        yield f"{wanted} root: leave the setting out, or run the playbook with sudo:\n{with_sudo()}"
     elif missing := [program for program in PACKAGES if not shutil.which(program)]:
         installer = next((name for name in INSTALLERS if shutil.which(name)), "apt-get")
         packages = " ".join(dict.fromkeys(PACKAGES[program] for program in missing))
         packages = packages.replace("iproute2", "iproute") if installer == "dnf" else packages
-        yield f"{wanted} {all_of(missing)}: run `sudo {INSTALLERS[installer]} {packages}`."
+        install = shell.program(*INSTALLERS[installer].split(), *packages.split(), sudo=True)
+        yield f"{wanted} {all_of(missing)}. Run: {install}"
     elif not cgroups.cgroup_mounts():
         yield f"{wanted} writable control groups: run it outside of containers and `ip netns exec`."
 

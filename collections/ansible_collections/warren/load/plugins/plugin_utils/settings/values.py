@@ -9,6 +9,8 @@ import dataclasses
 import difflib
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
+
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES, as_text
 from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName, OptionalIntName, TextName
 
@@ -112,9 +114,8 @@ def _misspelling_errors(
     for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known):
         # Compare the names without `warren_load_`, because the shared prefix would make all names look similar.
         near = closest(name.removeprefix(PREFIX).lower(), SETTINGS, 0.7)
-        hint = (
-            f"did you mean {PREFIX}{near}?" if near else "`ansible-doc -t role warren.load.cluster` lists all of them."
-        )
+        listing = shell.ansible("doc", "-t", "role", "warren.load.cluster")
+        hint = f"did you mean {PREFIX}{near}?" if near else f"this command lists all of them: {listing}"
         yield f"There is no variable {name}: {hint}"
     for name in sorted(name for name in extra_var_names if not name.startswith(PREFIX) and name not in SHORT_NAMES):
         if near := closest(name, SHORT_NAMES, 0.8):

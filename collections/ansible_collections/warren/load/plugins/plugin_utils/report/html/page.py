@@ -22,6 +22,7 @@ from markupsafe import Markup
 
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import Objective, Report, content
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
@@ -144,4 +145,4 @@ def _template() -> jinja2.Template:
         trim_blocks=True,
         lstrip_blocks=True,
     )
-    return environment.get_template("page.html.j2")
+    return environment.get_template("page.html.j2", globals={"pip_install": shell.pip_install})

@@ -196,8 +196,8 @@ def test_a_broken_vm_is_named_and_can_be_had(stub: Stub) -> None:
     left_out = inventory(stub)
     assert left_out.code == 0
     assert (
-        "Instance warren-manager-1 is Broken, and was left out: to repair it, run `limactl stop -f warren-manager-1`"
-        in left_out.warning
+        "Instance warren-manager-1 is Broken, and was left out: to repair it, run "
+        "`LIMA_HOME=/home/dev/l limactl stop -f warren-manager-1`" in left_out.warning
     )
     assert inventory(stub, statuses=["Broken"]).hosts["warren-manager-1"]["ansible_port"] == 38593
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
@@ -91,7 +92,7 @@ def test_an_error_after_the_report_writes_the_results_again(run, facts, answers,
     assert "work_dir" not in tasks.host.called("report")[1]
     (summary,) = summaries(tasks)
     assert f"The phase {phase} failed: Late." in summary
-    assert "ansible-playbook warren.load.cleanup" in summary
+    assert re.search(r"ansible-playbook \S*cleanup", summary)
     assert "PASS" not in summary
 
 

@@ -10,6 +10,7 @@ import struct
 import sys
 
 import pytest
+from ansible import context
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._run import builds, memory_fit, sandbox_hosts, worker_hosts
@@ -25,9 +26,8 @@ SHA = hashlib.sha256(ELF).hexdigest()
 
 
 @pytest.fixture(autouse=True)
-def command_line(monkeypatch):
-    monkeypatch.setattr(sys, "argv", ["ansible-playbook", "load.yml", "-K"])
-    monkeypatch.delenv("SUDO_USER", raising=False)
+def command_line(plain_shell, monkeypatch):
+    monkeypatch.setattr(context, "CLIARGS", {"args": ["load.yml"], "become_ask_pass": True})
 
 
 @pytest.fixture
@@ -58,7 +58,7 @@ def decided(run, *processes, memory=8000):
 def test_another_build_is_refused_with_the_command_that_goes_on(run, binary, labels, program, expected):
     _tasks, refusal = decided(run(STEPS, binary=binary), {"labels": labels, "program": program})
     assert (expected or "") in refusal
-    assert refusal.endswith("\nansible-playbook load.yml -K -e wipe=true") == bool(expected)
+    assert refusal.endswith("\nansible-playbook load.yml --ask-become-pass -e wipe=true") == bool(expected)
 
 
 @pytest.mark.parametrize(("label", "kept"), [("", True), ("yes", False)])
@@ -113,7 +113,7 @@ def test_a_load_that_does_not_fit_is_refused_with_one_that_does(run, binary):
     hosts = {"cluster": {"worker_hosts": ["localhost"], "hollow_workers": 0, "provider": "lima"}}
     tasks, refusal = decided(run(STEPS, hosts, binary=binary, scale="medium"), memory=1664)
     assert "has 1600 MB of memory left, and 600 containers of 8 MB each" in refusal
-    assert refusal.endswith("\nansible-playbook load.yml -K -e services=60")
+    assert refusal.endswith("\nansible-playbook load.yml --ask-become-pass -e services=60")
     assert [name for name, _arguments, _time in tasks.host.calls] == ["beforehand", "host_info"]
     assert not decided(run(STEPS, hosts, binary=binary, scale="medium", services=60), memory=1664)[1]
 
@@ -150,7 +150,7 @@ def test_missing_programs_are_named_with_the_command_that_installs_them(monkeypa
     monkeypatch.setattr(sandbox_network.state_folder, "is_root", lambda: True)
     monkeypatch.setattr(sandbox_network.shutil, "which", {"ip": "/ip", "nsenter": "/n", "apt-get": "/a"}.get)
     (error,) = sandbox_network.machine_errors()
-    assert error.endswith("containerd, ctr and runc: run `sudo apt-get install --no-remove containerd runc`.")
+    assert error.endswith("containerd, ctr and runc. Run: sudo apt-get install --no-remove containerd runc")
 
 
 def test_no_fixed_defect_adds_managers_to_a_running_cluster(run, binary):

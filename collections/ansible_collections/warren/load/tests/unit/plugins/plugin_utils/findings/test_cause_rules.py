@@ -9,6 +9,7 @@ import shlex
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils._run.peaks import annotate_peaks
 from ansible_collections.warren.load.plugins.plugin_utils.findings import cause_rules
@@ -17,6 +18,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import r
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import COMMIT
+
+pytestmark = pytest.mark.usefixtures("plain_shell")
 
 SLEEP = {"kind": "calls", "rpc": "ListServices", "state": "sleeping"}
 
@@ -182,7 +185,7 @@ def test_the_cleanup_command_has_the_run_s_inventory(small):
     miss(small, "no-leftover")
     small["measurements"]["cleanup"]["containers_left"] = 3
     small["run"]["command"] = {"inventory": ["my hosts.yml"], "playbooks": ["load.yml"], "settings": {}}
-    assert report(small).problems[0].command.endswith("warren.load.cleanup -i 'my hosts.yml'")
+    assert report(small).problems[0].command.endswith(f"-i 'my hosts.yml' {shell.playbook('cleanup')}")
 
 
 def probed(options, median, longest):

@@ -8,8 +8,11 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run.real_workers import real_workers_command
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import real_workers_command
+
+pytestmark = pytest.mark.usefixtures("plain_shell")
 
 CASES = [
     ({"rejected_replies": 7}, "containers-running", "reply-size", "the reply to 7 polls as larger than 4 MiB"),
@@ -20,7 +23,7 @@ CASES = [
 
 def found(limits, missed):
     judgement = {"objectives": [{"id": missed, "failing": True}]}
-    return find({"measurements": {"hollow": {"limits": limits}}, "judgement": judgement}, "ansible-playbook again")
+    return find({"measurements": {"hollow": {"limits": limits}}, "judgement": judgement})
 
 
 @pytest.mark.parametrize(("limits", "missed", "repair", "words"), CASES)
@@ -29,7 +32,7 @@ def test_a_limit_is_the_cause_only_of_what_it_can_fail(limits, missed, repair, w
     assert (cause.id.split("-")[0], cause.severity) == ("cause", "problem")
     assert words in cause.sentence
     assert f"add {repair} to warren_load_fixed" in cause.because
-    assert cause.because.endswith(": ansible-playbook again")
+    assert cause.offer == "real-workers"
     (aside,) = found(limits, "api-latency-p99")
     assert (aside.id, aside.severity, aside.sentence) == (f"worker-limit-{repair}", "warning", cause.sentence)
     assert found(dict.fromkeys(limits, 0), missed) == []
@@ -67,7 +70,7 @@ def test_containers_without_a_record_are_the_hollow_workers_own():
 
 
 REAL = "-e warren_load_worker_kind=real"
-MINE = "ansible-playbook -i mine soak.yml"
+MINE = "sudo ansible-playbook -i mine soak.yml"
 
 
 @pytest.mark.parametrize(
@@ -89,7 +92,7 @@ MINE = "ansible-playbook -i mine soak.yml"
             "10.0.0.1_8080",
             [],
             {"warren_load_endpoint": "10.0.0.1:8080", "warren_load_workers": 9},
-            f"ansible-playbook -i inventories/sandbox soak.yml -e warren_load_binary=WARREN {REAL}",
+            f"sudo ansible-playbook -i inventories/sandbox soak.yml -e warren_load_binary=WARREN {REAL}",
         ),
         (
             "manager-1",
@@ -99,7 +102,8 @@ MINE = "ansible-playbook -i mine soak.yml"
         ),
     ],
 )
-def test_the_command_with_real_workers(cluster, marks, settings, expected):
+def test_the_command_with_real_workers(cluster, marks, settings, expected, monkeypatch):
+    monkeypatch.chdir(f"{COLLECTION}/starter")
     run = {"cluster": cluster, "marks": marks}
     assert real_workers_command(run) == ""
     recorded = {"playbooks": ["soak.yml"], "inventory": ["mine"], "settings": settings}

@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
@@ -31,12 +32,9 @@ pytestmark = pytest.mark.parametrize("name", sorted(path.name.partition(".")[0] 
 
 
 @pytest.fixture(autouse=True)
-def in_a_project(tmp_path, monkeypatch):
+def in_a_project(plain_shell, monkeypatch):
     """An offered command names the files of the current folder."""
-    for name in ("examples/global-services", *(f"playbooks/load-{scale}" for scale in ("small", "medium", "massive"))):
-        (tmp_path / name).parent.mkdir(exist_ok=True)
-        (tmp_path / f"{name}.yml").touch()
-    monkeypatch.chdir(tmp_path)
+    monkeypatch.chdir(Path(COLLECTION, "starter"))
 
 
 def stored_run(name):

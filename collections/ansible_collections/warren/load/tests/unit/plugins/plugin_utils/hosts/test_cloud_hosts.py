@@ -13,6 +13,7 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import (
     cloud_hosts,
     cloud_listing,
@@ -118,15 +119,16 @@ def test_the_shipped_inventories_say_what_is_made(provider: str, place: str, typ
         (
             "aws",
             {"lacking": frozenset({"ansible_collections.amazon.aws"})},
-            "The collection amazon.aws is not installed: run ansible-galaxy collection install --upgrade",
+            "The collection amazon.aws is not installed. Run: ",
         ),
         ("aws", {"version": "9.5.0"}, "The collection amazon.aws 9.5.0 is too old"),
         ("hetzner", {"version": "5.4.0"}, "The collection hetzner.hcloud 5.4.0 is too old"),
-        ("aws", {"lacking": frozenset({"boto3"})}, "Ansible's Python lacks boto3: pip install boto3."),
+        ("aws", {"lacking": frozenset({"boto3"})}, "Ansible's Python lacks boto3. Run: "),
         (
             "hetzner",
             {"lacking": frozenset({"requests", "dateutil"})},
-            "Ansible's Python lacks requests and python-dateutil: pip install requests python-dateutil.",
+            "Ansible's Python lacks requests and python-dateutil. Run: "
+            + shell.pip_install("requests", "python-dateutil"),
         ),
         (
             "aws",
@@ -232,7 +234,8 @@ def test_the_table_marks_what_has_expired() -> None:
     assert "EXPIRED 2026-11-23 11:00 UTC" in text
     assert "EXPIRED (no readable date)" in text
     assert text.count("EXPIRED") == 2
-    assert text.splitlines()[-1].startswith("3 hosts (eu-central-1), 2 of them expired: playbook hosts-down -e")
+    assert "3 hosts (eu-central-1), 2 of them expired.\nTo remove the hosts of " in text
+    assert " -e warren_load_cluster=" in text.splitlines()[-1]
     assert cloud_listing.table([], NOW, "x") == "No warren.load hosts exist (x)."
 
 

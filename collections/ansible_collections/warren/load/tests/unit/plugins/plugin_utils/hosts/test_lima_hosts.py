@@ -359,7 +359,8 @@ def test_a_protected_one_stays_and_the_others_go(lima: Lima) -> None:
     change = lima.maker().down()
     (sentence,) = change.failed
     assert "is protected to prohibit accidental removal" in sentence
-    assert sentence.endswith(". Run `limactl unprotect warren-manager-1` first.")
+    assert ". Run `LIMA_HOME=" in sentence
+    assert sentence.endswith("limactl unprotect warren-manager-1` first.")
     assert list(lima.statuses()) == ["warren-manager-1"]
 
 

@@ -21,6 +21,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts imp
 from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
 from ansible_collections.warren.load.tests.support import documented
 
+pytestmark = pytest.mark.usefixtures("plain_shell")
+
 NAMES = [f"worker-{number}" for number in range(1, 101)]
 
 

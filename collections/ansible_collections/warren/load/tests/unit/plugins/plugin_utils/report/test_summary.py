@@ -22,6 +22,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import
 from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
+pytestmark = pytest.mark.usefixtures("plain_shell")
+
 
 def lines_of(report, columns=78):
     return render(summary(report, "results/1/report.html", columns)).splitlines()
