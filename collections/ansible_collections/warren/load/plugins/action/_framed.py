@@ -14,6 +14,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import normal
 from ansible.plugins.loader import action_loader
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import unreached_result
 
@@ -27,7 +28,7 @@ class ActionModule(FramedAction, normal.ActionModule):
         plugin = action_loader.get(task.action, class_only=True) or normal.ActionModule
         framed = type("ActionModule", (FramedAction, plugin), {})
         # pylint: disable-next=abstract-class-instantiated  # run() comes from the plugin
-        action = framed(task, self._connection, self._play_context, self._loader, self._templar)
+        action = framed(**ansible_compat.action_arguments(self, task))
         try:
             return dict(action.run(task_vars=task_vars))
         except AnsibleConnectionFailure as error:

@@ -80,7 +80,11 @@ from ansible.errors import AnsibleError
 from ansible.plugins.callback.default import CallbackModule as Default
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import task_id
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
+    play_variables,
+    show_warnings,
+    task_id,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
@@ -255,7 +259,7 @@ class CallbackModule(Default):
             running.done += not failed
 
     def _count_play_hosts(self) -> int:
-        variables = self._play.get_variable_manager().get_vars(play=self._play) if self._play else {}
+        variables = play_variables(self._play) if self._play else {}
         return len(variables.get("ansible_play_hosts", ()))
 
     def _report(self, word: str, host: str, task: Any, details: Sequence[str] = ()) -> None:
@@ -400,7 +404,7 @@ class CallbackModule(Default):
         if self._display.verbosity:
             super().v2_runner_on_ok(result)
             return
-        self._handle_warnings_and_exception(result)
+        show_warnings(self, result)
         if result.task.action in SAYING:
             message = result.result.get("msg")
             self._display.display(

@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The parts of Ansible that we use although they are not its public API. PRIVATE to the collection.
 
-test_ansible_compat.py fails if any other file uses Ansible's internals. Review this file for each new ansible-core
-release.
+test_ansible_compat.py fails if any other file uses Ansible's internals. Each use here either falls back or raises
+UnsupportedAnsibleError, so the internals are imported only where they are used. Review this file for each new
+ansible-core release, and then raise NEWEST_TESTED.
 """
 
 from __future__ import annotations
@@ -14,34 +15,21 @@ import dataclasses
 import importlib
 import inspect
 import json
+import operator
 import os
+import re
 import shlex
 import sys
 import typing as t
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
-from ansible import constants
+from ansible import constants, context
 from ansible.errors import AnsibleError
-from ansible.executor import module_common
-from ansible.executor.stats import AggregateStats
-from ansible.executor.task_result import CallbackTaskResult
-from ansible.inventory.data import InventoryData
-from ansible.inventory.host import Host
-from ansible.inventory.manager import IGNORED
-from ansible.module_utils.common.json import Direction, get_module_encoder
-from ansible.parsing.dataloader import DataLoader
-from ansible.parsing.splitter import split_args
-from ansible.parsing.vault import EncryptedString
-from ansible.playbook import Playbook
-from ansible.playbook.block import Block
-from ansible.playbook.play import Play
-from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import module_loader
+from ansible.release import __version__ as ansible_version
 from ansible.template import Templar
-from ansible.utils.vars import load_extra_vars
-from ansible.vars.hostvars import HostVars
-from ansible.vars.manager import VariableManager
+from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils.node.netns.resources import PRIVATE_FOLDERS
 
@@ -49,20 +37,34 @@ from .paths import COLLECTION
 from .variables import Variables
 
 if t.TYPE_CHECKING:
-    from ansible._internal._datatag._tags import Origin
+    from ansible.executor.stats import AggregateStats
+    from ansible.executor.task_result import CallbackTaskResult
+    from ansible.inventory.data import InventoryData
+    from ansible.inventory.host import Host
+    from ansible.parsing.dataloader import DataLoader
+    from ansible.playbook import Playbook
+    from ansible.playbook.block import Block
+    from ansible.playbook.play import Play
+    from ansible.playbook.task import Task
+    from ansible.plugins.callback import CallbackBase
+    from ansible.vars.hostvars import HostVars
+else:
+    AggregateStats = CallbackTaskResult = DataLoader = InventoryData = Play = t.Any
 
-# Re-exported from Ansible: classes of a play and its results, the type of !vault values, and the --extra-vars parsers.
-__all__ = [
-    "AggregateStats",
-    "CallbackTaskResult",
-    "DataLoader",
-    "EncryptedString",
-    "InventoryData",
-    "Play",
-    "load_extra_vars",
-    "split_args",
-]
+__all__ = ["AggregateStats", "CallbackTaskResult", "DataLoader", "InventoryData", "Play"]  # for annotations only
 
+NEWEST_TESTED = (2, 22)
+CHANGED = (ImportError, AttributeError, TypeError)  # what a moved name or a new signature raises
+# What Ansible offers to every action plugin, and has no substitute for. Our plugins use these directly.
+ACTION_METHODS = (
+    "_execute_module",
+    "_fixup_perms2",
+    "_low_level_execute_command",
+    "_make_tmp_path",
+    "_remote_expand_user",
+    "_remove_tmp_path",
+    "_transfer_file",
+)
 ANSIBLE = os.path.dirname(constants.__file__)
 LOADER = "ansible.module_utils._internal._ansiballz._loader"
 PROFILE = "legacy"  # how Ansible serializes the arguments and the result of a module that declares nothing else
@@ -77,6 +79,83 @@ launch(*{arguments!a})
 """
 
 
+class UnsupportedAnsibleError(AnsibleError):
+    """This ansible-core has changed a private API for which there is no fallback."""
+
+
+def _tested_release() -> str:
+    major, minor = NEWEST_TESTED
+    return f"install ansible-core {major}.{minor} or a newer warren.load"
+
+
+def version_warnings() -> list[str]:
+    """Return a warning if ansible-core is newer than any release that we have tested."""
+    if tuple(map(int, re.findall(r"\d+", ansible_version)[:2])) <= NEWEST_TESTED:
+        return []
+    return [f"warren.load is not tested with ansible-core {ansible_version}: if a playbook fails, {_tested_release()}."]
+
+
+@contextlib.contextmanager
+def _needed_to(purpose: str) -> Iterator[None]:
+    try:
+        yield
+    except CHANGED as error:
+        raise UnsupportedAnsibleError(
+            f"warren.load cannot {purpose} with ansible-core {ansible_version} ({error}): {_tested_release()}."
+        ) from None
+
+
+def check_action_api(action: ActionBase) -> None:
+    """Raise UnsupportedAnsibleError now, rather than an AttributeError after hosts have been changed."""
+    with _needed_to("run commands on hosts"):
+        operator.attrgetter(*ACTION_METHODS)(ActionBase)
+        operator.attrgetter("quote", "join_path")(action._connection._shell)
+
+
+def action_arguments(parent: ActionBase, task: Task) -> dict[str, t.Any]:
+    """Return the constructor's arguments for an action plugin that runs ``task`` over the connection of ``parent``."""
+    with _needed_to("call one action plugin from another"):
+        arguments = {
+            "task": task,
+            "connection": parent._connection,
+            "loader": parent._loader,
+            "templar": parent._templar,
+        }
+        signature = inspect.signature(ActionBase)
+        if "play_context" in signature.parameters:  # Ansible plans to remove it
+            arguments["play_context"] = parent._play_context
+        signature.bind(**arguments)
+    return arguments
+
+
+@contextlib.contextmanager
+def shell_executable(action: ActionBase) -> Iterator[str]:
+    """Yield the shell for a host's commands. If a command gets another, stop Ansible from keeping it for later ones."""
+    with _needed_to("run commands on hosts"):
+        shell = action._connection._shell
+    before = getattr(shell, "executable", None)
+    try:
+        executable = action._play_context.executable
+    except CHANGED:
+        executable = before or constants.DEFAULT_EXECUTABLE
+    try:
+        yield executable
+    finally:
+        shell.executable = before
+
+
+@contextlib.contextmanager
+def unlogged_output(action: ActionBase) -> Iterator[None]:
+    """Stop the connection from printing the output of commands, which ssh does with -vvv."""
+    with _needed_to("keep a copied file out of the log"):
+        options = action._connection._play_context
+        before, options.no_log = options.no_log, True
+    try:
+        yield
+    finally:
+        options.no_log = before
+
+
 class UnpackedLocalModules(ActionBase):
     """Runs the collection's modules from their installed files if they run on this machine, in Ansible's own Python.
 
@@ -84,22 +163,30 @@ class UnpackedLocalModules(ActionBase):
     still gets its own process, which Ansible starts as usual. Anywhere else, the module is packed.
     """
 
-    def _configure_module(
+    def _configure_module(self, *args: t.Any, **words: t.Any) -> t.Any:
+        # A release of Ansible that passes other arguments, or has changed any part that we use, packs the module.
+        with contextlib.suppress(*CHANGED, KeyError, ValueError):
+            if unpacked := self._unpacked_module(*args, **words):
+                return unpacked
+        return super()._configure_module(*args, **words)
+
+    def _unpacked_module(
         self, module_name: str, module_args: dict[str, object], task_vars: dict[str, t.Any]
-    ) -> tuple[t.Any, str]:
-        if self._shares_installation(task_vars):
-            path = module_loader.find_plugin(module_name, ".py", collection_list=self._task.collections) or ""
-            # A release of Ansible that has moved or changed any of these parts packs the module.
-            with contextlib.suppress(ImportError, AttributeError, TypeError):
-                if name := _import_name(path):
-                    return module_common._BuiltModule(
-                        b_module_data=launch_script(name, module_args),
-                        module_style="new",
-                        shebang=f"#!{sys.executable}",
-                        serialization_profile=PROFILE,
-                    ), path
-        built, path = super()._configure_module(module_name=module_name, module_args=module_args, task_vars=task_vars)
-        return built, path
+    ) -> tuple[object, str] | None:
+        from ansible.executor.module_common import _BuiltModule
+
+        expected = ActionBase._configure_module.__annotations__["return"]
+        if expected != "tuple[_BuiltModule, str]" or not self._shares_installation(task_vars):
+            return None
+        path = module_loader.find_plugin(module_name, ".py", collection_list=self._task.collections) or ""
+        if not (name := _import_name(path)):
+            return None
+        return _BuiltModule(
+            b_module_data=launch_script(name, module_args),
+            module_style="new",
+            shebang=f"#!{sys.executable}",
+            serialization_profile=PROFILE,
+        ), path
 
     def _shares_installation(self, task_vars: dict[str, t.Any]) -> bool:
         """Return whether the module has the controller's files, user and Python, and no setting needs AnsiballZ."""
@@ -132,6 +219,9 @@ def _import_name(path: str) -> str | None:
 
 def launch_script(import_name: str, module_args: dict[str, object]) -> bytes:
     """Return a script that runs an installed module. Raises TypeError if Ansible's loader takes other arguments."""
+    from ansible.executor import module_common
+    from ansible.module_utils.common.json import Direction, get_module_encoder
+
     encoder = get_module_encoder(PROFILE, Direction.CONTROLLER_TO_MODULE)
     params = json.dumps({"ANSIBLE_MODULE_ARGS": module_args}, cls=encoder)
     arguments: dict[str, object] = {
@@ -158,18 +248,20 @@ def launch_script(import_name: str, module_args: dict[str, object]) -> bytes:
 
 
 class QuotedAsyncPython(ActionBase):
-    def _configure_module(self, *args: object, **words: object) -> tuple[object, str]:
+    def _configure_module(self, *args: t.Any, **words: t.Any) -> t.Any:
         """Build the module. For an async task, launch Python through sh if the interpreter's path needs quoting.
 
         This works around ansible-core 2.19, which splits such a path into words.
         """
-        built, path = super()._configure_module(*args, **words)
-        python = (built.shebang or "").removeprefix("#!")
-        if self._task.async_val and shlex.quote(python) != python:
-            # This header is both a shell script that starts Python, and a Python string literal. pip does the same.
-            head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n"
-            built = dataclasses.replace(built, shebang="#!/bin/sh", b_module_data=head.encode() + built.b_module_data)
-        return built, path
+        configured = super()._configure_module(*args, **words)
+        with contextlib.suppress(*CHANGED, ValueError):
+            built, path = configured
+            python = (built.shebang or "").removeprefix("#!")
+            if self._task.async_val and shlex.quote(python) != python:
+                # This header is both a shell script that starts Python, and a Python string literal. pip does the same.
+                head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n".encode()
+                return dataclasses.replace(built, shebang="#!/bin/sh", b_module_data=head + built.b_module_data), path
+        return configured
 
 
 def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -> dict[str, object]:
@@ -181,13 +273,13 @@ def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -
         parsed = action._parse_returned_data({"stdout": output, "stderr": "", "rc": 0}, "legacy")
         # The parsed result is a dict in ansible-core 2.19, and an object in 2.21.
         return dict(parsed.as_result_dict(for_round_trip=True) if hasattr(parsed, "as_result_dict") else parsed)
-    except (AttributeError, TypeError):
+    except CHANGED:
         return {key: value for key, value in decoded.items() if not key.startswith("_ansible")}
 
 
 def is_pipelining_enabled(action: ActionBase) -> bool:
     """Return whether pipelining is on, which sends modules through standard input."""
-    return action._is_pipelining_enabled("new")
+    return bool(action._connection.is_pipelining_enabled()) and not constants.DEFAULT_KEEP_REMOTE_FILES
 
 
 def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variables, Callable[[object], object]]:
@@ -195,69 +287,147 @@ def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variabl
 
     Use this instead of ``hostvars[host]``, which would run any lookups in the variables.
     """
-    if not isinstance(hostvars, HostVars):
+    if isinstance(hostvars, dict):
         return hostvars[host], lambda value: value
-    raw = hostvars.raw_get(host)
-    return raw, Templar(loader=hostvars._loader, variables=raw).template
+    with _needed_to("read the variables of hosts"):
+        hosts = t.cast("HostVars", hostvars)
+        raw = hosts.raw_get(host)
+        return raw, Templar(loader=hosts._loader, variables=raw).template
 
 
 def inventory_variables(hostvars: Mapping[str, Variables], host: str) -> dict[str, object]:
     """Return a host's untemplated variables, without those from -e, set_fact and include_vars."""
     raw, others = raw_host_vars(hostvars, host)[0], set[str]()
-    if isinstance(hostvars, HostVars):
-        manager = hostvars._variable_manager
-        others = {
-            *manager.extra_vars,
-            *manager._nonpersistent_fact_cache.get(host, ()),
-            *manager._vars_cache.get(host, ()),
-        }
+    if not isinstance(hostvars, dict):
+        with _needed_to("tell a playbook's arguments from the inventory's variables"):
+            manager = t.cast("HostVars", hostvars)._variable_manager
+            others = {
+                *manager.extra_vars,
+                *manager._nonpersistent_fact_cache.get(host, ()),
+                *manager._vars_cache.get(host, ()),
+            }
     return {name: raw[name] for name in raw if name not in others}
 
 
+def play_variables(play: Play, **scope: t.Any) -> dict[str, t.Any]:
+    """Return the untemplated variables of a play. ``scope`` may name a ``host`` and a ``task``."""
+    with _needed_to("read the variables of a play"):
+        return play.get_variable_manager().get_vars(play=play, **scope)
+
+
+def play_templar(play: Play, variables: dict[str, t.Any]) -> Templar:
+    with _needed_to("read the variables of a play"):
+        return Templar(loader=play.get_loader(), variables=variables)
+
+
+def load_extra_vars(loader: DataLoader) -> dict[str, t.Any]:
+    """Return the variables given with -e."""
+    with _needed_to("read the variables given with -e"):
+        from ansible.utils.vars import load_extra_vars as load
+
+        return load(loader)
+
+
+def split_args(option: str) -> list[str]:
+    """Split the value of an -e option into words, as Ansible does."""
+    with _needed_to("read the variables given with -e"):
+        from ansible.parsing.splitter import split_args as split
+
+        return split(option)
+
+
+def parse_kv(option: str) -> dict[str, str]:
+    """Return the variables of an -e option of the form name=value."""
+    with _needed_to("read the variables given with -e"):
+        from ansible.parsing.splitter import parse_kv as parse
+
+        return parse(option)
+
+
+def is_vaulted(value: object) -> bool:
+    """Return whether a value was written with !vault. There is no fallback, because a wrong answer reveals a secret."""
+    with _needed_to("recognise vaulted values"):
+        from ansible.parsing.vault import EncryptedString
+
+        return isinstance(value, EncryptedString)
+
+
+def decrypted(ciphertext: str) -> str:
+    """Return the text of a !vault value. Raises AnsibleError or ValueError if it cannot be decrypted."""
+    with _needed_to("decrypt vaulted values"):
+        from ansible.parsing.vault import EncryptedString
+
+        return str(EncryptedString(ciphertext=ciphertext))
+
+
+def show_warnings(callback: CallbackBase, result: CallbackTaskResult) -> None:
+    """Print the warnings of a task's result."""
+    try:
+        callback._handle_warnings_and_exception(result)
+    except CHANGED:
+        with _needed_to("show a task's warnings"):
+            for warning in (*result.warnings, *result.deprecations):
+                Display().warning(warning.event.msg)
+
+
 def task_id(task: Task) -> str:
-    """Return the id that all copies of a task share."""
-    return task._uuid
+    """Return the id that all copies of a task share, or else the task's file and line."""
+    with _needed_to("tell tasks apart"):
+        return getattr(task, "_uuid", None) or task.get_path()
 
 
 def playbook_path(playbook: Playbook) -> str:
-    return str(getattr(playbook, "_file_name", ""))
+    """Return the playbook's file, or else the first playbook on the command line."""
+    return str(getattr(playbook, "_file_name", "") or next(iter(context.CLIARGS.get("args") or ()), ""))
 
 
-def first_host(variable_manager: VariableManager) -> Host | None:
-    """Return the inventory's first host regardless of --limit, or None if there is none."""
-    inventory = getattr(variable_manager, "_inventory", None)
-    return next(iter(inventory.get_hosts(ignore_limits=True)), None) if inventory else None
+def first_host(play: Play | Task) -> Host | None:
+    """Return the inventory's first host regardless of --limit, or None if it is unknown."""
+    try:
+        return next(iter(play.get_variable_manager()._inventory.get_hosts(ignore_limits=True)), None)
+    except CHANGED:
+        return None
 
 
 def parsed_inventories(hostvars: HostVars) -> set[str]:
     """Return the inventory sources that Ansible has already parsed. Parsing them again could call a cloud API."""
-    return set(hostvars._inventory._inventory.processed_sources)
+    with _needed_to("check that the inventory was parsed"):
+        return set(hostvars._inventory._inventory.processed_sources)
 
 
 def inventory_entries(folder: str) -> list[str]:
     """Return the entries of an inventory folder that Ansible does not ignore."""
-    return [name for name in sorted(os.listdir(folder)) if not IGNORED.search(os.fsencode(name))]
+    ignored = "|".join([r"^\.|^(?:host_vars|group_vars|vars_plugins)$", *constants.INVENTORY_IGNORE_PATTERNS])
+    endings = tuple(constants.INVENTORY_IGNORE_EXTS)
+    return [name for name in sorted(os.listdir(folder)) if not (name.endswith(endings) or re.search(ignored, name))]
 
 
 def modules_in(path: str, task: Task, loader: DataLoader) -> list[str]:
     """Return the modules that a task file calls. Raises ValueError with the file and line if Ansible rejects it."""
-    play = {"hosts": "localhost", "tasks": [{"ansible.builtin.import_tasks": path}]}
-    try:
-        tasks = list(_tasks(Play.load(play, variable_manager=task.get_variable_manager(), loader=loader).tasks))
-        for one in tasks:
-            if not (one.resolved_action or "{{" in one.action):
-                raise AnsibleError(f"there is no module {one.action}", obj=one.get_ds())
-    except AnsibleError as error:
-        origin = error.obj if hasattr(error.obj, "line_num") else _origin(error.obj)
-        place = f"{origin.path}, line {origin.line_num}" if origin and origin.path and origin.line_num else path
-        raise ValueError(f"{place}: {' '.join(error.message.split()).rstrip('.')}.") from error
-    return [one.resolved_action or one.action for one in tasks]
+    source = {"hosts": "localhost", "tasks": [{"ansible.builtin.import_tasks": path}]}
+    with _needed_to(f"check the tasks in {path}"):
+        from ansible.playbook.play import Play as AnsiblePlay
+
+        try:
+            play = AnsiblePlay.load(source, variable_manager=task.get_variable_manager(), loader=loader)
+            tasks = list(_tasks(play.tasks))
+            for one in tasks:
+                if not (one.resolved_action or "{{" in one.action):
+                    raise AnsibleError(f"there is no module {one.action}", obj=one.get_ds())
+        except AnsibleError as error:
+            raise ValueError(f"{_place(error) or path}: {' '.join(error.message.split()).rstrip('.')}.") from error
+        return [one.resolved_action or one.action for one in tasks]
 
 
-def _origin(value: object) -> Origin | None:
-    from ansible._internal._datatag._tags import Origin
+def _place(error: AnsibleError) -> str:
+    """Return the file and line of an error, or "" if they are unknown."""
+    with contextlib.suppress(*CHANGED):
+        from ansible._internal._datatag._tags import Origin
 
-    return Origin.get_tag(value)
+        origin = error.obj if isinstance(error.obj, Origin) else Origin.get_tag(error.obj)
+        if origin and origin.path and origin.line_num:
+            return f"{origin.path}, line {origin.line_num}"
+    return ""
 
 
 def _tasks(entries: Iterable[Block | Task]) -> Iterator[Task]:

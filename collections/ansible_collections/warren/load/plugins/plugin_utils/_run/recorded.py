@@ -123,7 +123,7 @@ def _default(name: str) -> object:
 
 
 def _vaulted(raw: Variables) -> set[str]:
-    names = (SHORT_NAMES.get(name, name) for name in raw if isinstance(raw[name], ansible_compat.EncryptedString))
+    names = (SHORT_NAMES.get(name, name) for name in raw if ansible_compat.is_vaulted(raw[name]))
     return {name.removeprefix(PREFIX) for name in names if name.startswith(PREFIX)}
 
 

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import failure_reason
 
@@ -59,12 +60,8 @@ class TaskHost:
 
     def get(self, path: str, dest: Path) -> None:
         """Copy a file from the host. It may be a key, so ssh must not print it with -vvv."""
-        context = self._action._connection._play_context
-        before, context.no_log = context.no_log, True
-        try:
+        with ansible_compat.unlogged_output(self._action):
             fetch(self._action, path, dest)
-        finally:
-            context.no_log = before
 
     def _run(self, command: str) -> str:
         done = self._action._low_level_execute_command(command)

@@ -60,7 +60,7 @@ def folded_stats(stats: AggregateStats) -> AggregateStats:
     active = [host for host in stats.processed if any(counter.get(host) for counter in acted)]
     for host in active:
         alike.setdefault(tuple(getattr(stats, name).get(host, 0) for name in COUNTERS), []).append(host)
-    result = AggregateStats()
+    result = type(stats)()
     result.custom = stats.custom
     for counts, hosts in alike.items():
         for label in [folded(hosts, MAX_LISTED_HOSTS)] if len(active) > MAX_RECAP_LINES else hosts:

@@ -18,7 +18,10 @@ from pathlib import Path
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import UnpackedLocalModules
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
+    UnpackedLocalModules,
+    shell_executable,
+)
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -83,24 +86,22 @@ class FramedAction(UnpackedLocalModules):
     _host_is_noisy = False
 
     def _low_level_execute_command(self, cmd: str, sudoable: bool = True, **options: t.Any) -> Reply:
-        frame, shell = Frame(), self._connection._shell
-        execute = super()._low_level_execute_command
-        executable = options.pop("executable", None) or self._play_context.executable
-        before = getattr(shell, "executable", None)
-        if sudoable and self._connection.become:
-            # Frame sudo too: its error must be told from the greeting, and its prompt must start on a new line.
-            script = frame.around('"$@"')
-            executable = f"{executable} -c {shlex.quote(script)} sh {executable}"
-        try:
-            return frame.run(lambda script: execute(script, sudoable, executable=executable, **options), cmd)
-        finally:
-            shell.executable = before  # Ansible keeps the executable for later commands
-            self._host_is_noisy |= frame.had_noise
+        frame, execute = Frame(), super()._low_level_execute_command
+        with shell_executable(self) as default:
+            executable = options.pop("executable", None) or default
+            if sudoable and self._connection.become:
+                # Frame sudo too: its error must be told from the greeting, and its prompt must start on a new line.
+                script = frame.around('"$@"')
+                executable = f"{executable} -c {shlex.quote(script)} sh {executable}"
+            try:
+                return frame.run(lambda script: execute(script, sudoable, executable=executable, **options), cmd)
+            finally:
+                self._host_is_noisy |= frame.had_noise
 
-    def _transfer_file(self, local_path: str, remote_path: str) -> str:
+    def _transfer_file(self, local_path: str, remote_path: str, *args: t.Any, **options: t.Any) -> str:
         """Upload a file. If the login shell prints anything, use a command, because sftp and scp would fail."""
         if not self._host_is_noisy:
-            return str(super()._transfer_file(local_path, remote_path))
+            return str(super()._transfer_file(local_path, remote_path, *args, **options))
         content = Path(local_path).read_bytes()
         command = f"{'cat' if content else ':'} >{self._connection._shell.quote(remote_path)}"
         reply = self._low_level_execute_command(command, sudoable=False, in_data=content)

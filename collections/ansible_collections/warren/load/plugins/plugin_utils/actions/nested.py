@@ -11,6 +11,8 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.loader import action_loader
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+
 if t.TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -23,11 +25,7 @@ def load(parent: ActionBase, module: str, arguments: dict[str, t.Any], *, check_
     task.action, task.args, task.check_mode = name, arguments, check_mode or parent._task.check_mode
     return action_loader.get(
         name if action_loader.has_plugin(name) else "warren.load._framed",
-        task=task,
-        connection=parent._connection,
-        play_context=parent._play_context,
-        loader=parent._loader,
-        templar=parent._templar,
+        **ansible_compat.action_arguments(parent, task),
     )
 
 

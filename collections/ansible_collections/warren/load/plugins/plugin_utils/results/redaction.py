@@ -12,8 +12,6 @@ import os
 import re
 import typing as t
 
-from ansible.template import Templar
-
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinctive, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 
@@ -124,8 +122,8 @@ class SecretCollector:
         """
         if play is None:
             return
-        variables = play.get_variable_manager().get_vars(play=play, host=result.host, task=result.task)
-        templar = Templar(loader=play.get_loader(), variables=variables)
+        variables = ansible_compat.play_variables(play, host=result.host, task=result.task)
+        templar = ansible_compat.play_templar(play, variables)
         found = {*find_secret_values(variables, templar.template)}
         arguments = (result.result.get("invocation") or {}).get("module_args")
         found.update(find_secret_values(arguments if isinstance(arguments, dict) else {}))

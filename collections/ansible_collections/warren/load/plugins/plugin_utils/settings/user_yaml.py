@@ -18,7 +18,10 @@ import yaml
 from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import EncryptedString
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
+    UnsupportedAnsibleError,
+    decrypted,
+)
 
 VAULT = "$ANSIBLE_VAULT"
 LIMIT = untrusted.MEGABYTE
@@ -196,7 +199,9 @@ class _Builder:
         text = event.value
         if event.tag == "!vault":
             try:
-                return Vaulted(EncryptedString(ciphertext=text))
+                return Vaulted(decrypted(text))
+            except UnsupportedAnsibleError:
+                raise
             except (AnsibleError, ValueError) as error:
                 raise self._error(event, f"this value {_undecryptable(error)}") from None
         if not self._typed or event.tag in _TEXT_TAGS or (event.style and not event.tag):

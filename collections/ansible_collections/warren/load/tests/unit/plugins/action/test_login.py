@@ -30,6 +30,5 @@ def test_a_slow_sudo_is_asked_again(monkeypatch, answers, asked, state_dir, refu
     action = login.ActionModule(Mock(args={}, check_mode=False, async_val=0), Mock(), Mock(), Mock(), Mock(), Mock())
     execute = Mock(side_effect=answers)
     monkeypatch.setattr(action, "_low_level_execute_command", execute)
-    monkeypatch.setattr(action, "_is_pipelining_enabled", lambda _style: True)
     result = action.act({}, {})
     assert (execute.call_count, result["state_dir"], result["refused"]) == (asked, state_dir, refused)

@@ -16,12 +16,12 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
+from ansible.executor.stats import AggregateStats
 from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.callback import quiet
 from ansible_collections.warren.load.plugins.callback.quiet import ACTIONS_WITH_PROGRESS
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
-from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import AggregateStats
 from ansible_collections.warren.load.plugins.plugin_utils.actions.folded_output import folded_stats
 
 ACTIONS = Path(__file__).resolve().parents[4] / "plugins/action"

@@ -18,16 +18,18 @@ from pathlib import Path
 import ansible
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+
 COLLECTION = Path(__file__).resolve().parents[5]
 # What Ansible's developer guide and its own plugins offer to plugins.
 PUBLIC = re.compile(
     r"ansible\.(constants|context|errors|module_utils|plugins|release|template|utils\.(color|display))(\.|$)"
 )
 PROTECTED = {
-    *("_task", "_templar", "_loader", "_connection", "_shell", "_display", "_play_context", "_connect"),
-    *("_execute_module", "_low_level_execute_command", "_remote_expand_user", "_make_tmp_path", "_remove_tmp_path"),
-    *("_transfer_file", "_fixup_perms2", "_find_needle", "_read_config_data", "_set_composite_vars"),
-    *("_add_host_to_composed_groups", "_add_host_to_keyed_groups", "_dump_results", "_handle_warnings_and_exception"),
+    *("_task", "_templar", "_loader", "_connection", "_shell", "_display", "_connect"),
+    *ansible_compat.ACTION_METHODS,
+    *("_read_config_data", "_set_composite_vars"),
+    *("_add_host_to_composed_groups", "_add_host_to_keyed_groups", "_dump_results"),
     *("_cache", "_compose", "_connected"),
 }
 PYTHON = {"_replace", "_asdict", "_fields", "_exit"}
@@ -43,7 +45,7 @@ def private_names_of_ansible():
 def private_methods_of_base_classes():
     files = Path(ansible.__file__).parent.glob("plugins/*/__init__.py")
     text = "".join(file.read_text(encoding="utf-8") for file in files)
-    return set(re.findall(r"    def (_[a-z]\w*)", text)) - PROTECTED
+    return set(re.findall(r"    def (_[a-z]\w*)", text)) - PROTECTED | {"_play_context"}
 
 
 def violations(source):
@@ -88,6 +90,7 @@ def test_no_other_file_uses_private_names():
         "import ansible.executor.module_common",
         "from ansible.utils.vars import load_extra_vars",
         "task._uuid",
+        "action._connection._play_context",
         "from ansible.plugins.action import ActionBase\nself._parse_returned_data()",
         "getattr(playbook, '_file_name')",
         "self._display.display = print",
@@ -117,7 +120,7 @@ class ActionModule(compat.QuotedAsyncPython):
             "extra": sorted(compat.load_extra_vars(self._loader)),
             "raw": [raw["sum"].startswith("{"), template(raw["sum"])],
             "pipelines": compat.is_pipelining_enabled(self),
-            "host": compat.first_host(self._task.get_variable_manager()).name,
+            "host": compat.first_host(self._task).name,
             "parsed": [path.rpartition("/")[2] for path in compat.parsed_inventories(task_vars["hostvars"])],
             "id": compat.task_id(self._task) == compat.task_id(self._task.copy()),
             "modules": compat.modules_in("right.yml", self._task, self._loader),

@@ -60,7 +60,7 @@ def test_secrets_stay_out() -> None:
 @pytest.fixture
 def of_run(monkeypatch: pytest.MonkeyPatch) -> t.Callable[..., dict[str, t.Any]]:
     monkeypatch.setattr(public_variables, "load_extra_vars", lambda _loader: {})
-    monkeypatch.setattr(ansible_compat, "EncryptedString", Vaulted)
+    monkeypatch.setattr(ansible_compat, "is_vaulted", lambda value: isinstance(value, Vaulted))
 
     def record(own: dict[str, t.Any], hosts: dict[str, t.Any], **paths: str) -> dict[str, t.Any]:
         variables = {"hostvars": {"generator": own, **hosts}, "groups": {"managers": list(hosts)}, **own}
