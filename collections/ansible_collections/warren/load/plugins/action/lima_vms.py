@@ -15,6 +15,7 @@ from ansible.utils.display import Display
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_hosts, lima_records, lima_sizes, suitability
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_checks import swap_warnings
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import (
     Limactl,
     LimactlError,
@@ -73,18 +74,20 @@ class ActionModule(ControllerAction):
         wanted = sizing.vms()
         disk_each = lima_hosts.size(options["disk_each"])
         vm_type = str(wanted[0].definition.get("vmType") or "") if wanted else ""
+        warnings: list[str] = []
 
         def before(new: list[lima_hosts.Wanted], starting: list[lima_hosts.Wanted]) -> list[str]:
-            machine = lima_hosts.this_machine(maker.limactl.home)
-            if shortage := sizing.shortage(machine.memory):
+            machine = lima_hosts.this_machine(maker.limactl.home)._replace(vm_memory=sizing.running_memory)
+            if shortage := sizing.shortage(machine):
                 return [shortage]
             missing = lima_hosts.shortages(new, starting, machine, vm_type, options["emulation"], disk_each)
             for line in () if missing else sizing.notes():
                 maker.say(line)
+            warnings.extend(swap_warnings(sizing.added_memory, machine))
             return missing
 
         change = maker.up(wanted, before)
-        change.warnings += sizing.warnings()
+        change.warnings += [*warnings, *sizing.warnings()]
         return change
 
     def _intended_use(self, task_vars: dict[str, object]) -> IntendedUse:

@@ -72,9 +72,9 @@ def test_a_group_of_zombies_counts_as_ended(hidden: list[str], call: str) -> Non
     assert run_python(hidden, ZOMBIE + call) == "refused"
 
 
-def test_only_free_memory_counts_for_vms(hidden: list[str]) -> None:
+def test_free_memory_is_what_macos_reports(hidden: list[str]) -> None:
     code = "from plugins.plugin_utils.hosts.lima_checks import this_machine; print(this_machine('/').memory)"
-    assert run_python(hidden, code) == str(8 << 30)
+    assert run_python(hidden, code) == str(12 << 30)
 
 
 DOWNLOAD = """

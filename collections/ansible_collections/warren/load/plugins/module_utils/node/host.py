@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Gathers facts about a host: its hardware, its free resources, and the programs that its processes run.
 
-Reads /proc on Linux, and runs sysctl and vm_stat on macOS.
+Reads /proc on Linux, and runs sysctl and memory_pressure on macOS.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -154,15 +154,18 @@ def memory() -> tuple[int | None, int | None]:
     if found:
         total, free = found.get("MemTotal"), found.get("MemAvailable")
         return (int(total) // 1024 if total else None, int(free) // 1024 if free else None)
-    total = commands.output(["sysctl", "-n", "hw.memsize"]).strip()
-    return (int(total) // MEGABYTE if total.isdigit() else None, _parse_vm_stat(commands.output(["vm_stat"])))
+    return _macos_memory()
 
 
-def _parse_vm_stat(text: str) -> int | None:
-    """Return the available memory in MB from the output of macOS's ``vm_stat``, or None if it cannot be parsed."""
-    size = re.search(r"page size of (\d+) bytes", text)
-    pages = [int(count) for count in re.findall(r"^Pages (?:free|inactive|speculative):\s+(\d+)", text, re.MULTILINE)]
-    return int(size.group(1)) * sum(pages) // MEGABYTE if size and pages else None
+def _macos_memory() -> tuple[int | None, int | None]:
+    """Use macOS's own figure. The free and inactive pages of vm_stat omit most of what the kernel can reclaim."""
+    size = commands.output(["sysctl", "-n", "hw.memsize"]).strip()
+    if not size.isdecimal():
+        return None, None
+    total = int(size) // MEGABYTE
+    # Without arguments, memory_pressure only reports.
+    free = re.search(r"System-wide memory free percentage: (\d+)%", commands.output(["memory_pressure"]))
+    return total, total * int(free[1]) // 100 if free else None
 
 
 def disk_free(path: str) -> int | None:

@@ -47,6 +47,20 @@ class Machine(t.NamedTuple):
     programs: frozenset[str]
     memory: int | None
     disk: int | None
+    total_memory: int | None = None  # physical memory, in bytes
+    vm_memory: int = 0  # the bytes given to the inventory's running VMs
+
+    def memory_limit(self, needed: int) -> str:
+        """Describe the limit that another ``needed`` bytes of VMs would exceed, or return "" if they can start.
+
+        VMs take memory only as they use it, so free memory is the limit only if the physical memory is unknown.
+        """
+        if self.total_memory is None:
+            return f"only {gib(self.memory)} are free" if self.memory is not None and needed > self.memory else ""
+        if not needed or needed + self.vm_memory <= self.total_memory:
+            return ""
+        taken = f", and running VMs have {gib(self.vm_memory)}" if self.vm_memory else ""
+        return f"only {gib(self.total_memory)} are installed{taken}"
 
 
 def size(text: object) -> int:
@@ -159,10 +173,12 @@ def shortages(
                 "lima_hosts_emulation=true."
             )
     memory = sum(each.sizes[1] for each in starting)
-    if machine.memory is not None and memory > machine.memory:
+    if limit := machine.memory_limit(memory):
+        is_minimal = not machine.vm_memory and sorted(each.role for each in starting) == ["manager", "worker"]
+        fewer = "" if is_minimal else "fewer (-e managers=… -e workers=…) or for "
         found.append(
-            f"The {len(starting)} VMs to start need {gib(memory)} of memory, but only {gib(machine.memory)} are free: "
-            "ask for fewer (-e managers=… -e workers=…) or for smaller ones (lima_hosts_memory)."
+            f"The {len(starting)} VMs to start need {gib(memory)} of memory, but {limit}: ask for {fewer}smaller ones "
+            "(lima_hosts_memory)."
         )
     disk = disk_each * len(new)
     if machine.disk is not None and disk > machine.disk:
@@ -174,10 +190,20 @@ def shortages(
     return found
 
 
+def swap_warnings(needed: int, machine: Machine) -> list[str]:
+    """Return a warning if another ``needed`` bytes of VMs exceed the free memory."""
+    if machine.memory is None or needed <= machine.memory:
+        return []
+    return [
+        f"The VMs can take another {gib(needed)} of memory, but only {gib(machine.memory)} are free. This machine may "
+        "swap or run out of memory, which spoils the measurements: close other programs before a load test."
+    ]
+
+
 def this_machine(home: str) -> Machine:
-    """Detect this machine's OS, architecture, KVM access, QEMU programs, free memory, and free disk in ``home``."""
+    """Detect this machine's OS, architecture, KVM access, QEMU programs, memory, and free disk in ``home``."""
     arch = {"arm64": "aarch64", "amd64": "x86_64"}.get(platform.machine().lower(), platform.machine().lower())
-    _total, free = host.memory()
+    total, free = host.memory()
     directory = home
     while not os.path.isdir(directory):
         directory = os.path.dirname(directory) or "/"
@@ -189,6 +215,7 @@ def this_machine(home: str) -> Machine:
         frozenset(each for each in (*programs, "qemu-img") if shutil.which(each)),
         None if free is None else free << 20,
         shutil.disk_usage(directory).free,
+        None if total is None else total << 20,
     )
 
 

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lima_records as records
-from .lima_checks import Wanted, gib, size
+from .lima_checks import Machine, Wanted, gib, size
 from .provider import IntendedUse
 from .suitability import containers_in, memory_for, on_fullest_worker, placement_assumption
 
@@ -70,11 +70,24 @@ class Sizing:
             f"workers' memory (lima_hosts_memory, lima_hosts_worker), or use {HOLLOW}.{self._assumption}"
         ]
 
-    def shortage(self, free: int | None) -> str:
-        """Return an error message if the VMs, as the load sizes them, exceed this machine's ``free`` bytes."""
-        grown = self.grown()
-        if not grown or free is None or self._to_allocate(self.requested) <= free:
+    @property
+    def running_memory(self) -> int:
+        """The bytes given to the inventory's running VMs, whether they are requested or not."""
+        return sum(each["memory"] or 0 for each in self.existing.values() if each["status"] == "Running")
+
+    @property
+    def added_memory(self) -> int:
+        """The bytes that the requested VMs need besides ``running_memory``."""
+        return self._to_allocate(self.requested)
+
+    def shortage(self, machine: Machine) -> str:
+        """Return an error message if the VMs, as the load sizes them, cannot run on the machine."""
+        grown, limit = self.grown(), machine.memory_limit(self.added_memory)
+        if not (grown and limit):
             return ""
+        free = machine.memory or 0  # advise a load that needs no swapping
+        if machine.total_memory is not None:
+            free = min(free, machine.total_memory - machine.vm_memory)
         fullest = max(grown, key=self._needed)
         remedies = [f"use hollow workers ({HOLLOW})"]
         others = self._to_allocate(each for each in self.requested if each is not fullest)
@@ -85,12 +98,12 @@ class Sizing:
         else:
             remedies.insert(0, "choose a smaller load (-e services=… -e replicas=…)")
         fewest = [*[each for each in self.requested if each.role == "manager"][:1], fullest]
-        if self._to_allocate(fewest) <= free and PLACEMENT.id not in self.use["fixed"]:
+        if not machine.memory_limit(self._to_allocate(fewest)) and PLACEMENT.id not in self.use["fixed"]:
             generators = " -e generators=0" if any(each.role == "generator" for each in self.requested) else ""
             remedies.insert(0, f"ask for fewer VMs (-e managers=1 -e workers=1{generators})")
         return (
             f"{fullest.name} needs {gib(self._memory(fullest))} of memory for {self._load_on(fullest)}, so the VMs "
-            f"would take another {gib(self._to_allocate(self.requested))}, but only {gib(free)} are free: "
+            f"would take another {gib(self.added_memory)}, but {limit}: "
             f"{', '.join(remedies[:-1])}, or {remedies[-1]}.{self._assumption}"
         )
 

@@ -12,7 +12,7 @@ The command gets:
 - a soft limit of 256 open files;
 - a long TMPDIR behind a symlink;
 - only programs that macOS ships, with BusyBox in place of the BSD tools;
-- 8 GiB of free memory, as vm_stat tells it;
+- 16 GiB of memory, of which memory_pressure calls 75 % free, although under 4 GiB of pages are free or inactive;
 - a Python without its Linux-only functions, which dies of a name lookup after a fork, and cannot signal a group of
   zombies (sitecustomize.py).
 
@@ -42,6 +42,18 @@ BUSYBOX_TOOLS = (
 SYSTEM_TOOLS = "bash curl git locale make nice nohup openssl scp sftp sh ssh ssh-keygen"
 # BusyBox accepts these GNU options. The BSD tools reject them, or give them another meaning.
 GNU_OPTIONS = {"sed": "-i", "stat": "-c", "date": "-d", "du": "-b"}
+# The format is that of memory_pressure.c in Apple's system_cmds. The kernel's percentage counts the active, inactive,
+# free and speculative pages (AVAILABLE_NON_COMPRESSED_MEMORY in XNU).
+MEMORY_PRESSURE = (
+    "The system has 17179869184 (1048576 pages with a page size of 16384).\n"
+    "\nStats: \nPages free: 6080 \nPages purgeable: 9000 \nPages purged: 120000 \n"
+    "\nSwap I/O:\nSwapins: 0 \nSwapouts: 0 \n"
+    "\nPage Q counts:\nPages active: 540352 \nPages inactive: 236000 \nPages speculative: 4000 \n"
+    "Pages throttled: 0 \nPages wired down: 131072 \n"
+    "\nCompressor Stats:\nPages used by compressor: 131072 \nPages decompressed: 500000 \nPages compressed: 900000 \n"
+    "\nFile I/O:\nPageins: 2000000 \nPageouts: 10000 \n"
+    "\nSystem-wide memory free percentage: 75%\n"
+)
 SCRIPTS = {
     "ps": f'exec {shlex.quote(sys.executable)} -IS {shlex.quote(str(HERE / "ps.py"))} "$@"',
     "sysctl": """case "$*" in
@@ -50,7 +62,7 @@ SCRIPTS = {
         "-n machdep.cpu.brand_string") echo Apple M1;;
         *) exit 1;;
     esac""",
-    "vm_stat": "echo 'Mach Virtual Memory Statistics: (page size of 16384 bytes)'; echo 'Pages free: 524288.'",
+    "memory_pressure": f"[ $# = 0 ] && printf %s {shlex.quote(MEMORY_PRESSURE)}",  # -l and -p would allocate memory
 }
 # /run adds 4 bytes, which is how much longer the path of a Unix socket may be on Linux.
 TMPDIR = "var/folders/zz/zyxvpxvq6csfxvn_n0000000000000/T"

@@ -14,14 +14,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.action.host_info import estimate_clock_offset
 from ansible_collections.warren.load.plugins.module_utils.node import commands, host, process_table
-
-VM_STAT = """Mach Virtual Memory Statistics: (page size of 16384 bytes)
-Pages free:                               10000.
-Pages active:                            200000.
-Pages inactive:                           50000.
-Pages speculative:                         4000.
-Pages throttled:                              0.
-"""
+from ansible_collections.warren.load.tests.support.macos.stand_in import MEMORY_PRESSURE
 
 
 def test_a_host_tells_what_it_is(tmp_path: Path) -> None:
@@ -44,9 +37,12 @@ def test_what_a_system_does_not_tell_is_null_and_a_sentence(monkeypatch: pytest.
     assert len(unavailable) == 3
 
 
-def test_memory_that_macos_could_give() -> None:
-    assert host._parse_vm_stat(VM_STAT) == 64000 * 16384 // host.MEGABYTE
-    assert host._parse_vm_stat("something else") is None
+@pytest.mark.parametrize(("report", "free"), [(MEMORY_PRESSURE, 12288), ("", None)], ids=["reported", "failed"])
+def test_memory_that_macos_could_give(monkeypatch, tmp_path, report, free) -> None:
+    answers = {"sysctl -n hw.memsize": "17179869184\n", "memory_pressure": report}
+    monkeypatch.setattr(process_table, "PROC", str(tmp_path / "none"))
+    monkeypatch.setattr(commands, "output", lambda argv: answers.get(" ".join(argv), ""))
+    assert host.memory() == (16384, free)
 
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="limits of others are told by /proc alone")

@@ -6,10 +6,13 @@
 from __future__ import annotations
 
 import re
+from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_checks import Wanted
+from ansible_collections.warren.load.plugins.action import lima_vms
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_hosts
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_checks import Machine, Wanted
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_sizes import GIB, Sizing
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.suitability import containers_in, intended_use
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
@@ -27,6 +30,10 @@ def sizing(names=NAMES, memory="", existing=None, kinds="", **settings):
     requested = [Wanted(name, name.partition("-")[0], {"cpus": 2, "memory": memory, "disk": "10GiB"}) for name in names]
     there = {name: {"memory": int(gib * GIB), "status": status} for name, (gib, status) in (existing or {}).items()}
     return Sizing(requested, use, there)
+
+
+def mac(total, free, running=0):
+    return Machine("Darwin", "aarch64", False, frozenset(), int(free * GIB), None, total * GIB, running)
 
 
 def gibs(sized):
@@ -94,8 +101,8 @@ def test_an_existing_vm_keeps_its_memory_if_that_is_enough(present, settings, wa
 
 
 def test_each_remedy_for_a_machine_that_is_too_small_works():
-    free = 12 * GIB
-    told = sizing(scale="medium").shortage(free)
+    machine = mac(13, 12)
+    told = sizing(scale="medium").shortage(machine)
     assert told.startswith(
         "worker-1 needs 6 GiB of memory for 600 containers of 8 MB, so the VMs would take another 14 GiB"
     )
@@ -103,14 +110,39 @@ def test_each_remedy_for_a_machine_that_is_too_small_works():
     assert sum(gibs(sizing(("manager-1", "worker-1"), scale="medium"))) <= 12
     most = int(re.search(r"at most (\d+) containers", told)[1])
     assert sum(gibs(sizing(services=most, replicas=1))) <= 12 < sum(gibs(sizing(services=most + 1, replicas=1)))
-    assert "-e managers=1" not in sizing(scale="large").shortage(free)
-    assert sizing(scale="medium").shortage(14 * GIB) == sizing(scale="large").shortage(None) == ""
+    assert "-e managers=1" not in sizing(scale="large").shortage(machine)
+    unknown = machine._replace(memory=None, total_memory=None)
+    assert sizing(scale="medium").shortage(mac(14, 3)) == sizing(scale="large").shortage(unknown) == ""
 
 
 def test_running_vms_need_only_the_memory_that_they_grow_by():
     sized = sizing(scale="medium", existing=dict.fromkeys(NAMES, (2, "Running")))
-    assert sized.shortage(4 * GIB) == ""
-    assert "another 4 GiB, but only 3 GiB are free" in sized.shortage(3 * GIB)
+    assert sized.shortage(mac(14, 1, sized.running_memory)) == ""
+    told = sized.shortage(mac(13, 9, sized.running_memory))
+    assert "another 4 GiB, but only 13 GiB are installed, and running VMs have 10 GiB: " in told
+    most = int(re.search(r"at most (\d+) containers", told)[1])
+    assert sum(gibs(sizing(services=most, replicas=1))) == 13
+
+
+@pytest.mark.parametrize(
+    ("total", "free", "scale", "refusal", "warning"),
+    [
+        (16, 12, "small", "", ""),
+        (16, 3845 / 1024, "small", "", "another 4 GiB of memory, but only 3.8 GiB are free"),
+        (16, 5, "medium", "", "another 8 GiB of memory, but only 5 GiB are free"),
+        (16, 12, "large", "29 GiB, but only 16 GiB are installed: choose a load of at most", ""),
+        (3, 2, "small", "4 GiB of memory, but only 3 GiB are installed: ask for smaller ones", ""),
+    ],
+)
+def test_only_vms_beyond_the_physical_memory_are_refused(monkeypatch, total, free, scale, refusal, warning):
+    sized = sizing(("manager-1", "worker-1"), scale=scale)
+    monkeypatch.setattr(lima_hosts, "this_machine", lambda home: mac(total, free))
+    maker = Mock(mine=list, up=lambda wanted, before: lima_hosts.Change(failed=before(wanted, wanted)))
+    options = {"vms": [vars(each) for each in sized.requested], "disk_each": "3GiB", "emulation": False}
+    change = lima_vms.ActionModule._up(Mock(_intended_use=lambda _: sized.use), maker, options, {})
+    assert [refusal in text for text in change.failed] == [True] * bool(refusal)
+    if not refusal:
+        assert [warning in text for text in change.warnings] == [True] * bool(warning)
 
 
 def test_with_placement_fixed_the_workers_share_the_load():
