@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 
+from .become_advice import remedy_for
 from .model import ExistingNetwork, RunningNode
 
 NETNS_CONNECTION = "warren.load.netns"  # the connection plugin for network namespaces
@@ -121,13 +122,4 @@ def login_errors(around: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str
             user, other = own.get("ansible_user") or "the user who logs in", own.get("ansible_become_user") or "root"
             found.setdefault((str(user), str(other), reason), []).append(host)
     for (user, other, reason), names in found.items():
-        remedy = "log in as a user with that permission (ansible_user), or choose another ansible_become_method"
-        if "password" in reason:
-            remedy = "give the right password with --ask-become-pass, or in ansible_become_password"
-        elif " tty " in reason:
-            remedy = "set ansible_pipelining to false, because sudo requires a terminal on that host"
-        elif "escalation prompt" in reason:
-            remedy = "raise ansible_ssh_timeout if the host is slow, or choose another ansible_become_method"
-        elif "not found" in reason:
-            remedy = "install it, or choose another ansible_become_method"
-        yield f"On {abbreviate_names(names)}, {user} cannot become {other} ({reason}): {remedy}."
+        yield f"On {abbreviate_names(names)}, {user} cannot become {other} ({reason}): {remedy_for(reason)}."

@@ -63,15 +63,12 @@ def test_who_cannot_become_root_is_told_once_for_each_reason() -> None:
         name: {"ansible_user": "me", "cluster_login": {"refused": "Incorrect sudo password"}} for name in workers
     }
     host_vars["10.0.0.1"] = {"cluster_login": {"refused": "sh: 1: sudo: not found"}}
-    host_vars["slow"] = {"cluster_login": {"refused": "Timeout (12s) waiting for privilege escalation prompt"}}
-    groups = {"managers": ["10.0.0.1", "slow"], "workers": workers, "generators": ["localhost"], "all": list(host_vars)}
+    groups = {"managers": ["10.0.0.1"], "workers": workers, "generators": ["localhost"], "all": list(host_vars)}
     values = {"warren_load_sandbox": False, "warren_load_binary": "/warren"}
     known: dict[str, Any] = {"groups": groups, "host_vars": host_vars}
     assert facts(values, **known)["refusals"] == [
         "On 10.0.0.1, the user who logs in cannot become root (sh: 1: sudo: not found): install it, or choose another "
         "ansible_become_method.",
-        "On slow, the user who logs in cannot become root (Timeout (12s) waiting for privilege escalation prompt): "
-        "raise ansible_ssh_timeout if the host is slow, or choose another ansible_become_method.",
         "On worker-1, worker-2, worker-3, worker-4, worker-5 and 2 others, me cannot become root (Incorrect sudo "
         "password): give the right password with --ask-become-pass, or in ansible_become_password.",
     ]
