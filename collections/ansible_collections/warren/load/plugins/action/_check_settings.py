@@ -12,6 +12,7 @@ from collections.abc import Iterator
 
 from ansible import context
 from ansible.template import Templar
+from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.action import _fail
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
@@ -20,7 +21,12 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
-from ansible_collections.warren.load.plugins.plugin_utils.settings import mistyped, sandbox_network, unused
+from ansible_collections.warren.load.plugins.plugin_utils.settings import (
+    mistyped,
+    other_account,
+    sandbox_network,
+    unused,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import HOLLOW_GROUP, abbreviate_names
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of
@@ -42,10 +48,17 @@ class ActionModule(_fail.ActionModule):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
+        for warning in ansible_compat.version_warnings():
+            Display().warning(warning)  # Ansible prints equal warnings only once
+        if options["playbook"] not in READ_ONLY_PLAYBOOKS:
+            ansible_compat.check_action_api(self)
         problems = [Problem(error, True) for error in options["errors"]]
         # Run the check on the first host only, because a user's play may import the `cluster` role on every host.
         if magic_variables(task_vars)["inventory_hostname"] == magic_variables(task_vars)["ansible_play_batch"][0]:
-            problems += _Check(options["playbook"], task_vars, self._templar, self._loader).problems(not problems)
+            check = _Check(options["playbook"], task_vars, self._templar, self._loader)
+            met = check.account_problems()
+            # Under the wrong account, other errors would mislead: hosts seem to be missing, and folders unsafe.
+            problems = [one for one in met if one.fatal] or [*met, *problems, *check.problems(not problems)]
         texts = list(dict.fromkeys(one.text for one in problems))
         if options["playbook"] not in NEVER_REFUSED and any(one.fatal for one in problems):
             return super().act({"msg": "\n".join(texts)}, task_vars)
@@ -82,6 +95,18 @@ class _Check:
         if valid and not any(one.fatal for one in found):
             found += [*mistyped.ineffective_settings(self.typed), *map(Problem, self._unused())]
         return found
+
+    def account_problems(self) -> list[Problem]:
+        """Return what this playbook meets of a run with sudo if it runs without, or the other way round."""
+        other = other_account.other_uid()
+        # An interrupted run must always be able to clean up after itself.
+        if other is None or self.playbook in READ_ONLY_PLAYBOOKS or "load_only_run" in self.variables:
+            return []
+        found = list(other_account.host_problems(self.public))
+        if found or not self.has_cluster:
+            return found
+        cluster = cluster_lookup.derive(*self.context)
+        return list(other_account.cluster_problems(self.playbook, self.public, cluster, other))
 
     def _mistyped(self) -> Iterator[Problem]:
         scopes = [self.variables, *(raw for raw, _template in self.raw.values())]

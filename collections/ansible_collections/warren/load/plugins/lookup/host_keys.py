@@ -53,7 +53,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts.host_keys import
     ssh_arguments,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings import former_state
-from ansible_collections.warren.load.plugins.plugin_utils.settings.folders import controller_state_dir
+from ansible_collections.warren.load.plugins.plugin_utils.settings.folders import controller_state_dir, home_state_dir
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 
@@ -70,7 +70,7 @@ class LookupModule(LookupBase):
         path = known_hosts_file(state_dir, mark)
         if state_dir == state_folder.ROOT_STATE_DIR and not public.get("state_dir"):
             path = former_state.choose_file(
-                known_hosts_file(os.path.expanduser(former_state.ROOT_STATE_DIR), mark), path
+                known_hosts_file(os.path.expanduser(home_state_dir(os.environ)), mark), path
             )
         try:
             state_folder.make(os.path.dirname(path), marked=False)

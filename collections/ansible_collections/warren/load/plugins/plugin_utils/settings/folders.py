@@ -49,7 +49,7 @@ def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
     if public.get("state_dir"):
         return current
     if around.local:
-        former = absolute_path(around, f"{former_state.ROOT_STATE_DIR}/{cluster}")
+        former = absolute_path(around, f"{home_state_dir(around.environment)}/{cluster}")
         moved = current == f"{state_folder.ROOT_STATE_DIR}/{cluster}"
         return former if moved and around.stays(former, current) else current
     own = around.variables_of(around.host)
@@ -81,10 +81,31 @@ def state_dir(public: Public, around: Surroundings) -> str:
         return state_folder.ROOT_STATE_DIR
     if not around.local:
         return str(login_of(own).get("state_dir") or state_folder.ROOT_STATE_DIR)
-    state = around.environment.get("XDG_STATE_HOME")
-    if not state and around.root:
+    if around.root and not _has_own_state_home(around):
         return state_folder.ROOT_STATE_DIR
-    return absolute_path(around, f"{state or '~/.local/state'}/warren-load")
+    return absolute_path(around, home_state_dir(around.environment))
+
+
+def home_state_dir(environment: t.Mapping[str, str]) -> str:
+    """Return an ordinary user's default state folder, which used to be root's too. It may start with ~."""
+    state = environment.get("XDG_STATE_HOME")
+    return f"{state}/warren-load" if state else former_state.ROOT_STATE_DIR
+
+
+def _has_own_state_home(around: Surroundings) -> bool:
+    """Return whether root has an XDG_STATE_HOME of its own. Its files would lock the caller of `sudo -E` out."""
+    state, caller = around.environment.get("XDG_STATE_HOME"), around.environment.get("SUDO_UID", "0")
+    if not state or caller == "0":
+        return bool(state)
+    return str(nearest_owner(absolute_path(around, state))[1]) != caller
+
+
+def nearest_owner(path: str) -> tuple[str, int]:
+    """Return the longest part of an absolute path that we can see, and the uid of its owner."""
+    try:
+        return path, os.stat(path).st_uid
+    except (OSError, ValueError):
+        return nearest_owner(os.path.dirname(path))
 
 
 def path_setting(public: Public, around: Surroundings | None, name: TextName) -> str:
