@@ -97,10 +97,11 @@ def advice_and_command(text: str) -> tuple[str, str]:
 def _offer(command: str) -> dict[str, object]:
     """Return the keys ``offer`` and ``arguments`` for a command that an earlier release stored only as text."""
     if "warren.load.profile_view" in command:
-        arguments = {}
+        arguments: dict[str, str] = {}
         try:
             for word in shlex.split(command)[3::2]:
-                arguments.update(json.loads(word) if word.startswith("{") else [word.split("=", 1)])
+                name, _equals, value = word.partition("=")
+                arguments.update(json.loads(word) if word.startswith("{") else {name: value})
         except ValueError:  # it was cut short
             return {}
         return {"offer": "profile-view", "arguments": arguments}
