@@ -44,14 +44,15 @@ LONG_INTEGRATION = {
             "fleet_hosts",
             "generators",
             "host_keys",
+            "mixed_accounts",
             "netns_clusters",
             "netns_hosts",
         ),
         *("odd_hosts", "own_cluster", "ssh_hosts", "stock_hosts", "systemd_cluster", "upgrade"),
     ),
     "manual": (
-        *("ab", "ci_guide", "examples", "github_action", "installed"),
-        *("macos_controller", "released_role", "workflows"),
+        *("ab", "examples", "github_action", "installed"),
+        *("macos_controller", "ordinary_account", "released_role", "workflows"),
     ),
 }
 NOT_AT_HAND = 77  # exit code of scripts/second-leg, scripts/with-python and a benchmark that cannot run here

@@ -35,6 +35,14 @@ def command(page: Path, *containing: str) -> list[str]:
     return commands(page, *containing)[0]
 
 
+def line(page: Path, *containing: str) -> str:
+    """The first of `commands` as the page has it, for a shell."""
+    lines = re.sub(r"\\\n", " ", "\n".join(_code_lines(page))).splitlines()
+    found = [one.strip() for one in lines if all(text in one for text in containing)]
+    assert found, f"{page} has no command with {containing}"
+    return found[0]
+
+
 def cloud_recipe(anchor: str) -> Path:
     """The section with the commands for one cloud, or for 100 nodes."""
     return DOCS / f"{'guide-ops' if anchor == '100-nodes' else 'clouds'}.md#{anchor}"

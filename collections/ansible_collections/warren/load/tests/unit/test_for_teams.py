@@ -123,7 +123,7 @@ def test_the_documented_step_repeats_an_invalid_run_alone(
     tmp_path: Path, verdicts: list[str], runs: int, code: int
 ) -> None:
     """With a double of ansible-playbook that ends with one verdict after another."""
-    script = 'make() { :; }; sudo() { "$@"; }\n' + block(GUIDE, "bash")
+    script = 'make() { :; }; sudo() { env "$@"; }\n' + block(GUIDE, "bash")
     double = tmp_path / ".venv/bin/ansible-playbook"
     double.parent.mkdir(parents=True)
     double.write_text(
