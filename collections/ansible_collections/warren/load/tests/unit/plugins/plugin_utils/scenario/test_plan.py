@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning impo
     room_held,
     span_text,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import follow_up
 
 OBJECTIVES = [
     {"id": "p50", "label": "API latency p50", "statistic": "p50", "path": "latency.response_time.p50"},
@@ -178,7 +179,7 @@ def test_notes():
         return " ".join(make_plan(options(**changes))["notes"])
 
     assert "add records to warren_load_fixed" in notes()
-    assert "run cleanup.yml" in notes(keep=True)
+    assert f"run:\n{follow_up('cleanup').text()}" in notes(keep=True)
     assert "No worker is ready" in notes(workers=0)
     assert "heartbeats may miss their deadline" in notes(services=1000)
     assert "miss their deadline" not in notes(services=1000, costs="ideal")
