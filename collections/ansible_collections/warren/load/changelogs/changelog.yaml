@@ -205,8 +205,6 @@ releases:
         - A step of the generator's clock, or a record that a heartbeat restores,
           no longer counts as a wrong reply. A full disk no longer counts against
           a build in a comparison.
-        - The first manager gets eight attempts to start instead of three, because
-          Warren v1.6.0 sometimes crashes at start-up.
         - Extra containers that ran before a fault no longer count as its replacements.
         - Image archives may be compressed, and may hold only some platforms of an
           image, as ``docker save`` writes them.
@@ -214,6 +212,8 @@ releases:
           with flags in any order, and behind a wrapper.
         - On macOS, downloading Warren and stopping a process that has just exited
           no longer fail.
+        - The first manager gets eight attempts to start instead of three, because
+          Warren v1.6.0 sometimes crashes at start-up.
         - With global services, a capacity search judges containers and nodes, and
           no longer demands 500 services.
       major_changes:
@@ -233,8 +233,8 @@ releases:
         - By default, a cleanup ends when Warren has made no progress for two minutes,
           whatever the size of the load.
         - Hollow workers take about 40 % less CPU time, and starts of modules on the
-          controller 60 % less. If you run the simulator's archive in your own Python, install
-          hpack there.
+          controller 60 % less. If you run the simulator's archive in your own Python,
+          install hpack there.
         - On AWS, ``warren_load_manager_disk_type=io2`` gives the managers a faster
           disk. The GitHub action has the input ``worker-kind``.
         - On Lima and at Hetzner, ``hosts-up.yml`` sizes the workers for the load
@@ -251,3 +251,69 @@ releases:
     fragments:
       - 0.5.0.yml
     release_date: '2026-12-31'
+  0.6.0:
+    changes:
+      breaking_changes:
+        - A comparison fails if a known defect is absent in the base and seen in the
+          new build.
+        - A playbook fails if its sandbox or local nodes run under the other account,
+          with or without sudo. It gives the command to use instead.
+        - A run or comparison fails if a manager crashes at start-up, except with
+          the known panic of v1.6.0. Before, every crash was retried.
+        - A run whose journal has an event with damaged fields cannot pass the objectives
+          that rest on it.
+        - Beside your own Warren, a ``cut`` or ``packet_loss`` that would hit it is
+          refused. So is a worker that would change its DNS, and a manager on a host
+          without mount namespaces. Warren's CLI needs ``nsenter`` to reach the sandbox's
+          socket.
+        - Hybrid managers, and workers under any name or group, get the memory check
+          and the objectives on containers. Workers on one machine share its memory.
+          ``--check`` exits with 2 if the load does not fit. Two workers with one
+          node id are refused.
+        - '``hosts-up.yml`` refuses Lima VMs that, with the inventory''s running VMs,
+          exceed physical memory. A shortage of free memory is now only a warning.'
+      bugfixes:
+        - A run with sudo leaves nothing in your checkout that you cannot delete,
+          and printed commands work in the same shell.
+        - A sandbox no longer deletes your Warren's socket, and ``warren_load_orphans=remove``
+          spares a containerd that another Warren uses.
+        - If containers fail to start, the summary gives the reason from the worker's
+          log.
+        - New VMs and cloud hosts have enough inotify instances for their containers.
+          On other hosts, the plan warns.
+        - Records that Warren has marked for shutdown are no longer reported as left
+          behind.
+        - The CI recipe works in GitLab's world-writable checkouts, a Mac's free memory
+          is read correctly, and refusals by sudo-rs get the right advice.
+        - The default ``ab.yml`` makes at least 12 small rounds. On a slow machine,
+          equal builds often ended in ``not enough runs``.
+        - Traffic between nodes bypasses proxies. Image pulls still use them.
+      major_changes:
+        - A run records each known defect as seen, absent or not tested. List those
+          that you repaired in ``warren_load_fixed``. Runs then stop assuming them,
+          and fail if one returns.
+        - A summary has one block for each cause, with its evidence and a next step.
+          A comparison also names repaired defects and functions that became cheaper.
+        - Repaired builds can have several managers with TLS, failover, client certificates
+          and gRPC status codes.
+        - The inventory ``local`` tests the Warren on this machine. In any inventory,
+          nodes are recognised by what runs on their hosts, not by their names.
+      minor_changes:
+        - A capacity search doubles the size while the cluster has room.
+        - A rolling update gives the archive's images a new tag by default.
+        - An untested release of ansible-core gets a warning.
+        - Objectives take the keys ``family``, ``if_missed`` and ``folded``.
+      release_summary: Runs work on clusters that you set up, on repaired builds of
+        Warren, and from an ordinary account with sudo. To upgrade, let running tests
+        finish, install this version (in a checkout, run ``make setup``), and run
+        ``cleanup.yml`` if a run was interrupted. Allow the default ``ab.yml`` 20
+        minutes. Check any script that reads the summary's wording. The measuring
+        method is still 4, so your stored baselines stay valid. The runs under Breaking
+        Changes passed before and do not now. ``docs/compatibility.md`` has the details
+        of an upgrade.
+      security_fixes:
+        - The phase ``hold``, as in ``soak.yml``, wrote the ``env`` values of a ``services_file``
+          to ``samples/journal.jsonl``. Check stored results before you share them.
+    fragments:
+      - 0.6.0.yml
+    release_date: '2027-01-01'
