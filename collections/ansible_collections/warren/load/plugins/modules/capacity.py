@@ -220,7 +220,7 @@ ARGUMENTS: Arguments = {
     "services": {"type": "int", "default": 50},
     "replicas": {"type": "int", "default": 3},
     "image": {"type": "str", "required": True},
-    "kinds": {"type": "str", "default": ""},
+    "kinds": {"type": "str", "default": "", "no_log": True},
     "rate": {"type": "float", "default": 50.0},
     "seconds": {"type": "float", "default": 20.0},
     "methods": CALLS["methods"],
