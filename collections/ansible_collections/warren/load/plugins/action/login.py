@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.state_folder impo
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.settings import former_state
+from ansible_collections.warren.load.plugins.plugin_utils.settings.become_advice import is_prompt_timeout
 
 MARK = "--warren.load--"
 HOME = "--warren.load.home--"
@@ -28,8 +29,6 @@ COMMAND = (
 )
 TRIES = 3
 MAX_ERROR_LENGTH = 200  # maximum characters of an error message
-# This text identifies the connection error that Ansible raises when sudo hangs without showing a prompt.
-SUDO_TIMEOUT_TEXT = "privilege escalation prompt"
 
 
 def _python_search(task_vars: dict[str, object]) -> str:
@@ -61,7 +60,7 @@ class ActionModule(ControllerAction):
             done = self._run_command(f"{_python_search(task_vars)}{COMMAND}")
         except AnsibleError as error:
             message = " ".join(str(error).split())
-            if isinstance(error, AnsibleConnectionFailure) and SUDO_TIMEOUT_TEXT not in message:
+            if isinstance(error, AnsibleConnectionFailure) and not is_prompt_timeout(message):
                 # Do not fail for an unreachable host here, because the later tasks that need the host will report it.
                 return result
             return {**result, "refused": message[:MAX_ERROR_LENGTH].rstrip(".: ")}
@@ -90,5 +89,5 @@ class ActionModule(ControllerAction):
             try:
                 return self._low_level_execute_command(command, in_data=data)
             except AnsibleConnectionFailure as error:
-                if SUDO_TIMEOUT_TEXT not in str(error) or tries == TRIES:
+                if not is_prompt_timeout(str(error)) or tries == TRIES:
                     raise

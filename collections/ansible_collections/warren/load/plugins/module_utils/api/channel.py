@@ -30,9 +30,7 @@ os.environ["GRPC_DNS_RESOLVER"] = "native"
 os.environ.pop("GRPC_ADDRESS_HTTP_PROXY", None)
 os.environ.pop("GRPC_EXPERIMENTS", None)
 os.environ.pop("GRPC_POLL_STRATEGY", None)
-# Warren accepts only TLS 1.3, but gRPC has no setting for the minimum TLS version. So that the simulator refuses
-# TLS 1.2, allow only an ECDSA cipher suite, which cannot work with its RSA key. TLS 1.3 is unaffected.
-os.environ["GRPC_SSL_CIPHER_SUITES"] = "ECDHE-ECDSA-AES128-GCM-SHA256"
+os.environ.pop("GRPC_SSL_CIPHER_SUITES", None)
 
 try:
     import grpc

@@ -32,8 +32,8 @@ if TYPE_CHECKING:
 CPU_SAMPLE_SECONDS = 0.5  # seconds over which CPU use is measured
 HTTP_TIMEOUT = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
 MAX_LOG_BYTES = 8 << 20  # maximum bytes that are read from the end of each log
-# The purpose of each hard-coded Warren port. Ports 8080 and 7946 are not listed, because they are configurable.
 FOREIGN_PAGE = "the port belongs to another process"
+# The purpose of each hard-coded Warren port. Ports 8080 and 7946 are not listed, because they are configurable.
 PORTS = {"9090": "metrics and profiles", "8000": "the ingress", "6060": "a worker's profiles"}
 STAMP = re.compile(rb"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[-+]\d\d:?\d\d)?")
 STARTED = re.compile(rb"(?:Manager|Worker) is running\.")

@@ -17,9 +17,11 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 from __future__ import annotations
 
 import contextlib
+import errno
 import os
 import re
 import socket
+import stat
 import struct
 from collections.abc import Sequence
 
@@ -95,7 +97,10 @@ def would_delete_foreign_socket(pid: int) -> bool:
 
 def link_socket(pid: int) -> None:
     """Let the host's command line reach a manager's own socket, if the path is free. A Warren may replace the link."""
-    with contextlib.suppress(OSError):
+    with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as client:
+        client.setblocking(False)
+        if client.connect_ex(SOCKET) == errno.ECONNREFUSED and stat.S_ISSOCK(os.lstat(SOCKET).st_mode):
+            os.unlink(SOCKET)  # a killed manager left it
         os.symlink(f"/proc/{pid}/root{_run_folder()}/{os.path.basename(SOCKET)}", SOCKET)
 
 
@@ -119,19 +124,23 @@ def resolv_conf_conflict(managers: Sequence[str]) -> str:
     return ""
 
 
-def claim_resolv_conf(pid_file: str) -> None:
-    """Note beside a worker's pid file that RESOLV_CONF was missing before the worker started."""
+def claim_resolv_conf(pid_file: str, managers: Sequence[str]) -> None:
+    """If RESOLV_CONF is missing before a worker starts, note beside its pid file which name servers it may write."""
     if not os.path.exists(RESOLV_CONF):
-        with open(f"{pid_file}.dns", "wb"):
-            pass
+        hosts = (address.rpartition(":")[0] for address in managers)
+        with open(f"{pid_file}.dns", "w", encoding="utf-8") as claim:
+            claim.writelines(f"nameserver {'127.0.0.1' if host == 'localhost' else host}\n" for host in hosts)
 
 
 def release(pid_file: str) -> None:
     """Remove what a stopped node has left on the fixed paths. A Warren that needs RESOLV_CONF writes it again."""
     remove_dead_link()
-    with contextlib.suppress(OSError):
-        os.unlink(f"{pid_file}.dns")  # fails unless the file was claimed
-        os.unlink(RESOLV_CONF)
+    with contextlib.suppress(OSError), open(f"{pid_file}.dns", "rb") as claim:
+        os.unlink(claim.name)
+        with open(RESOLV_CONF, "rb") as written:
+            first = next((line for line in written if line.startswith(b"nameserver ")), None)
+        if first in claim.readlines():
+            os.unlink(RESOLV_CONF)
 
 
 def _run_folder() -> str:

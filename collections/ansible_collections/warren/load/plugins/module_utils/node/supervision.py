@@ -155,7 +155,7 @@ def start(program: Program) -> tuple[Record, float]:
     for path, content in program.files.items():
         state_folder.write(path, content)
     if program.isolation == "worker":
-        isolation.claim_resolv_conf(program.pid_file)
+        isolation.claim_resolv_conf(program.pid_file, program.peers)
     if program.before:
         commands.run([*prefix, *program.before], program.ready_timeout)
     began = time.monotonic()

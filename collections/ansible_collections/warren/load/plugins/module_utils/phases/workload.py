@@ -100,6 +100,8 @@ def workload(kinds: str, image: str, replicas: int) -> Workload:
         raise ValueError(f"kinds: {error}") from None
     if not found:
         raise ValueError("kinds: the list is empty")
+    if not all(isinstance(kind.weight, int) for kind in found) or all(kind.weight < 1 for kind in found):
+        raise ValueError("kinds: each weight must be a whole number, and one must be 1 or more")
     if all(kind.failing for kind in found):
         raise ValueError("kinds: every kind is failing")
     return Workload(found)

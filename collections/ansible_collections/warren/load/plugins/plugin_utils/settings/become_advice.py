@@ -20,14 +20,22 @@ REMEDIES = (
     (r"sudoers|not allowed to|may not run|afraid I can't do that", OTHER_USER),
     (r"expired|account locked", "renew or unlock that account, or log in as another user (ansible_user)"),
     (r"unknown user|user '.*' not found", "correct ansible_become_user"),
-    (r" tty |terminal is required", "set ansible_pipelining to false, because sudo requires a terminal on that host"),
+    (
+        r" tty |terminal is required to auth",
+        "set ansible_pipelining to false, because sudo requires a terminal on that host",
+    ),
     (r"password|authentication|interaction is required", PASSWORD),
     (r"not found", "install it, or choose another ansible_become_method"),
 )
 
 
+def is_prompt_timeout(error: str) -> bool:
+    """Return whether Ansible's SSH or local connection gave up waiting for sudo."""
+    return "escalation prompt" in error or "Timed out waiting for become" in error
+
+
 def remedy_for(reason: str) -> str:
-    if "escalation prompt" in reason:
+    if is_prompt_timeout(reason):
         if _ansible_answers_sudo_rs():
             return SLOW_HOST
         return (

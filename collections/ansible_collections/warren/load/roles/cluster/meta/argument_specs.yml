@@ -517,7 +517,7 @@ argument_specs:
         default: false
       warren_load_fault_anyway:
         description: >-
-          Whether to inject a fault that the cluster cannot recover from, one that hits the generator's host, or a
+          Whether to inject a fault that the cluster cannot recover from, one that hits the generator's host or another Warren, or a
           V(clock_step) or V(memory_pressure) on hosts that share one machine. Boolean.
         type: raw
         default: false

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Creates and removes the folders, namespaces and links that make up a network of simulated hosts.
 
-PRIVATE_FOLDERS to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
 
 from __future__ import annotations

@@ -41,6 +41,11 @@ from .store import set_time
 
 __all__ = ("add_init_flags", "add_join_flags", "start_first", "start_joining")
 
+# Warren accepts only TLS 1.3, but gRPC has no setting for the minimum TLS version.
+# To refuse TLS 1.2, allow only an ECDSA cipher suite, which cannot work with our RSA key. TLS 1.3 is unaffected.
+# gRPC reads the variable when it is first used. Importing api/channel.py clears it, so this must come later.
+os.environ["GRPC_SSL_CIPHER_SUITES"] = "ECDHE-ECDSA-AES128-GCM-SHA256"
+
 JOIN_TIMEOUT = 30.0
 STATE_FILE = "raft-log.db"  # as in Warren, this file marks a data directory as in use
 STOP_GRACE = 2.0

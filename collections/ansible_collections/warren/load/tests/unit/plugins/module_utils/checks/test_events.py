@@ -71,3 +71,9 @@ def test_a_hold_journals_no_value_of_an_environment_variable():
     event = {**EVENTS[0], "phase": "hold", "options": hold.Options(RUN_ID, 1, 1, "nginx", kinds=kinds).journaled()}
     assert [kind["env"] for kind in event["options"]["kinds"]] == [["KEY"]]
     assert list(intact([event])) == [event]
+
+
+@pytest.mark.parametrize("damage", [{"weight": "1"}, {"weight": 0}, {"wieght": 1}])
+def test_a_damaged_kind_of_service_is_sorted_out(damage):
+    options = EVENTS[0]["options"]
+    assert list(intact([{**EVENTS[0], "options": {**options, "kinds": [options["kinds"][0] | damage]}}])) == []

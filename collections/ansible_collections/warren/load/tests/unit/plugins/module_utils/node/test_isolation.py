@@ -61,10 +61,10 @@ def no_namespaces(monkeypatch):
 def start(run, tmp_path):
     (tmp_path / "warren.py").write_text(MANAGER)
 
-    def started(kind, name="a"):
+    def started(kind, name="a", **options):
         argv = [sys.executable, str(tmp_path / "warren.py"), "cluster", "init"]
         files = str(tmp_path / name / "pid.json"), str(tmp_path / name / "log")
-        program = supervision.Program(name, argv, *files, ready_pattern="^ready", isolation=kind)
+        program = supervision.Program(name, argv, *files, ready_pattern="^ready", isolation=kind, **options)
         program.environment = {"SOCKET": isolation.SOCKET}
         supervision.start(program)
         return program.pid_file
@@ -131,14 +131,26 @@ def test_without_namespaces_a_later_warren_keeps_its_socket(no_namespaces, start
         assert answers()
 
 
-@pytest.mark.parametrize("existed", [False, True])
-def test_a_worker_leaves_resolv_conf_as_it_was(start, run, existed):
+@pytest.mark.parametrize(
+    ("existed", "server", "stays"), [(False, "127.0.0.1", False), (True, "127.0.0.1", True), (False, "192.0.2.1", True)]
+)
+def test_a_worker_removes_only_the_resolv_conf_that_it_wrote(start, run, existed, server, stays):
     if existed:
         (run / "resolv.conf").touch()
-    pid_file = start("worker")
-    (run / "resolv.conf").touch()
+    pid_file = start("worker", peers=["localhost:8080"])
+    (run / "resolv.conf").write_text(f"# DNS\nnameserver {server}\nnameserver 127.0.0.1\n")
     supervision.stop(pid_file, 30)
-    assert (run / "resolv.conf").exists() is existed
+    assert (run / "resolv.conf").exists() is stays
+
+
+@pytest.mark.parametrize("listening", [False, True])
+def test_the_link_replaces_only_a_dead_socket(run, listening):
+    with socket.socket(socket.AF_UNIX) as theirs:
+        theirs.bind(isolation.SOCKET)
+        if listening:
+            theirs.listen()
+        isolation.link_socket(os.getpid())
+    assert (run / "warren.sock").is_symlink() is not listening
 
 
 def test_a_worker_writes_no_resolv_conf_for_another_cluster(run, monkeypatch):

@@ -30,6 +30,7 @@ def advice(reason):
         ("sudo: user 'warren' not found", "correct ansible_become_user"),
         ("sudo: Password expired, contact your system administrator", "renew or unlock"),
         ("sudo: Account validation failure, is your account locked?", "renew or unlock"),
+        ("sudo: a terminal is required to read the password", "give the right password"),
         ("sudo: A terminal is required to authenticate", "set ansible_pipelining"),
         ("sudo: sorry, you must have a tty to run sudo", "set ansible_pipelining"),
         ("sudo: Ein Passwort ist notwendig", "if a password is needed"),
@@ -42,4 +43,5 @@ def test_the_advice_fits_the_reason(reason, start):
 def test_a_timeout_names_sudo_rs_only_if_ansible_misses_its_prompt():
     told = advice("Timeout (12s) waiting for privilege escalation prompt: Never share your password")
     assert "raise ansible_ssh_timeout" in told
+    assert advice("Timed out waiting for become success or become password prompt") == told
     assert ("Python 3.12 or later" in told) == ansible_version.startswith("2.19.")
