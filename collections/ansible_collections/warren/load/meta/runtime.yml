@@ -85,7 +85,9 @@ import_redirection:
   ansible_collections.warren.load.plugins.plugin_utils.container_lives: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.container_lives}
   ansible_collections.warren.load.plugins.plugin_utils.controlling: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.controlling}
   ansible_collections.warren.load.plugins.plugin_utils.delegation: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.delegation}
-  ansible_collections.warren.load.plugins.plugin_utils.delivery: {redirect: ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery}
+  ansible_collections.warren.load.plugins.plugin_utils.delivery: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.delivery}
+  ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.delivery
   ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.fetching}
   ansible_collections.warren.load.plugins.plugin_utils.earlier_runs: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs}
   ansible_collections.warren.load.plugins.plugin_utils.fetching: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.fetching}

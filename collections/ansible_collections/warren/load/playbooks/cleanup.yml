@@ -173,7 +173,7 @@
   tasks:
     - name: Check that the cluster is clean
       ansible.builtin.fail:
-        msg: "{{ [cleanup_trouble | default(''), cleanup_host_trouble | default('')] | select | join(' ') }}"
+        msg: "{{ [cleanup_trouble | default(''), cleanup_host_trouble | default('')] | select | join('\n') }}"
       when: cleanup_trouble is defined or cleanup_host_trouble is defined
 
 - name: Report what could not be stopped

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import re
+import sys
 import typing as t
 from collections.abc import Iterator
 
@@ -17,6 +18,7 @@ from ansible.utils.display import Display
 from ansible_collections.warren.load.plugins.action import _fail
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_sudo
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
@@ -161,7 +163,10 @@ class _Check:
             )
 
     def _unfit_machine(self) -> Iterator[Problem]:
-        """Report what this machine lacks for a sandbox with real workers."""
+        """Report what this machine lacks for namespace hosts, or for a sandbox with real workers."""
+        netns = self.playbook == "hosts-up" and self.public.get("provider") == "netns"
+        if netns and sys.platform == "linux" and os.geteuid():
+            yield Problem(f"Hosts in network namespaces need root, so use sudo:\n{with_sudo()}", True)
         sandbox = self.public.get("sandbox") and not self.public.get("endpoint")
         real = sandbox and self.public.given("worker_kind") == "real"
         binary = self.playbook == "ab" or self.public.given("binary") not in (None, "simulator")

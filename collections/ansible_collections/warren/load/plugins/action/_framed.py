@@ -17,12 +17,16 @@ from ansible.plugins.loader import action_loader
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import unreached_result
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 
 class ActionModule(FramedAction, normal.ActionModule):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         if not self._task.action.endswith("._framed"):
-            return dict(super().run(tmp, task_vars))
+            result = dict(super().run(tmp, task_vars))
+            if advice := result.pop("_advice", None):
+                result["msg"] = advise(result["msg"], **advice)
+            return result
         task = self._task.copy()
         task.action, task.args = self._task.args["module"], dict(self._task.args["arguments"])
         plugin = action_loader.get(task.action, class_only=True) or normal.ActionModule

@@ -14,6 +14,7 @@ import functools
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import find_ended, owner
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 
 class ActionModule(ReachingAction):
@@ -27,5 +28,10 @@ class ActionModule(ReachingAction):
             self._task.args |= {"owner": owner(playbook_pid()), "ended": sorted(ended)}
             result, dead = find_ended(functools.partial(super().act, task_vars))
             if not result.get("failed") or dead <= ended:
-                return result
+                break
             ended |= dead
+        if result.get("failed") and result.get("claims"):
+            result["msg"] = advise(result["msg"], "cleanup", confirm="yes")
+        elif "findings" in result and result.get("leftovers", {}).keys() - {self._task.args.get("run_id")}:
+            result["findings"].append(advise("The leftovers of earlier runs stay until you remove them.", "cleanup"))
+        return result

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.node import programs
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import DeliveringAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.delivery import DeliveringAction
 
 
 class ActionModule(DeliveringAction):

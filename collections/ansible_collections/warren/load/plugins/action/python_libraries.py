@@ -10,8 +10,8 @@ import sys
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import StateFolderError
+from ansible_collections.warren.load.plugins.plugin_utils.actions.delivery import DeliveringAction
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import wheels
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import DeliveringAction
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import NETNS_CONNECTION
 
 SPEC: dict[str, dict[str, object]] = {

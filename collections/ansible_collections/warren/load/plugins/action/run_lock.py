@@ -9,15 +9,25 @@ An unreachable host is reported as a failed task.
 
 from __future__ import annotations
 
+import typing as t
+
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import is_dead, owner
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
+        result = self._take_or_release(task_vars)
+        # cluster-down.yml makes the message part of a question.
+        if (advice := result.pop("_advice", None)) and self._task.args.get("run_id") != "cluster-down":
+            result["msg"] = advise(result["msg"], **advice)
+        return result
+
+    def _take_or_release(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
         """Run the module, and retry if the ansible-playbook process that holds the lock has exited.
 
         The module cannot check that itself, because the process runs on the controller.

@@ -37,9 +37,13 @@ _raw:
 import multiprocessing
 
 from ansible.plugins.lookup import LookupBase
+from ansible.template import Templar
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import raw_host_vars
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
+from ansible_collections.warren.load.plugins.plugin_utils.settings import sudo_state
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 # Settings cached by host. The cache cannot go stale, because Ansible forks a new worker process for each task.
@@ -54,7 +58,15 @@ class LookupModule(LookupBase):
         host = magic_variables(variables).get("inventory_hostname", "localhost")
         # Do not cache in the main process, where facts change between tasks.
         if multiprocessing.parent_process() is None:
+            self._hold_state_folder(variables)
             return [cluster_lookup.derive(variables, self._templar, self._loader)]
         if host not in _cache:
             _cache[host] = cluster_lookup.derive(variables, self._templar, self._loader)
         return [_cache[host]]
+
+    def _hold_state_folder(self, variables: Variables) -> None:
+        """Only the main process sees the playbook end. Its variables lack those of the inventory."""
+        if sudo_owner.caller() and (hostvars := magic_variables(variables).get("hostvars")):
+            own = {**raw_host_vars(hostvars, "localhost")[0], **variables}
+            cluster = cluster_lookup.derive(own, Templar(loader=self._loader, variables=own), self._loader)
+            sudo_state.remove_at_exit(cluster["controller_dir"], cluster["_embedded"])

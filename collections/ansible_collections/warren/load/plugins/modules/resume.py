@@ -88,7 +88,11 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.engine.resuming import finished_steps, resumed
+from ansible_collections.warren.load.plugins.module_utils.engine.resuming import (
+    KilledInCleanup,
+    finished_steps,
+    resumed,
+)
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.phases.create import Options
@@ -140,7 +144,9 @@ def main() -> None:
             lease = os.path.join(folder, "lease")
             if os.path.lexists(lease):
                 os.unlink(lease)
-    except (ValueError, locks.Locked, state_folder.StateFolderError) as error:
+    except (KilledInCleanup, locks.Locked) as error:
+        module.fail_json(msg=str(error), _advice=error.advice)
+    except (ValueError, state_folder.StateFolderError) as error:
         module.fail_json(msg=str(error))
     except OSError as error:
         module.fail_json(msg=f"The files of run {run_id} cannot be read: {error.filename}: {error.strerror}.")

@@ -181,7 +181,7 @@ def main() -> None:
         act = acquire_lock if module.params["state"] == "present" else release_lock
         result = act(module.params, module.check_mode)
     except locks.Locked as error:
-        module.fail_json(msg=str(error), holder=dataclasses.asdict(error.lock))
+        module.fail_json(msg=str(error), holder=dataclasses.asdict(error.lock), _advice=error.advice)
     except state_folder.StateFolderError as error:
         module.fail_json(msg=str(error))
     except OSError as error:

@@ -150,9 +150,10 @@ def test_a_cluster_that_somebody_tests(sandbox: Sandbox) -> None:
     """Before anything of it is started or used. The lock is that of a run which this very process holds."""
     held = lock.new_lock("sandbox", "20261123-120102-4f1a", 600, time.time(), os.getpid())
     lock.acquire(f"{sandbox.state}/sandbox/locks/sandbox.json", held, time.time())
-    (told,) = refused(sandbox)
+    told, command = refused(sandbox)
+    assert "cleanup" in command
     assert told.startswith(f"Cluster sandbox is in use by {held.owner} (run {held.run_id}, since ")
-    assert told.endswith("wait for that run to end, or run the cleanup playbook if that run is dead.")
+    assert "wait for that run to end, or run the cleanup playbook if that run is dead:" in told
 
 
 # --- a cluster that is there ------------------------------------------------------------------------------------------

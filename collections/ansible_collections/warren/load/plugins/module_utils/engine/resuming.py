@@ -18,6 +18,17 @@ LOADED = ("create", "await")  # the phases that start the services; startup can 
 _LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}
 
 
+class KilledInCleanup(ValueError):
+    """The run has nothing left to measure. ``advice`` names the playbook that reports it, and its arguments."""
+
+    def __init__(self, run_id: str) -> None:
+        super().__init__(
+            f"Run {run_id} was killed while removing its services, so it cannot be resumed: start a new run. To see "
+            f"what the killed run measured, run the playbook `report` with -e run={run_id}."
+        )
+        self.advice = {"playbook": "report", "run": run_id}
+
+
 def resumed(
     run_id: str, events: Iterable[Mapping[str, t.Any]], scenario: str, asked: Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
@@ -63,10 +74,7 @@ def finished_steps(
             "start a new run."
         )
     if "cleanup" in begun:
-        raise ValueError(
-            f"Run {run_id} was killed while removing its services, so it cannot be resumed: start a new run. To see "
-            f"what the killed run measured, run the playbook `report` with -e run={run_id}."
-        )
+        raise KilledInCleanup(run_id)
     phases = {step["key"]: step["phase"] for step in steps}
     if other := next((key for key, event in begun.items() if phases.get(key) != event.get("phase")), None):
         raise ValueError(

@@ -92,6 +92,7 @@ class Locked(Exception):
             f"the latest): wait for that run to end, or run the cleanup playbook{confirm} if that run is dead."
         )
         self.lock = lock
+        self.advice = {"playbook": "cleanup", **({"confirm": "yes"} if confirm else {})}
 
 
 def controller_pid(pid: int | None = None) -> int | None:

@@ -28,7 +28,7 @@ _OPTIONS = {
     "vault_password_files": "--vault-password-file",
     "connection_password_file": "--connection-password-file",
     "become_password_file": "--become-password-file",
-    "private_key_file": "--private-key",
+    "private_key_file": "--key-file",  # after its alias --private-key, the path would be masked
     "remote_user": "--user",
     "connection": "--connection",
     "timeout": "--timeout",
@@ -46,6 +46,7 @@ _DEFAULTS = {
         key: f"DEFAULT_{key.upper()}" for key in ("forks", "become", "become_method", "remote_user", "private_key_file")
     },
 }
+TAG_OPTIONS = {"tags": "--tags=", "skip_tags": "--skip-tags="}
 _PROMPTS = {"ask_vault_pass": "--ask-vault-pass", "ask_pass": "--ask-pass", "become_ask_pass": "--ask-become-pass"}
 
 
@@ -77,12 +78,33 @@ def typed() -> Command:
     defaults = {key: getattr(constants, name, None) for key, name in _DEFAULTS.items()}
     others = options.keys() - {"inventory", "extra_vars", "verbosity"}
     chosen = {key: options[key] for key in others if options[key] != defaults.get(key)}
+    if list(options.get("tags") or ()) == ["all"]:  # the default
+        del options["tags"]
+    tags = [f"{option}{tag}" for key, option in TAG_OPTIONS.items() for tag in sorted(options.get(key) or ())]
     return Command(
         [display_path(Path(playbook)) for playbook in options.get("args") or ()],
         [display_path(Path(source)) for source in inventory],
-        variables,
-        [*options_of(chosen), *prompts_of(chosen)],
+        with_home(variables),
+        [*options_of(chosen), *prompts_of(chosen), *tags],
     )
+
+
+def with_home(variables: Mapping[str, object]) -> dict[str, object]:
+    """Spell out ~ in the paths of this machine's files, because it means another folder after sudo."""
+    found = {}
+    for name, value in variables.items():
+        per_host = name == "warren_load_state_dir" or (name.startswith("ansible_") and not name.endswith("_file"))
+        key = f"@{_expanded(name[1:])}" if name.startswith("@") else name
+        found[key] = _expanded(value) if isinstance(value, str) and not per_host else value
+    return found
+
+
+def _expanded(path: str) -> str:
+    if not path.startswith("~/"):
+        return path
+    full = os.path.expanduser(path)
+    fixed, placeholder, _rest = full.partition("{")
+    return full if os.path.exists(os.path.dirname(fixed) if placeholder else full) else path
 
 
 def _variables(given: str) -> dict[str, object]:
@@ -110,16 +132,17 @@ def for_child() -> dict[str, str]:
     }
 
 
-def _repeated() -> Command:
+def repeated() -> Command:
+    """Return the user's command, to be run once more. A dry run stays a dry run."""
     command = parent() or typed()
     return dataclasses.replace(command, options=[*command.options, *["--check"] * bool(context.CLIARGS.get("check"))])
 
 
 def with_settings(**settings: object) -> str:
     """Return the line that repeats the user's command with more settings, which override earlier ones."""
-    return _repeated().setting(**settings).text()
+    return repeated().setting(**settings).text()
 
 
 def with_sudo() -> str:
     """Return the line that repeats the user's command as root."""
-    return _repeated().text(sudo=True)
+    return repeated().text(sudo=True)

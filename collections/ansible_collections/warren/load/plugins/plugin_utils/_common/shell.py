@@ -24,14 +24,16 @@ from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED
 
 from .columns import width
 from .paths import COLLECTION, caller_folder
+from .variable_files import names_in_files
 from .wording import display_path
 
 INHERITED = "_WARREN_LOAD_SHELL"  # the environment variable that describes the caller's shell to a child playbook
 # Matches SUDO_COMMAND after `sudo -i`, `sudo -s` or `sudo su`, but not if the shell got a command or a script.
 _INTERACTIVE = re.compile(r"(\S*/)?((ba|da|a|z|k|c|tc|fi)?sh( -[il]+| --\w+)*|su( -[lmp]?| root)*|(tmux|screen)( .*)?)")
 _PLAIN_VALUE = re.compile(r"[\w./:@+,~%-]*(\{arch\}[\w./:@+,~%-]*)*")  # Ansible's name=value leaves these unchanged
-_PLAYBOOK_CALL = re.compile(r"((sudo |ANSIBLE_|').*|\S*)ansible-playbook'? .*")
+_PLAYBOOK_CALL = re.compile(r"((sudo |ANSIBLE_|XDG_|').*|\S*)ansible-playbook'? .*")
 _WORD = re.compile(r"""(?:-[ei] |sudo )?(?:'[^']*'|"'"|\S)+""")
+_DIGEST = re.compile(r"\b[0-9a-fA-F]{64}\b")
 _SEARCH_PATH = "ANSIBLE_COLLECTIONS_PATH"
 
 
@@ -44,6 +46,7 @@ class Shell:
     programs: str = ""  # the folder of Ansible's programs
     on_path: bool = True  # whether the shell finds those programs by name
     environment: Mapping[str, str] = dataclasses.field(default_factory=dict)  # the variables that Ansible needed
+    state_home: str = ""  # the XDG_STATE_HOME that root got through sudo
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,22 +57,22 @@ class Command:
     inventory: Sequence[str] = ()
     variables: Mapping[str, object] = dataclasses.field(default_factory=dict)
     options: Sequence[str] = ()
+    state_home: str = ""  # as in Shell, for the command of an earlier run
 
     def setting(self, **variables: object) -> Command:
         """Return this command with more variables, which override earlier ones."""
         # A setting's long name wins over its short one, wherever it stands.
-        added = {
-            long if (long := f"warren_load_{name}") in self.variables else name: value
-            for name, value in variables.items()
-        }
+        given = {*self.variables, *names_in_files(self.variables)}
+        added = {long if (long := f"warren_load_{name}") in given else name: value for name, value in variables.items()}
         kept = {name: value for name, value in self.variables.items() if name not in added}
         return dataclasses.replace(self, variables=kept | added)
 
     def without_secrets(self) -> Command:
+        """Leave out passwords, and replace any other value that holds a secret with REMOVED."""
         variables = {
-            name: value
+            name: REMOVED if _sets_secret(name, value) else value
             for name, value in self.variables.items()
-            if name.startswith("@") or not (is_secret(name) or _holds_secret(assignment(name, value)))
+            if name.startswith("@") or value == REMOVED or not is_secret(name)
         }
         options = [option for option in self.options if not _holds_secret(option)]
         return dataclasses.replace(self, variables=variables, options=options)
@@ -80,8 +83,9 @@ class Command:
         public = self.without_secrets()
         words += public.options
         for name, value in public.variables.items():
-            words += ["-e", assignment(name, value)]
-        return ansible("playbook", *words, sudo=sudo, user=user)
+            placeholder = f"YOUR_{name.removeprefix('warren_load_').upper()}"
+            words += ["-e", assignment(name, placeholder if value == REMOVED else value)]
+        return ansible("playbook", *words, sudo=sudo, user=user, state_home=self.state_home)
 
 
 def playbook(name: str) -> str:
@@ -106,7 +110,7 @@ def assignment(name: str, value: object) -> str:
     return f"{name}={value}" if plain else json.dumps({name: value}, ensure_ascii=not str(value).isprintable())
 
 
-def ansible(tool: str, *words: str, sudo: bool | None = None, user: str = "") -> str:
+def ansible(tool: str, *words: str, sudo: bool | None = None, user: str = "", state_home: str = "") -> str:
     """Return a call of ``ansible-TOOL``, by default for the account that runs this playbook.
 
     With ``sudo=True`` it runs as root, with ``sudo=False`` as the owner of the shell, and with ``user`` as that user.
@@ -115,6 +119,8 @@ def ansible(tool: str, *words: str, sudo: bool | None = None, user: str = "") ->
     prefix, environment = _sudo(caller, sudo, user), dict(caller.environment)
     if caller.programs and (prefix or not caller.on_path):  # sudo has a PATH of its own
         name = executable(os.path.join(caller.programs, name))
+    if (state_home := state_home or caller.state_home) and (prefix or caller.root) and not user:
+        environment["XDG_STATE_HOME"] = state_home
     collections = Path(COLLECTION).parents[2]
     if prefix and not caller.sudo and collections.is_relative_to(os.path.expanduser("~/.ansible")):
         environment.setdefault(_SEARCH_PATH, str(collections))  # the other account has another home
@@ -138,6 +144,11 @@ def executable(path: str) -> str:
     return shown if os.sep in shown and "=" not in shown else path
 
 
+def with_command(message: str, command: str) -> str:
+    """Return a message followed by the command that its last sentence advises."""
+    return f"{message.removesuffix('.')}:\n{command}"
+
+
 def split_error(message: str) -> tuple[str, str]:
     """Return an error's text, and the playbook command on its last line, if any, which must not be wrapped.
 
@@ -151,7 +162,7 @@ def shortened(message: str, length: int) -> str:
     """Return an error as one line of at most ``length`` characters, followed by its whole command, if any."""
     text, command = split_error(message)
     text = " ".join(text.split())[:length]
-    return f"{text.removesuffix('.')}:\n{command}" if command else text
+    return with_command(text, command) if command else text
 
 
 def continued(command: str, columns: int) -> list[str]:
@@ -185,7 +196,8 @@ def shell() -> Shell:
     folders = (os.path.dirname(os.path.abspath(one)) for one in (sys.argv[0], sys.executable, found) if one)
     programs = next((one for one in folders if os.path.isfile(f"{one}/ansible-playbook")), "")
     on_path = not sudo and _same_file(found or "", f"{programs}/ansible-playbook")
-    return Shell(root and not sudo, sudo, programs, on_path, _environment())
+    state_home = os.environ.get("XDG_STATE_HOME", "") if sudo else ""
+    return Shell(root and not sudo, sudo, programs, on_path, _environment(), state_home)
 
 
 def _sudo(caller: Shell, sudo: bool | None, user: str = "") -> list[str]:
@@ -209,6 +221,11 @@ def _same_file(one: str, other: str) -> bool:
         return os.path.samefile(one, other)
     except OSError:
         return False
+
+
+def _sets_secret(name: str, value: object) -> bool:
+    word = assignment(name, value)
+    return _holds_secret(_DIGEST.sub("", word) if name.endswith("sha256") else word)
 
 
 def _holds_secret(word: str) -> bool:

@@ -14,7 +14,8 @@ from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import conclude_with_reason
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Finding
+from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import FROM_ERROR, Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import offered
 from ansible_collections.warren.load.plugins.plugin_utils.report.problems import problems, verdict_reason
@@ -133,10 +134,16 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         findings.insert(0, _clock_set_back(-lasted))
     known = {finding["sentence"] for finding in findings}
     for text in options["findings"]:
-        sentence = plain(str(text), secrets=secrets).strip().rstrip(".") + "."
+        note, command = split_error(plain(str(text), secrets=secrets).strip())
+        sentence = note.rstrip(".") + "."
         if sentence not in known:
             known.add(sentence)
-            findings.append({"id": "given", "severity": "note", "sentence": sentence, "because": ""})
+            if command:
+                findings.append(
+                    Finding("given", "note", sentence, advice="Run", command=command, offer=FROM_ERROR).row()
+                )
+            else:
+                findings.append({"id": "given", "severity": "note", "sentence": sentence, "because": ""})
     document["findings"] = findings
     if reason := verdict_reason(document, problems(document, list(map(Finding.from_row, findings)))):
         document["judgement"].update({"reason": reason, "summary": f"{concluded['verdict']}: {reason}"})

@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario import select
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import Scenario, ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 from . import captures, cluster_lookup, recorded
 from .host import Host, StageError, require_success
@@ -157,6 +158,6 @@ def _check_claims(run: Run, host: Host) -> None:
     trust = {"ca_file": None if run.settings["ours"] else connection["ca_file"], "pin_file": ""}
     cluster = host.call("cluster_info", {**connection, **trust, "watch_claims": True})
     if in_use := cluster.get("in_use"):
-        raise StageError(in_use)
+        raise StageError(advise(in_use, "cleanup", confirm="yes"))
     if "node_list" in cluster:
         run.state.registered = [node["name"] for node in cluster["node_list"]]

@@ -9,7 +9,9 @@ import math
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import HEARTBEATS, PLACEMENT
 from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
 from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import sync_limit_ms
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 from .run import Run
 
@@ -67,7 +69,13 @@ def restore_notes(killed: list[str], role: str, restored: bool, error: str, ours
         restarted = restored and role != "worker" and not error
         return ["The workers were restarted to connect them to the current leader."] if restarted else []
     if restored and error:
-        return [f"{names} could not be brought back: {error} Run playbook cluster-up with -e wipe=true."]
+        return [
+            advise(
+                f"{names} could not be brought back: {split_error(error)[0]} Replace the cluster.",
+                "cluster-up",
+                wipe="true",
+            )
+        ]
     if restored:
         joined = "" if role == "worker" else " (rejoined under the old name, with an empty data directory)"
         return [

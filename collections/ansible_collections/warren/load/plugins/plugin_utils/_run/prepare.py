@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
@@ -114,7 +115,7 @@ def check_pulls(run: Run, _host: Host) -> None:
     hosts = collections.defaultdict(list)
     for name, watched in run.state.watched.items():
         for pull in (one for one in watched["pulls"] if "msg" in one and not one.get("unreachable")):
-            hosts[pull["msg"]].append(name)
+            hosts[split_error(pull["msg"])[0]].append(name)
     if hosts:
         reasons = "".join(f"{', '.join(names)}: {reason} " for reason, names in sorted(hosts.items()))
         remedy = "Fix that, or let Warren pull the images (warren_load_image_pull=by-warren)."

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.command_line i
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings import start_settings
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 from . import builds, memory_fit, sandbox_hosts, watch, worker_hosts
 from .host import Host, StageError, require_success
@@ -147,7 +148,7 @@ def _cluster_refusal(run: Run) -> str:
         )
     problem += _way_to_keep(run, found)
     if run.variables.get("load_cannot_replace"):  # role load starts no nodes
-        return f"{problem} To replace it, which deletes its services and data, run cluster-up.yml with -e wipe=true."
+        return f"{problem} {replacement_advice()}"
     # Without a program, the new sandbox would be simulated.
     lacks_binary = settings["binary"] and not run.variables.get("warren_load_binary")
     if settings["wipe"] and not lacks_binary:
@@ -155,6 +156,10 @@ def _cluster_refusal(run: Run) -> str:
         return ""
     binary = {"warren_load_binary": settings["found"].get("binary") or settings["binary"]} if lacks_binary else {}
     return f"{problem} To replace it, which deletes its services and data, run:\n{with_settings(**binary, wipe='true')}"
+
+
+def replacement_advice() -> str:
+    return advise("To replace it, which deletes its services and data, run", "cluster-up", wipe="true")
 
 
 def _way_to_keep(run: Run, found: list[Difference]) -> str:

@@ -47,6 +47,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_displ
     Lines,
     StepProgress,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 from .unreachable_hosts import ReachingAction, unreachable_reason
 
@@ -282,8 +283,11 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         return {
             "failed": True,
             "changed": True,
-            "msg": f"The phase {self.phase} ended without a result: {reason}; its progress is recorded in {journal}. "
-            "Run cleanup.yml to remove any leftovers.",
+            "msg": advise(
+                f"The phase {self.phase} ended without a result: {reason}; its progress is recorded in {journal}. "
+                "Run cleanup.yml to remove any leftovers.",
+                "cleanup",
+            ),
         }
 
 

@@ -13,6 +13,7 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 
 def unreachable_reason(error: AnsibleConnectionFailure) -> str:
@@ -25,7 +26,7 @@ def unreachable_reason(error: AnsibleConnectionFailure) -> str:
 def unreached_result(host: object, error: AnsibleConnectionFailure) -> dict[str, object]:
     """Return the result of a task that failed because ``host`` is unreachable."""
     reason = unreachable_reason(error)
-    message = f"{host}: {reason}. Run cleanup.yml later if the run left anything."
+    message = advise(f"{host}: {reason}. Run cleanup.yml later if the run left anything.", "cleanup")
     return {"failed": True, "unreached": True, "msg": message, "_reason": reason}
 
 

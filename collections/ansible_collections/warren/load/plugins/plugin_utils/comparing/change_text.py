@@ -10,6 +10,7 @@ import statistics
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity, some
+from ansible_collections.warren.load.plugins.plugin_utils._common import command_line
 
 from .causes import Block, at_size
 from .changes import MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, is_ratio_comparable
@@ -76,8 +77,11 @@ def undecided(changes: Sequence[Change], series: str) -> Block:
         title = f"A verdict needs at least {MIN_RUNS} runs on each side."
     more = max(one.more_runs or 0 for one in changes)
     advice = f"Add {f'about {more} ' * bool(more)}runs to each side."
+    command, total = "", runs + (more or runs)
     if series:
-        advice = f"Repeat the command with -e resume={series} -e runs={runs + (more or runs)}"
+        advice = f"Repeat the command with -e resume={series} -e runs={total}"
+        if command_line.typed().playbooks:
+            command = command_line.with_settings(resume=series, runs=total)
     evidence = [
         f"{_movement(one)}, but that may be noise."
         if one.scale
@@ -85,7 +89,7 @@ def undecided(changes: Sequence[Change], series: str) -> Block:
         for one in changes
         if one.low is not None and one.high is not None
     ]
-    return Block("inconclusive", title, evidence=evidence, advice=advice)
+    return Block("inconclusive", title, evidence=evidence, advice=advice, command=command)
 
 
 def ruled_out(changes: Sequence[Change]) -> str:

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 )
 from ansible_collections.warren.load.plugins.module_utils.node import journald
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 from .diagnosis_input import ClusterInfo, HostEvidence, Process, SymptomMatch
 
@@ -31,7 +32,7 @@ CRASH_LOOP_AGE = 60.0  # a container that exits within this many seconds counts 
 CRASH_LOOP_COUNT = 3
 MANY_STOPPED_CONTAINERS = 10  # report a host with at least this many stopped containers
 MAX_NAMES = 5  # the maximum number of names in a message
-_RESTART = "Start the manager with cluster-up. Only if that fails, run cluster-down with -e wipe=true first"
+_RESTART = "Start the manager with cluster-up. Only if that fails, wipe the cluster first"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,6 +79,10 @@ class ClusterSnapshot:
 
 
 Check = t.Callable[[ClusterSnapshot], t.Iterator[Finding]]
+
+
+def _wiping(remedy: str) -> str:
+    return advise(remedy, "cluster-down", wipe="true")
 
 
 def _names(names: t.Iterable[str]) -> str:
@@ -153,19 +158,19 @@ def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         if row["pid"]:
             continue
         signs = row.get("signs", {})
-        remedy = "Start it with cluster-up"
+        remedy = "Start it with cluster-up."
         if "bootstrap" in signs:
-            remedy = "It refused to start on a used data directory: run cluster-down with -e wipe=true, then cluster-up"
+            remedy = _wiping("It refused to start on a used data directory, so wipe the cluster before cluster-up")
         elif "in_use" in signs:
-            remedy = "Another program uses one of the manager's ports: stop that program, then run cluster-up"
+            remedy = "Another program uses one of the manager's ports: stop that program, then run cluster-up."
         elif "disk" in signs:
-            remedy = f"Free disk space on the host. {_RESTART}"
+            remedy = _wiping(f"Free disk space on the host. {_RESTART}")
         elif "panic" in signs:
-            remedy = f"The manager's log has the stack trace. {_RESTART}"
+            remedy = _wiping(f"The manager's log has the stack trace. {_RESTART}")
         stopped.setdefault(remedy, {})[host] = _exit_evidence(row)
     for remedy, known in stopped.items():
         several = "{count} managers are not running: {who}."
-        yield from _grouped_finding("managers", known, "The manager on {who} is not running.", several, f"{remedy}.")
+        yield from _grouped_finding("managers", known, "The manager on {who} is not running.", several, remedy)
 
 
 def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
@@ -177,20 +182,18 @@ def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     for name, row in (
         (host, row) for host, row in picture.expected_processes() if host in dead and row["name"] in dead
     ):
-        remedy = "Start it with cluster-up"
+        remedy = "Start it with cluster-up."
         signs = row.get("signs", {})
         if "containerd" in signs:
-            remedy = "The worker needs containerd and runc: install them on its host, then run cluster-up"
+            remedy = "The worker needs containerd and runc: install them on its host, then run cluster-up."
         elif "certificate" in signs:
-            remedy = (
-                "The worker has another cluster's certificates: run cluster-down with -e wipe=true, then cluster-up"
-            )
+            remedy = _wiping("The worker has another cluster's certificates, so wipe the cluster before cluster-up")
         elif "not_leader" in signs:
-            remedy = "The worker's manager is not the leader: run cluster-up to connect the worker to the leader"
+            remedy = "The worker's manager is not the leader: run cluster-up to connect the worker to the leader."
         stopped.setdefault(remedy, {})[name] = _exit_evidence(row)
     for remedy, known in stopped.items():
         several = "{count} workers are not running: {who}."
-        yield from _grouped_finding("workers", known, "The worker on {who} is not running.", several, f"{remedy}.")
+        yield from _grouped_finding("workers", known, "The worker on {who} is not running.", several, remedy)
     if "node_list" not in picture.cluster:
         return
     nodes = {node["name"]: node["status"] for node in picture.cluster["node_list"]}
@@ -233,8 +236,10 @@ def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "leader",
             "The cluster has no leader, so it cannot create or delete anything.",
             f"{len(answering)} of {len(voters)} voters answer, and none leads.",
-            "A majority of the voters must run and reach each other on port 7946; if the majority is lost for good, "
-            "run cluster-down with -e wipe=true, then cluster-up.",
+            _wiping(
+                "A majority of the voters must run and reach each other on port 7946; if the majority is lost for "
+                "good, wipe the cluster before cluster-up"
+            ),
         )
     down = [row["name"] for row in managers if not row["reachable"]]
     if down and picture.cluster.get("leader"):
@@ -285,7 +290,7 @@ def check_cpu_and_disk(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         },
         "The disk of {who} is nearly full.",
         "The disks of {count} hosts are nearly full: {who}.",
-        "Raft stops when the disk is full: free some space. cluster-down with -e wipe=true deletes Warren's data.",
+        _wiping("Raft stops when the disk is full: free some space. To delete Warren's data, run"),
     )
     yield from _grouped_finding(
         "disk",

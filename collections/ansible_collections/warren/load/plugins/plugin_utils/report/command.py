@@ -28,7 +28,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations 
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import (
     RISKY,
     follow_up,
+    referenced,
     setting_of,
+    switched_off,
     with_only,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import ALL, CLUSTER
@@ -59,24 +61,29 @@ def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
 
 def record(inventory: t.Iterable[str], extra_vars: t.Mapping[str, object]) -> Command | None:
     """Return the command of this playbook as results.json stores it, or None if it has no command line."""
-    typed, given = command_line.typed().without_secrets(), settings(extra_vars)
+    typed, given = command_line.typed().without_secrets(), command_line.with_home(settings(extra_vars))
     if not typed.playbooks:
         return None
     # A file is needed only for what is not recorded, such as a password.
-    needs_files = bool(extra_vars.keys() - given.keys() - command_line.typed().variables.keys())
+    off, inline = switched_off(extra_vars), command_line.typed().variables
+    needs_files = bool(extra_vars.keys() - given.keys() - inline.keys() - off.keys())
     own = ("ansible_", "@") if needs_files else ("ansible_",)
     if series := command_line.parent():  # another run must not write into the folder of the series
         given = {name: value for name, value in given.items() if setting_of(name) != "results_dir"}
         given |= {name: value for name, value in series.variables.items() if setting_of(name) == "results_dir"}
-    return {
+    variables = {name: value for name, value in typed.variables.items() if name.startswith(own)}
+    recorded: Command = {
         "playbooks": list(typed.playbooks),
         "inventory": [display_path(Path(source)) for source in inventory],
         "settings": given,
         "options": list(typed.options),
-        "variables": {name: value for name, value in typed.variables.items() if name.startswith(own)},
+        "variables": variables | referenced(variables | given, inline) | (off if needs_files else {}),
         "folder": caller_folder(),
         "root": os.geteuid() == 0,
     }
+    if state_home := shell.shell().state_home:
+        recorded["state_home"] = state_home
+    return recorded
 
 
 def command(run: RunInfo) -> str:
@@ -158,6 +165,8 @@ def _in_sandbox(run: RunInfo) -> bool:
 def _needs_root(run: RunInfo) -> bool | None:
     """Return whether another run like this one needs root, or None if the present account will do."""
     root = lookup(run, "command.root")
+    if root and "state_dir" in map(setting_of, _recorded(run).variables):
+        return True
     if _in_sandbox(run) and root is not False:
         return None if "simulator" in texts_at(run, "marks") else True
     return None if root is None else bool(root)
@@ -178,6 +187,7 @@ def _recorded(run: RunInfo) -> shell.Command:
         [shell.starter_file(source) if source == _SANDBOX else source for source in inventory],
         variables,
         recorded.get("options", []),
+        text_at(run, "command.state_home"),
     )
 
 

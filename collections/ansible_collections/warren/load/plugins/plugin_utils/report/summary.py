@@ -102,8 +102,13 @@ def _warnings(report: Report, columns: int) -> Iterator[Line]:
     optional = [one for one in report.warnings if one.role not in (NOTICE, HARDWARE, BUSY) and one not in offers]
     hidden = optional[MAX_WARNINGS * (1 if report.problems else 2) :]
     for one in report.warnings:
-        if one not in hidden and one not in offers:
-            yield from _text(one.sentence, f"{FINDING_SIGNS.get(one.severity, '-')} ", columns, one.severity)
+        if one in hidden or one in offers:
+            continue
+        sign = f"{FINDING_SIGNS.get(one.severity, '-')} "
+        if one.id == "given" and one.command:
+            yield from with_command(f"{one.sentence} {one.advice}", one.command, sign, columns, one.severity)
+        else:
+            yield from _text(one.sentence, sign, columns, one.severity)
     for one in offers:
         text = f"{one.sentence} {one.advice}" if one in report.warnings else f"{one.advice} despite that placement"
         yield from with_command(text, one.command, "! ", columns, one.severity)

@@ -19,10 +19,11 @@ _MAX_TEXT_LENGTH = 2000  # longer texts are truncated to this many characters
 
 MAX_SAMPLES_BYTES = 256 * untrusted.MEGABYTE  # maximum bytes of a decompressed samples file (1M calls take 40 MB)
 
+_CHECKSUMS = ("binary_sha256", "warren_load_binary_sha256")  # one digest, or one for each architecture
 # The keys whose values are digests. They look like secrets, but must stay unmasked so that runs can be compared.
-_DIGESTS = ("sha256", "pin", "binary_sha256", "services_file", "scenario_file", "objectives_file")
+_DIGESTS = ("sha256", "pin", *_CHECKSUMS, "services_file", "scenario_file", "objectives_file")
 
-_DIGEST = re.compile(r"[0-9a-f]{64}")
+_DIGEST = re.compile(r"[0-9a-fA-F]{64}")
 
 _NAMES = ("id", "name", "host", "node", "process", "phase", "run_id", "scale", "scenario", "kind")
 
@@ -46,7 +47,10 @@ def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> obj
     if is_secret(key) and not isinstance(value, (dict, list, bool)):
         return None if value is None else REMOVED
     if isinstance(value, dict):
-        return {_field(str(name), secrets): plain(entry, str(name), secrets) for name, entry in value.items()}
+        return {
+            _field(str(name), secrets): plain(entry, key if key in _CHECKSUMS else str(name), secrets)
+            for name, entry in value.items()
+        }
     if isinstance(value, (list, tuple, set)):
         return [plain(entry, key, secrets) for entry in value]
     if value is None or isinstance(value, bool):

@@ -82,6 +82,7 @@ class Command(t.TypedDict):
     variables: t.NotRequired[dict[str, object]]
     folder: t.NotRequired[str]
     root: t.NotRequired[bool]
+    state_home: t.NotRequired[str]
 
 
 class RunInfo(t.TypedDict):

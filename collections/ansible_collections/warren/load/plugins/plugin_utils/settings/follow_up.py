@@ -6,14 +6,21 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection
+import os
+import re
+from collections.abc import Collection, Iterable, Mapping
 
+from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
+from ansible_collections.warren.load.plugins.plugin_utils._common.variable_files import names_in_files
 
 from .declarations import PREFIX, SHORT_NAMES
 from .unused import USED
 
-RISKY = frozenset({"resume", "confirm", "wipe", "orphans"})  # another command never inherits these
+_OFF = {"resume": "", "confirm": "false", "wipe": "false", "orphans": ""}
+RISKY = frozenset(_OFF)  # another command never inherits these
+_TEMPLATE = re.compile(r"\{[{%].*?[%}]\}")
+_SHORT_NUMBER = re.compile(r"v?\d{1,3}(\.\d{1,3}){0,2}")
 
 
 def follow_up(playbook: str, after: shell.Command | None = None) -> shell.Command:
@@ -21,8 +28,19 @@ def follow_up(playbook: str, after: shell.Command | None = None) -> shell.Comman
 
     For example: ``follow_up("cluster-down").setting(wipe="true").text(sudo=True)``.
     """
-    kept = with_only(after or command_line.typed(), set(USED[playbook]) - RISKY)
-    return dataclasses.replace(kept, playbooks=[shell.playbook(playbook)])
+    before, settings = after or command_line.typed(), set(USED[playbook]) - RISKY
+    if playbook == "report":  # it needs these to find the journal of a killed run
+        settings |= {"state_dir", "cluster", "endpoint"}
+    if playbook != "cluster-up":  # the others start no program, so spare the user a placeholder for its URL
+        hidden = (setting_of(name) for name, value in before.without_secrets().variables.items() if value == REMOVED)
+        settings -= {"binary", "binary_sha256"} if "binary" in hidden else set()
+    options = [one for one in before.options if not one.startswith(tuple(command_line.TAG_OPTIONS.values()))]
+    return dataclasses.replace(with_only(before, settings), playbooks=[shell.playbook(playbook)], options=options)
+
+
+def advise(message: str, playbook: str, **settings: object) -> str:
+    """Return a message followed by the whole command for the playbook that its last sentence advises."""
+    return shell.with_command(message, follow_up(playbook).setting(**settings).text())
 
 
 def with_only(command: shell.Command, settings: Collection[str]) -> shell.Command:
@@ -32,7 +50,28 @@ def with_only(command: shell.Command, settings: Collection[str]) -> shell.Comman
         for name, value in command.variables.items()
         if setting_of(name) in settings or name.startswith(("ansible_", "@"))
     }
-    return dataclasses.replace(command, variables=kept)
+    already_off = (name for name, value in command.variables.items() if value in _OFF.values())
+    off = switched_off([*names_in_files(kept), *already_off])
+    kept = {name: value for name, value in kept.items() if name not in off} | off
+    return dataclasses.replace(command, variables=referenced(kept, command.variables) | kept)
+
+
+def switched_off(names: Iterable[str]) -> dict[str, object]:
+    """Return the variables that override the risky settings among these names."""
+    return {name: _OFF[setting_of(name)] for name in sorted(names) if setting_of(name) in RISKY}
+
+
+def referenced(kept: Mapping[str, object], given: Mapping[str, object]) -> dict[str, object]:
+    """Return the other given variables that the templates in ``kept`` use.
+
+    Commands end up in the results, and any name may hold a secret. So only paths and short numbers keep their values.
+    """
+    templates = _TEMPLATE.findall(str([value for name, value in kept.items() if not is_secret(name)]))
+    found = {}
+    for name in sorted(given.keys() - kept.keys() & set(re.findall(r"\w+", " ".join(templates)))):
+        harmless = os.path.exists(str(given[name])) or _SHORT_NUMBER.fullmatch(str(given[name]))
+        found[name] = given[name] if harmless and not is_secret(name) else REMOVED
+    return found
 
 
 def setting_of(variable: str) -> str:

@@ -45,14 +45,14 @@ def host_problems(public: Public) -> Iterator[Problem]:
     """Report namespace hosts, which an ordinary user cannot even list."""
     netns = public.get("provider") == "netns" and not public.get("endpoint")
     if netns and _is_private_to_root(public.get("netns_directory")):
-        yield Problem(f"The namespace hosts belong to root, so use sudo: {_for(0, command_line.typed())}", True)
+        yield Problem(f"The namespace hosts belong to root, so use sudo: {_for(0, command_line.repeated())}", True)
 
 
 def journal_warnings(work_dir: str) -> list[str]:
     """Return a warning if only root can read the folder that a killed run left on this machine."""
     if not _is_private_to_root(folders.nearest_owner(os.path.abspath(work_dir))[0]):
         return []
-    return [f"The run's journal belongs to root, so use sudo for a full report: {_for(0, command_line.typed())}"]
+    return [f"The run's journal belongs to root, so use sudo for a full report: {_for(0, command_line.repeated())}"]
 
 
 def cluster_problems(playbook: str, public: Public, cluster: Settings, other: int) -> Iterator[Problem]:
@@ -64,7 +64,7 @@ def cluster_problems(playbook: str, public: Public, cluster: Settings, other: in
         both = cluster["_network"]["running"] or ours in _running_folders(cluster, os.geteuid())
         # A start under sudo may need root, and ab.yml needs new clusters: the other account could not run these.
         stop = both or playbook == "ab" or (playbook in STARTING and other != 0)
-        command = follow_up("cluster-down") if stop else command_line.typed()
+        command = follow_up("cluster-down") if stop else command_line.repeated()
         if cluster["_embedded"] and os.path.dirname(theirs) != _state_dirs(public, other)[0]:
             command = command.setting(warren_load_state_dir=os.path.dirname(theirs))
         kind, owner = "sandbox" if cluster["_embedded"] else "cluster", state_folder.user_name(other)
@@ -88,17 +88,17 @@ def _folder_remedy(playbook: str, public: Public, cluster: Settings, other: int)
     if cluster["_embedded"] and playbook in STARTING:
         own = folders.controller_state_dir(Public({}), os.environ)
         return f"use this account's state folder: {command_line.with_settings(warren_load_state_dir=own)}"
-    return f"{_switch(other)}: {_for(other, command_line.typed())}"
+    return f"{_switch(other)}: {_for(other, command_line.repeated())}"
 
 
 def _their_folder(public: Public, cluster: Settings, other: int) -> str:
     """Return the folder in which the other account runs this cluster, or ""."""
     running, name = _running_folders(cluster, other), cluster["name"]
     possible = [f"{state}/{name}" for state in _state_dirs(public, other)]
-    if other and not (public.get("state_dir") or os.environ.get("XDG_STATE_HOME")):  # sudo may have dropped that
+    if other and not public.get("state_dir"):  # sudo hides the caller's HOME and XDG_STATE_HOME
         possible += sorted(one for one in running if one.endswith(f"/warren-load/{name}") and one.isprintable())
     for folder in possible:
-        has_nodes = folder in running or (other == 0 and _has_network(folder))
+        has_nodes = folder in running or (other == 0 and has_network(folder))
         # Root's nodes in a folder of ours were started with `become`, which also stops them.
         if has_nodes and folders.nearest_owner(folder) != (folder, os.geteuid()):
             return folder
@@ -143,7 +143,7 @@ def _login(pid: int) -> int:
     return int(process_table.read_text(f"{process_table.PROC}/{pid}/loginuid") or NO_LOGIN)
 
 
-def _has_network(folder: str) -> bool:
+def has_network(folder: str) -> bool:
     """Return whether the sandbox in a folder has namespace hosts, as it does with real workers."""
     try:
         return bool(socket.if_nametoindex(f"wl-{sandbox_network.name_for(folder)}"))

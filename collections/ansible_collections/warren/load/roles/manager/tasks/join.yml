@@ -12,7 +12,7 @@
   ansible.builtin.fail:
     msg: >-
       The running cluster cannot grow to {{ manager_cluster.manager_hosts | length }} managers, because a failed join can cost it its quorum: set
-      warren_load_managers={{ manager_sizes | min }}. To replace it, which deletes its services and data, run cluster-up.yml with -e wipe=true.
+      warren_load_managers={{ manager_sizes | min }}. {{ lookup('warren.load._run', 'replacement_advice') }}
   vars:
     manager_sizes: >-
       {{ (manager_cluster.running + manager_running | map('extract', hostvars, 'manager_member') | map('default', {}) | list)

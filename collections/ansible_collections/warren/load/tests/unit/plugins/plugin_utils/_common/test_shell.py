@@ -21,10 +21,13 @@ from ansible.parsing.splitter import parse_kv
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._run.notes import restore_notes
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import unreached_result
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import CLEANUP, Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.report import command
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines, render
+from ansible_collections.warren.load.plugins.plugin_utils.results.masking import plain
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import short_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import follow_up
 
@@ -40,7 +43,7 @@ def project(tmp_path, monkeypatch):
     program.write_text('#!/bin/sh\nprintf "%s\\0" "$@"\n')
     program.chmod(0o755)
     (tmp_path / "ansible.cfg").touch()
-    for name in [name for name in os.environ if name.startswith(("SUDO_", "ANSIBLE_", "CALLERS_"))]:
+    for name in [name for name in os.environ if name.startswith(("SUDO_", "ANSIBLE_", "CALLERS_", "XDG_"))]:
         monkeypatch.delenv(name)
     monkeypatch.setenv("PATH", os.defpath)
     monkeypatch.setattr(sys, "argv", [PROGRAM])
@@ -177,3 +180,84 @@ def test_no_other_source_spells_out_a_command():
     ]
     assert len(paths) > 500
     assert [(path.name, text) for path in paths for text in texts(path) if call.search(text)] == []
+
+
+def repetition(monkeypatch, *given, in_file=None):
+    """Return the stored form of a simulated run, and the command that repeats it."""
+    typed(monkeypatch, *given)
+    variables = {name: value for name, value in command_line.typed().variables.items() if name[0] != "@"}
+    run = plain({"command": command.record(["sandbox"], (in_file or {}) | variables), "marks": ["simulator"]})
+    return run, command.command(run)
+
+
+def test_the_paths_of_keys_and_passwords_are_no_secrets(monkeypatch):
+    files = dict.fromkeys(("private_key_file", "become_password_file", "connection_password_file"), "/k/id")
+    given = "ansible_ssh_private_key_file=/k/id ansible_private_key_file=/k/id"
+    typed(monkeypatch, given, vault_password_files=["/k/id"], vault_ids=["a@/k/id"], **files)
+    assert plain(follow_up("cleanup").text()).count("/k/id") == 7
+
+
+def test_root_keeps_its_state_home(monkeypatch):
+    with monkeypatch.context() as then:
+        under_sudo(then)
+        then.setenv("XDG_STATE_HOME", "/x")
+        assert LOAD.text() == f"sudo XDG_STATE_HOME=/x {PROGRAM} load.yml"
+        assert LOAD.text(sudo=False) == f"{PROGRAM} load.yml"
+        run = repetition(then)[0]
+    assert command.offered(Finding("a", "note", "A.", offer=CLEANUP), run).command.startswith("sudo XDG_STATE_HOME=/x ")
+
+
+def test_tags_apply_only_to_the_same_playbook(monkeypatch):
+    typed(monkeypatch, tags=("all",), skip_tags=("take_down",))
+    assert command_line.with_sudo().endswith("load.yml --skip-tags=take_down")
+    assert "tags" not in follow_up("cluster-down").text()
+
+
+@pytest.mark.parametrize("digest", ["aB" * 32, {"amd64": "aB" * 32}])
+def test_checksums_are_repeated(monkeypatch, digest):
+    assert "aB" * 32 in repetition(monkeypatch, json.dumps({"warren_load_binary_sha256": digest}))[1]
+
+
+def test_a_file_brings_back_no_consent_and_beats_no_offer(monkeypatch):
+    content = {"wipe": True, "warren_load_confirm": True, "warren_load_services": 9, "ansible_password": "x"}
+    Path("v.yml").write_text(yaml.safe_dump(content), encoding="utf-8")
+    for line in (repetition(monkeypatch, "@v.yml", in_file=content)[1], follow_up("cluster-down").text()):
+        assert "-e @v.yml -e warren_load_confirm=false -e wipe=false" in line
+    assert command_line.with_settings(services=2).endswith("-e @v.yml -e warren_load_services=2")
+
+
+def test_a_template_keeps_its_variables(monkeypatch):
+    run, again = repetition(monkeypatch, "build=.venv pat=hunter other=1 warren_load_binary={{build}}/{{pat}}")
+    assert "hunter" not in json.dumps(run)
+    for line in (again, follow_up("cleanup").text()):
+        assert "-e build=.venv -e pat=YOUR_PAT" in line
+        assert "other" not in line
+
+
+def test_a_url_with_a_token_becomes_a_placeholder(monkeypatch):
+    again = repetition(monkeypatch, "warren_load_binary=https://example.org/w?token=hunter")[1]
+    for line in (again, command_line.with_sudo(), follow_up("cluster-up").text()):
+        assert line.endswith("-e warren_load_binary=YOUR_BINARY")
+    assert "binary" not in follow_up("cleanup").text()
+
+
+def test_root_s_state_folder_needs_sudo_again(monkeypatch):
+    with monkeypatch.context() as then:
+        under_sudo(then)
+        run = repetition(then, "warren_load_state_dir=/s")[0]
+    assert command.command(run).startswith("sudo ")
+
+
+def test_sudo_does_not_move_the_home_folder(monkeypatch, tmp_path):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    typed(monkeypatch, "warren_load_binary=~/.venv warren_load_state_dir=~/.venv")
+    assert command_line.with_sudo().endswith(f"binary={tmp_path}/.venv -e 'warren_load_state_dir=~/.venv'")
+
+
+def test_advice_ends_with_the_whole_command(monkeypatch):
+    under_sudo(monkeypatch)
+    typed(monkeypatch, "warren_load_state_dir=/s", inventory=["mine"])
+    line = f"sudo {PROGRAM} -i mine warren.load.%s -e warren_load_state_dir=/s"
+    assert shell.split_error(unreached_result("a", OSError("gone"))["msg"])[1] == line % "cleanup"
+    (note,) = restore_notes(["a"], "manager", True, "It crashed.", True)
+    assert shell.split_error(note)[1] == line % "cluster_up" + " -e wipe=true"

@@ -226,8 +226,9 @@ def test_what_goes_wrong_is_one_sentence(screen, last, reason):
     result = Action([last]).run()
     assert result["failed"]
     assert result["msg"].startswith(f"The phase create ended without a result: {reason}")
-    assert "/w/journal.jsonl" in result["msg"]
-    assert "\n" not in result["msg"]
+    sentence, command = result["msg"].splitlines()
+    assert "/w/journal.jsonl" in sentence
+    assert "cleanup" in command
 
 
 def test_the_time_left_does_not_count_the_warm_up(screen):

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
 from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import (
     ClusterSnapshot,
     diagnose,
@@ -247,7 +248,7 @@ def test_what_is_wrong_is_said_with_how_it_is_known_and_what_to_do(case: str) ->
     assert what in one.what
     assert one.how
     assert remedy in one.remedy
-    assert all(sentence.endswith(".") for sentence in (one.what, one.remedy))
+    assert all(sentence.endswith(".") for sentence in (one.what, split_error(one.remedy)[0]))
 
 
 @pytest.mark.parametrize(("running", "checks"), [(2, []), (7, ["orphans"]), (0, ["containers"])])

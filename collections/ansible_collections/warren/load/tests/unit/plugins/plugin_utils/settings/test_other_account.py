@@ -40,7 +40,7 @@ class Machine:
         patch.setattr(state_folder, "created_by_us", lambda path: True)
         patch.setattr(folders, "nearest_owner", self.nearest_owner)
         patch.setattr(other_account, "_login", lambda pid: self.logins.get(pid, PAT))
-        patch.setattr(other_account, "_has_network", lambda folder: folder in self.networks)
+        patch.setattr(other_account, "has_network", lambda folder: folder in self.networks)
         patch.setattr(other_account, "_is_private_to_root", lambda path: self.uid and self.owners.get(path) == 0)
         patch.setattr(command_line, "typed", lambda: shell.Command(["same.yml"]))
         patch.setattr(shell, "playbook", str)
@@ -156,3 +156,16 @@ def test_namespace_hosts_need_sudo(machine):
     assert not list(other_account.host_problems(public))
     machine.owners[public.get("netns_directory")] = 0
     assert [one.fatal for one in other_account.host_problems(public)] == [True]
+
+
+def test_a_dry_run_stays_one_under_the_other_account(machine, monkeypatch):
+    monkeypatch.setattr("ansible.context.CLIARGS", {"check": True})
+    machine.start(0, ROOTS)
+    assert machine.meets().endswith(f"sudo {SAME} --check")
+
+
+def test_root_with_a_state_home_finds_the_sandbox_in_another_home(machine, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", "/srv")
+    machine.start(PAT, "/x/warren-load")
+    machine.uid = 0
+    assert machine.meets().endswith("warren_load_state_dir=/x/warren-load")

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Remove the state folder that root made in a folder of sudo's caller, once it is idle. PRIVATE to the collection.
+
+The caller could not delete it, and root would not trust it again if it were theirs. Each playbook holds a shared lock
+on the folder, so only the last one to end removes it.
+"""
+
+from __future__ import annotations
+
+import atexit
+import contextlib
+import fcntl
+import functools
+import itertools
+import multiprocessing
+import os
+from pathlib import Path
+
+from ansible import context
+
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
+
+from .other_account import has_network, other_uid
+
+CREATED = f"{state_folder.MARKER}-created"  # unlike MARKER, it says nothing about the folder's contents
+_CACHES = ("libraries", "packed", "programs")
+# What a later playbook needs of a sandbox: the lock of a killed run, nodes that were not stopped, data and faults.
+_NEEDED = ("locks/*.json", "*/pid.json", "*/data", "faults/*/fault.json")
+
+
+@functools.cache
+def remove_at_exit(cluster_dir: str, sandbox: bool) -> None:
+    """Use a cluster's state folder until ansible-playbook ends. Does nothing in a worker process or without sudo."""
+    if multiprocessing.parent_process() or context.CLIARGS.get("check") or not (caller := other_uid()):
+        return
+    state = Path(cluster_dir).parent
+    with contextlib.suppress(OSError, ValueError, state_folder.StateFolderError):  # a task reports an unusable folder
+        if (handle := _hold(state, caller)) is not None:
+            atexit.register(_release, handle, state, Path(cluster_dir) if sandbox else None)
+
+
+def _hold(state: Path, caller: int) -> int | None:
+    """Create and lock the state folder. Return None if it is outside the caller's folders."""
+    if not any(one.exists() and one.stat().st_uid == caller for one in state.parents):
+        return None
+    while True:
+        missing = [one for one in (state, *state.parents) if not one.exists()]
+        state_folder.make(str(state), marked=False)
+        for one in missing:
+            state_folder.write(str(one / CREATED), "")
+        handle = os.open(state, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+        fcntl.flock(handle, fcntl.LOCK_SH)
+        if state.exists() and os.path.samestat(os.fstat(handle), state.stat()):
+            return handle
+        os.close(handle)  # another playbook removed it while we waited
+
+
+def _release(handle: int, state: Path, sandbox: Path | None) -> None:
+    with contextlib.suppress(OSError, state_folder.StateFolderError):
+        fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        if state_folder.has_file(str(state / CREATED)) and all(_is_idle(one, sandbox) for one in _contents(state)):
+            for one in _contents(state):
+                state_folder.remove(str(one))
+            for folder in itertools.takewhile(_is_ours_and_empty, (state, *state.parents)):
+                (folder / state_folder.MARKER).unlink(missing_ok=True)
+                (folder / CREATED).unlink()
+                folder.rmdir()
+    os.close(handle)
+
+
+def _contents(folder: Path) -> list[Path]:
+    return [one for one in folder.iterdir() if one.name not in (CREATED, state_folder.MARKER)]
+
+
+def _is_ours_and_empty(folder: Path) -> bool:
+    return (folder / CREATED).exists() and not _contents(folder)
+
+
+def _is_idle(folder: Path, sandbox: Path | None) -> bool:
+    """Return whether a folder is a cache or an ended sandbox. Those of other clusters hold keys and pins."""
+    if folder == sandbox:
+        unused = not (has_network(str(folder)) or any(any(folder.glob(pattern)) for pattern in _NEEDED))
+    else:
+        unused = folder.name in _CACHES
+    running = any(f"{folder}/" in line for line in process_table.command_lines().values())
+    return unused and not running and folder.is_dir() and not state_folder.foreign_files_error(str(folder))

@@ -1,0 +1,53 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Root's state folder leaves the caller's folder when nothing needs it any more."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
+from ansible_collections.warren.load.plugins.plugin_utils.settings import sudo_state
+
+
+def begin(state):
+    """Start a playbook, and return the function that ends it."""
+    handle = sudo_state._hold(state, os.geteuid())
+    for name in ("sandbox", "programs"):
+        state_folder.make(str(state / name))
+        (state / name / "file").touch()
+    return lambda: sudo_state._release(handle, state, state / "sandbox")
+
+
+def test_the_last_playbook_removes_it(tmp_path):
+    first, second = begin(tmp_path / "a/state"), begin(tmp_path / "a/state")
+    first()
+    assert (tmp_path / "a/state/sandbox/file").exists()
+    second()
+    assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.parametrize(
+    "name", ["mine", "packed/mine", "known_hosts/a", "other/pin", "sandbox/locks/a.json", "sandbox/manager-1/pid.json"]
+)
+def test_what_is_needed_or_foreign_keeps_it(tmp_path, name):
+    end, file = begin(tmp_path / "state"), tmp_path / "state" / name
+    file.parent.mkdir(0o700, exist_ok=True)
+    file.touch()
+    end()
+    assert file.exists()
+    assert (tmp_path / "state/programs/file").exists()
+
+
+def test_a_process_keeps_it(tmp_path, monkeypatch):
+    monkeypatch.setattr(process_table, "command_lines", lambda: {1: f"{tmp_path}/state/programs/file"})
+    begin(tmp_path / "state")()
+    assert (tmp_path / "state/sandbox/file").exists()
+
+
+def test_a_folder_that_we_did_not_create_stays(tmp_path):
+    begin(tmp_path)()
+    assert (tmp_path / "sandbox/file").exists()
