@@ -11,6 +11,7 @@ import json
 import os
 import re
 import secrets
+import shlex
 import signal
 import sys
 from pathlib import Path
@@ -98,7 +99,7 @@ def finish(inputs: Inputs) -> int:
     result = outcome.collect(folder / "results", inputs.name, state.error)
     if cleanup_error:
         outcome.add_error(result.folder, "The cleanup failed", cleanup_error)
-    report = without_runner_paths((result.folder / "report.md").read_text(encoding="utf-8"))
+    report = without_runner_paths((result.folder / "report.md").read_text(encoding="utf-8"), ansible.venv)
     with open(os.environ["GITHUB_STEP_SUMMARY"], "a", encoding="utf-8") as summary:
         summary.write(f"{report.rstrip()}\n\nThe results are in the artifact `{folder.name}`.\n")
     junit = result.folder / "junit.xml"
@@ -110,8 +111,11 @@ def finish(inputs: Inputs) -> int:
     return 1
 
 
-def without_runner_paths(report: str) -> str:
-    """Makes the command that repeats the run work in the reader's own checkout."""
+def without_runner_paths(report: str, venv: Path) -> str:
+    """Makes the report's commands work in the reader's own checkout."""
+    program = venv / "bin/ansible-playbook"
+    for spelling in (str(program), os.path.relpath(program)):
+        report = report.replace(shlex.quote(spelling), ".venv/bin/ansible-playbook")
     results_option = r""" -e (warren_load_results_dir=\S+|'\{"warren_load_results_dir": ".*?"\}')"""
     return re.sub(results_option, "", report).replace(f"{ROOT}/", "")
 

@@ -138,7 +138,10 @@ def test_the_step_for_github(user):
     job.enter = user.enter(job.workspace)
     use = job.use(step["with"])
     assert (use.success, use.outputs["verdict"]) == (True, "pass")
-    assert "simulated" not in use.summary
+    assert "The managers are simulated" not in use.summary
+    assert str(job.temp) not in use.summary
+    user.run("mkdir bin; cp /usr/local/bin/warren bin; make setup", online=True)
+    assert follow_offers(user, use.summary)  # in the reader's own checkout
     assert_all_is_the_users(user)
 
 
