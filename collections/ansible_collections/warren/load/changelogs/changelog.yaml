@@ -272,6 +272,9 @@ releases:
           node id are refused.
         - '``hosts-up.yml`` refuses Lima VMs that, with the inventory''s running VMs,
           exceed physical memory. A shortage of free memory is now only a warning.'
+        - '``sudo make`` sets up ``.venv`` as you, so it fails with a Python that
+          only root can run. ``make`` fails on a ``.venv`` of root''s, and gives the
+          remedy.'
       bugfixes:
         - A run with sudo leaves nothing in your checkout that you cannot delete,
           and printed commands work in the same shell.
