@@ -119,10 +119,20 @@ def test_nothing_is_said_about(check, option):
         ("compare", "results_dir=x", "", "did you mean warren_load_results_dir?"),
     ],
 )
-def test_other_playbooks_warn(check, playbook, option, inventory, part):
+def test_other_playbooks_warn(check, monkeypatch, playbook, option, inventory, part):
+    monkeypatch.setattr(_Check, "_unfit_machine", lambda _self: ())  # namespace hosts need root
     (found,) = check(option, playbook=playbook, inventory=inventory)
     assert found.startswith("warning: ")
     assert part in found
+
+
+def test_namespace_hosts_need_root(check, monkeypatch, tmp_path):
+    monkeypatch.setattr("os.geteuid", lambda: 4242)
+    monkeypatch.setattr(sys, "platform", "linux")
+    (found,) = check(
+        playbook="hosts-up", inventory=f"warren_load_provider=netns\nwarren_load_netns_directory={tmp_path}/n"
+    )
+    assert found.startswith("refused: Hosts in network namespaces need root, so use sudo:\nsudo ")
 
 
 def test_settings_that_need_another(check):

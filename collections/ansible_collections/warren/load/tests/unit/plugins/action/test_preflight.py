@@ -56,7 +56,8 @@ def test_a_run_from_elsewhere_is_over_when_both_clocks_say_so_and_it_is_silent(
     def module(**_words):
         asked.append(list(action._task.args["ended"]))
         renewed = now + (len(asked) if lives else 0)
-        return {} if asked[-1] else {"failed": True, "claims": [{**claim, "renewed": renewed}], "time": now + leaders}
+        refused = {"failed": True, "msg": "In use.", "claims": [{**claim, "renewed": renewed}], "time": now + leaders}
+        return {} if asked[-1] else refused
 
     monkeypatch.setattr(action, "_execute_module", module)
     monkeypatch.setattr(owners, "time", Mock(sleep=slept.append))

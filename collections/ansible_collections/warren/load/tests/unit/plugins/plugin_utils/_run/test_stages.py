@@ -165,7 +165,9 @@ def test_the_claim_is_released_if_no_cleanup_did_that_and_the_cluster_stays(run,
 def test_another_controllers_claim_refuses_the_run(run):
     tasks = Tasks(run(MODULES, endpoint="127.0.0.1:1"))
     tasks.host.answers["cluster_info"] = {"in_use": "The cluster is in use."}
-    assert tasks("begin")["msg"] == "The cluster is in use."
+    reason, command = tasks("begin")["msg"].splitlines()
+    assert reason == "The cluster is in use:"
+    assert command.endswith("playbooks/cleanup.yml -e confirm=yes")
 
 
 def test_a_wrong_objective_refuses_the_run(run, tmp_path):

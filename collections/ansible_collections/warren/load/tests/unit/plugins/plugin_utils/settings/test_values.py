@@ -64,7 +64,7 @@ KNOWN = ("warren_load_services", "warren_load_replicas", "warren_load_scale", "w
         (
             {"warren_load_x": 1},
             (),
-            "There is no variable warren_load_x: this command lists all of them: ansible-doc -t role",
+            "There is no variable warren_load_x: this command lists all of them: ",
         ),
         ({"service": 5}, ("service",), "There is no variable service: did you mean services?"),
     ],
