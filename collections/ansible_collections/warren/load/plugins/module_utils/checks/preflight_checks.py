@@ -293,7 +293,7 @@ def _managers_seen(found: ClusterView, wanted: Requirements) -> Iterator[str]:
         if not manager["reachable"]:
             yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
     listed = [manager for manager in found["managers"] if manager["listed"]]
-    outside = [node for node in found["voters"] if all(_node_id(manager, found) != node for manager in listed)]
+    outside = sorted(found["voter_addresses"].keys() - {_node_id(manager, found) or "" for manager in listed})
     # A member that answers at an address which the cluster does not know is one of those voters.
     unidentified = sum(manager["reachable"] and not _node_id(manager, found) for manager in listed)
     if wanted.listed and len(outside) > unidentified:
