@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_sudo
+from ansible_collections.warren.load.plugins.plugin_utils._common.shell import with_command
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 
 
@@ -16,5 +17,5 @@ class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
         result = super().act(task_vars)
         if result.pop("_needs_root", False) and self._connection.transport == "local":
-            result["msg"] = f"{result['msg'].removesuffix('.')}:\n{with_sudo()}"
+            result["msg"] = with_command(result["msg"], with_sudo())
         return result

@@ -61,11 +61,12 @@ def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
 
 def record(inventory: t.Iterable[str], extra_vars: t.Mapping[str, object]) -> Command | None:
     """Return the command of this playbook as results.json stores it, or None if it has no command line."""
-    typed, given = command_line.typed().without_secrets(), command_line.with_home(settings(extra_vars))
+    unmasked = command_line.typed()
+    typed, given = unmasked.without_secrets(), command_line.with_home(settings(extra_vars))
     if not typed.playbooks:
         return None
     # A file is needed only for what is not recorded, such as a password.
-    off, inline = switched_off(extra_vars), command_line.typed().variables
+    off, inline = switched_off(extra_vars), unmasked.variables
     needs_files = bool(extra_vars.keys() - given.keys() - inline.keys() - off.keys())
     own = ("ansible_", "@") if needs_files else ("ansible_",)
     if series := command_line.parent():  # another run must not write into the folder of the series
