@@ -95,7 +95,9 @@ findings:
     - check: managers
       what: The manager on manager-1 is not running.
       how: "Last log line: Error: bootstrap only works on new clusters"
-      remedy: "Warren cannot start on a used data directory: run cluster-down -e wipe=true, then cluster-up."
+      remedy: |-
+        It refused to start on a used data directory, so wipe the cluster before cluster-up:
+        ansible-playbook warren.load.cluster_down -e wipe=true
 text:
   description: The findings as readable text.
   returned: always

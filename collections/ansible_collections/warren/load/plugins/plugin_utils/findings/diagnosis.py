@@ -32,7 +32,6 @@ CRASH_LOOP_AGE = 60.0  # a container that exits within this many seconds counts 
 CRASH_LOOP_COUNT = 3
 MANY_STOPPED_CONTAINERS = 10  # report a host with at least this many stopped containers
 MAX_NAMES = 5  # the maximum number of names in a message
-_RESTART = "Start the manager with cluster-up. Only if that fails, wipe the cluster first"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -164,9 +163,9 @@ def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         elif "in_use" in signs:
             remedy = "Another program uses one of the manager's ports: stop that program, then run cluster-up."
         elif "disk" in signs:
-            remedy = _wiping(f"Free disk space on the host. {_RESTART}")
+            remedy = advise("Free disk space on the host, and start the manager again", "cluster-up")
         elif "panic" in signs:
-            remedy = _wiping(f"The manager's log has the stack trace. {_RESTART}")
+            remedy = advise("The manager's log has the stack trace. Start the manager again", "cluster-up")
         stopped.setdefault(remedy, {})[host] = _exit_evidence(row)
     for remedy, known in stopped.items():
         several = "{count} managers are not running: {who}."

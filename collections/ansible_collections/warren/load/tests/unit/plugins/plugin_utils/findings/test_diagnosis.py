@@ -251,6 +251,13 @@ def test_what_is_wrong_is_said_with_how_it_is_known_and_what_to_do(case: str) ->
     assert all(sentence.endswith(".") for sentence in (one.what, split_error(one.remedy)[0]))
 
 
+@pytest.mark.parametrize("symptom", ["disk", "panic"])
+def test_a_crashed_manager_is_restarted_without_a_wipe(symptom: str) -> None:
+    findings = found(lambda p: row(p, "m1").update(pid=None, signs=sign(**{symptom: "line"})))
+    (remedy,) = [one.remedy for one in findings if one.check == "managers"]
+    assert split_error(remedy)[1].endswith(("cluster-up.yml", "cluster_up"))
+
+
 @pytest.mark.parametrize(("running", "checks"), [(2, []), (7, ["orphans"]), (0, ["containers"])])
 def test_hosts_are_compared_with_nodes_of_other_names(running: int, checks: list[str]) -> None:
     def change(picture: dict[str, Any]) -> None:
