@@ -236,13 +236,13 @@ def _refusals(role: str, kind: str, there: int, count: int, why_one_manager: str
         if there <= count:
             yield (
                 f"Not enough workers are left: the fault `{kind}` hits {count} of {there} workers, which leaves "
-                f"{there - count}, so the containers cannot be rescheduled; start more workers (-e workers=N), or "
-                f"{ANYWAY}."
+                f"{there - count}, so the containers cannot be rescheduled; add worker hosts or raise "
+                f"warren_load_workers, or {ANYWAY}."
             )
     elif there == 1 and (kind in FATAL or role != "leader"):
         remedies = ["leave warren_load_fault out for an outage that ends"] if role == "leader" else []
         if not why_one_manager:
-            remedies.append("start 3 managers (-e managers=3, or warren_load_managers in the sandbox)")
+            remedies.append("start 3 managers (hosts-up.yml -e managers=3, or warren_load_managers in the sandbox)")
         remedies.append(f"or {ANYWAY}" if remedies else ANYWAY)
         yield (
             f"The cluster has one manager, so no other manager can take over after the fault `{kind}`: "
