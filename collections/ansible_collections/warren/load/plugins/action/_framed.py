@@ -31,7 +31,6 @@ class ActionModule(FramedAction, normal.ActionModule):
         task.action, task.args = self._task.args["module"], dict(self._task.args["arguments"])
         plugin = action_loader.get(task.action, class_only=True) or normal.ActionModule
         framed = type("ActionModule", (FramedAction, plugin), {})
-        # pylint: disable-next=abstract-class-instantiated  # run() comes from the plugin
         action = framed(**ansible_compat.action_arguments(self, task))
         try:
             return dict(action.run(task_vars=task_vars))

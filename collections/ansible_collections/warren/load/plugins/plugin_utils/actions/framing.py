@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
     UnpackedLocalModules,
     shell_executable,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import remember_cluster
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -84,6 +85,10 @@ class FramedAction(UnpackedLocalModules):
     """
 
     _host_is_noisy = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        remember_cluster(task_vars or {}, self._templar, self._loader)
+        return dict(super().run(tmp, task_vars))
 
     def _low_level_execute_command(self, cmd: str, sudoable: bool = True, **options: t.Any) -> Reply:
         frame, execute = Frame(), super()._low_level_execute_command

@@ -10,17 +10,40 @@ import os
 import re
 from collections.abc import Collection, Iterable, Mapping
 
+from ansible.template import Templar
+
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
+    DataLoader,
+    inventory_variables,
+    load_extra_vars,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._common.variable_files import names_in_files
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 
 from .declarations import PREFIX, SHORT_NAMES
+from .public_variables import host_settings
 from .unused import USED
 
 _OFF = {"resume": "", "confirm": "false", "wipe": "false", "orphans": ""}
 RISKY = frozenset(_OFF)  # another command never inherits these
 _TEMPLATE = re.compile(r"\{[{%].*?[%}]\}")
 _SHORT_NUMBER = re.compile(r"v?\d{1,3}(\.\d{1,3}){0,2}")
+_SELECTORS = tuple(PREFIX + name for name in ("cluster", "state_dir", "endpoint"))
+_selected_by_play: dict[str, object] = {}  # for the current task, which Ansible runs in a process of its own
+
+
+def remember_cluster(variables: Variables, templar: Templar, loader: DataLoader) -> None:
+    """Note the cluster that a task's play selected. Another playbook sees only -e and the inventory."""
+    _selected_by_play.clear()
+    magic = magic_variables(variables)
+    names = [name for name in _SELECTORS if name in variables and name not in load_extra_vars(loader)]
+    if names and "hostvars" in magic:
+        listed = inventory_variables(magic["hostvars"], magic.get("inventory_hostname", "localhost"))
+        own = {name: variables[name] for name in names if variables[name] != listed.get(name)}
+        for name, value in host_settings(own, templar.template).items():
+            _selected_by_play[PREFIX + name] = value
 
 
 def follow_up(playbook: str, after: shell.Command | None = None) -> shell.Command:
@@ -28,7 +51,7 @@ def follow_up(playbook: str, after: shell.Command | None = None) -> shell.Comman
 
     For example: ``follow_up("cluster-down").setting(wipe="true").text(sudo=True)``.
     """
-    before, settings = after or command_line.typed(), set(USED[playbook]) - RISKY
+    before, settings = (after or command_line.typed()).setting(**_selected_by_play), set(USED[playbook]) - RISKY
     if playbook == "report":  # it needs these to find the journal of a killed run
         settings |= {"state_dir", "cluster", "endpoint"}
     if playbook != "cluster-up":  # the others start no program, so spare the user a placeholder for its URL

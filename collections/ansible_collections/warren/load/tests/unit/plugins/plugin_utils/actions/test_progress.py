@@ -127,6 +127,7 @@ class Action(ProgressAction):
     """The action with a host that is played: a list of what each poll sees, after ``prepare`` and the start."""
 
     phase = "create"
+    _templar = _loader = None
 
     def __init__(self, polls, *, check=False, args=None):
         quote = type("Shell", (), {"quote": staticmethod(shlex.quote), "set_option": lambda *_option: None})()
@@ -352,6 +353,7 @@ def test_a_host_that_cannot_be_reached_is_a_failure(screen, monkeypatch):
 
     plain = progress.ReachingAction.__new__(progress.ReachingAction)
     monkeypatch.setattr(plain, "_execute_module", unreached)
+    plain._templar = plain._loader = None
     result = plain.run(task_vars={"inventory_hostname": "generator-1"})
     assert result["failed"]
     assert result["msg"].startswith("generator-1: the host cannot be reached (no route to host).")
