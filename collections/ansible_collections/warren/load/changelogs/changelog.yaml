@@ -316,7 +316,8 @@ releases:
         of an upgrade.
       security_fixes:
         - The phase ``hold``, as in ``soak.yml``, wrote the ``env`` values of a ``services_file``
-          to ``samples/journal.jsonl``. Check stored results before you share them.
+          to ``samples/journal.jsonl``, and ``capacity`` did not hide them from Ansible's
+          logs. Check stored results and logs before you share them.
     fragments:
       - 0.6.0.yml
     release_date: '2027-01-01'

@@ -48,8 +48,8 @@ argument_specs:
       warren_load_worker_kind:
         description: >-
           What runs on the hosts in the group C(workers). V(real) needs containerd and runc. V(hollow) runs no
-          containers. Can be set for each host. The sandbox is hollow unless you give V(real). With the simulator all workers are hollow.
-          One of V(real), V(hollow).
+          containers. Can be set for each host. The sandbox and C(inventories/netns) are hollow unless you give V(real).
+          With the simulator all workers are hollow. One of V(real), V(hollow).
         type: str
         default: real
       warren_load_install_runtime:
