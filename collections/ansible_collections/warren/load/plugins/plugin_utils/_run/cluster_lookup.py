@@ -92,7 +92,7 @@ class HostVariables(Mapping[str, Variables]):
         self._host_vars = host_vars
 
     def __getitem__(self, host: str) -> Variables:
-        return OneHost(host, self._host_vars)
+        return OneHost(host, self._host_vars) if host in self._host_vars else {}
 
     def __iter__(self) -> t.Iterator[str]:
         return iter(self._host_vars)

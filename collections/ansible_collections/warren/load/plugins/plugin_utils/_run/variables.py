@@ -40,8 +40,11 @@ class Variables:
         return list(self._raw["groups"].get(name, ()))
 
     def of_host(self, host: str, name: str) -> t.Any:
-        """Return the variable ``name`` of ``host``, or None if the host has no such variable."""
-        return self._raw.get(name) if host == self.host else (self._raw["hostvars"].get(host) or {}).get(name)
+        """Return the variable ``name`` of ``host``, or None if there is no such host or variable."""
+        if host == self.host:
+            return self._raw.get(name)
+        hostvars = self._raw["hostvars"]  # its get() raises for an unknown host
+        return hostvars[host].get(name) if host in hostvars else None
 
     def first_set(self, name: str) -> str:
         """Return the variable ``name`` from the first host on which it is not empty, or "" if there is no such host."""
