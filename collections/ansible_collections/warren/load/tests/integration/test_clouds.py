@@ -515,7 +515,8 @@ def test_hetzner_refuses_half_way_and_is_mended(hetzner_cloud: tuple[Cloud, Hetz
         each["labels"]["warren-load-expires"] = "20200101T000000Z"
     listed = cloud.play("hosts-list")
     assert listed.output.count("EXPIRED 2020-01-01 00:00 UTC") == 4
-    assert "playbook hosts-down -e warren_load_cluster=cluster-1 removes the hosts" in listed.output
+    (offer,) = (line for line in listed.output.splitlines() if "To remove the hosts of cluster-1" in line)
+    assert offer.endswith("playbooks/hosts-down.yml -e warren_load_owner=me.here -e warren_load_cluster=cluster-1")
 
     assert cloud.play("hosts-down", confirm="yes").returncode == 0
     assert counts(api) == {}
