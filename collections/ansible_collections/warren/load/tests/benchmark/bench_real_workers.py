@@ -1,8 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run a load test with real workers and nginx containers, then with hollow workers, in network namespaces.
+"""Run a load test with real workers and nginx containers beside one with hollow workers, in network namespaces.
 
+Both time their calls together, because the CPU time of the same work drifts by more than the tolerance within minutes.
 Figure to hold: while the API calls are timed, the manager's CPU time, allocations and Raft writes differ by at most
 15 %. Needs root, Linux, WARREN_BINARY (v1.1 or later), and Debian's containerd, runc and nginx.
 """
@@ -11,18 +12,21 @@ from __future__ import annotations
 
 import argparse
 import csv
+import functools
 import gzip
 import json
 import os
 import shutil
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine, play_on_hosts
 from ansible_collections.warren.load.tests.support import nginx_image
 
+KINDS = ("real", "hollow")  # by side
 TOLERANCE = 15.0  # percent
 COUNTERS = {  # label: the manager's metric, and the factor to the label's unit
     "manager CPU (% of a core)": ("process_cpu_seconds_total", 100.0),
@@ -59,23 +63,27 @@ def print_run(run: Path) -> None:
             print(f"  {row['label']}: {row['value']:g} {row['unit']} ({row['verdict']})")
 
 
-def load_test(folder: Path, scale: str, results: Path, **settings: str) -> dict[str, float]:
-    """Run a load test on fresh hosts, and return the manager's rates. A red verdict is a result too."""
+def load_test(folder: Path, side: int, results: Path, **settings: str) -> Path:
+    """Run one side's load test on fresh hosts, and return the run's folder. A red verdict is a result too."""
+    kind, own, other = KINDS[side], folder / f"ready-{side}", folder / f"ready-{1 - side}"
+    play = functools.partial(play_on_hosts, folder / str(side), side=side)
     try:
-        play_on_hosts(folder, "hosts-up", managers=1, workers=5)
-        seconds = play_on_hosts(
-            folder,
-            f"load-{scale}",
+        play("hosts-up", managers=1, workers=5)
+        play(
+            "scenario",
             exit_codes=(0, 2),
+            scenario_file=str(Path(__file__).with_name("synchronized-load.yml")),
+            barrier_own=str(own),
+            barrier_other=str(other),
             warren_load_binary=os.environ["WARREN_BINARY"],
-            warren_load_results_dir=str(results),
+            warren_load_results_dir=str(results / kind),
+            warren_load_worker_kind=kind,
             **settings,
         )
     finally:
-        play_on_hosts(folder, "hosts-down")
-    print(f"\n{settings['warren_load_worker_kind']} workers, {seconds:.0f} s")
-    print_run(results / "latest")
-    return manager_rates(results / "latest")
+        own.touch()  # the other side must not wait for a run that has failed
+        play("hosts-down")
+    return results / kind / "latest"
 
 
 def main() -> int:
@@ -92,10 +100,17 @@ def main() -> int:
         folder = Path(name)
         results = options.keep.resolve() if options.keep else folder
         archive = str(nginx_image.write(folder / "nginx.tar"))
-        # Pull first, so that both managers are of similar age: an older one can allocate more per Raft commit.
         image = {"warren_load_image_archive": archive, "warren_load_image_pull": "before"}
-        real = load_test(folder, options.scale, results / "real", warren_load_worker_kind="real", **image)
-        hollow = load_test(folder, options.scale, results / "hollow", warren_load_worker_kind="hollow")
+        with ThreadPoolExecutor() as pool:
+            futures = [
+                pool.submit(load_test, folder, side, results, warren_load_scale=options.scale, **settings)
+                for side, settings in enumerate((image, {}))
+            ]
+        runs = [future.result() for future in futures]
+        for kind, run in zip(KINDS, runs, strict=True):
+            print(f"\n{kind} workers")
+            print_run(run)
+        real, hollow = map(manager_rates, runs)
     print()
     differences = {label: 100 * (hollow[label] / real[label] - 1) for label in COUNTERS}
     for label, difference in differences.items():

@@ -22,7 +22,6 @@ ROOT = Path(__file__).resolve().parents[6]
 SIDE_VARIABLE = "WARREN_LOAD_BENCHMARK_SIDE"  # 0 or 1; two sides that run at once need their own ports and addresses
 SIDE = int(os.environ.get(SIDE_VARIABLE, "0"))
 PORT_BASE = 29500 + 200 * SIDE
-NETNS_RANGE = f"10.{250 - SIDE}.0.0/16"
 # For benchmarks that need a whole run but not its timings: few timed calls, and objectives that no busy machine misses.
 COUNTS = str(Path(__file__).resolve().parents[1] / "integration/counts.yml")
 SHORT_RUN = {"warren_load_objectives_file": COUNTS, "warren_load_latency_calls": 100, "warren_load_latency_seconds": 2}
@@ -70,13 +69,15 @@ def measured(state: Path) -> dict[str, t.Any]:
     return t.cast("dict[str, t.Any]", results["measurements"])
 
 
-def play_on_hosts(folder: Path, name: str, exit_codes: tuple[int, ...] = (0,), **settings: object) -> float:
+def play_on_hosts(
+    folder: Path, name: str, exit_codes: tuple[int, ...] = (0,), side: int = SIDE, **settings: object
+) -> float:
     """Run a playbook on namespace hosts below ``folder``; its wall time in s. Another exit code ends the benchmark."""
     words = ["ansible-playbook", "-i", "inventories/netns", f"playbooks/{name}.yml"]
-    words += ["-e", json.dumps({"warren_load_netns_range": NETNS_RANGE, "confirm": True, **settings})]
+    words += ["-e", json.dumps({"warren_load_netns_range": f"10.{250 - side}.0.0/16", "confirm": True, **settings})]
     environment = os.environ | {
         "WARREN_LOAD_NETNS_DIRECTORY": str(folder / "there"),
-        "WARREN_LOAD_NETNS_NAME": f"b{os.getpid()}",
+        "WARREN_LOAD_NETNS_NAME": f"{'bc'[side]}{os.getpid()}",
         "XDG_STATE_HOME": str(folder / "state"),
         "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}",
     }
