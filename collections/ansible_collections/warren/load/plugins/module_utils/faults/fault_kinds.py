@@ -17,6 +17,9 @@ from .process import Kill, Pause
 
 FATAL = ("kill",)  # fault kinds after which the process stays down until it is restarted
 UNRESPONSIVE_KINDS = ("kill", "pause", "cut")  # fault kinds that make the target unresponsive
+# Remedies, for the refusals of the plan and for those of the running cluster.
+ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
+ADD_WORKERS = "add worker hosts or raise warren_load_workers"
 KINDS: dict[str, Callable[[], Kind]] = {
     "kill": Kill,
     "pause": Pause,

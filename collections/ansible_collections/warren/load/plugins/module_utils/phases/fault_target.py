@@ -20,7 +20,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     assuming,
 )
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import (
+    ADD_WORKERS,
+    ANYWAY,
+    FATAL,
+    UNRESPONSIVE_KINDS,
+)
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
 from . import cluster_info
@@ -39,8 +44,6 @@ LEADER_PATIENCE = 10.0  # seconds to wait for a leader to be found
 LOAD_PATIENCE = 120.0  # seconds to wait for the concurrent create phase to send its first request
 JOURNAL_POLL_INTERVAL = 0.1  # seconds between polls of the journal
 WORKERS_LEFT = 1
-ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
-_ADD_WORKERS = "add worker hosts or raise warren_load_workers"
 
 
 class TargetSelection(t.TypedDict):
@@ -160,7 +163,7 @@ def _choose_workers(found: ClusterView, options: Options) -> Choice:
     if len(ranked) < options.count:
         raise ValueError(
             f"a fault on {_workers_text(options.count)} needs that many ready workers, but there are "
-            f"{len(ranked)}{_besides(options)}: {_ADD_WORKERS}, or lower warren_load_fault_count"
+            f"{len(ranked)}{_besides(options)}: {ADD_WORKERS}, or lower warren_load_fault_count"
         )
     targets, refusals, notes = ranked[: options.count], [], []
     # Accept an empty worker after an earlier fault, because Warren may not have rescheduled the containers yet.
@@ -170,7 +173,7 @@ def _choose_workers(found: ClusterView, options: Options) -> Choice:
     if options.kind in UNRESPONSIVE_KINDS and left < WORKERS_LEFT:
         refusals.append(
             f"Not enough workers are left: fault `{options.kind}` hits {all_of(targets)}, which leaves {left} of "
-            f"{len(held)}, so the containers cannot be rescheduled; {_ADD_WORKERS}, or {ANYWAY}."
+            f"{len(held)}, so the containers cannot be rescheduled; {ADD_WORKERS}, or {ANYWAY}."
         )
     if len(held) > 1 and held[targets[0]] == sum(held.values()) > 0:
         notes.append(

@@ -23,7 +23,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
     WORKER_POLL,
 )
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import (
+    ADD_WORKERS,
+    ANYWAY,
+    FATAL,
+    UNRESPONSIVE_KINDS,
+)
 from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import MAX_DURATION
 
 from .model import FaultPlan, FaultTarget, Manager, Sampler
@@ -38,7 +43,6 @@ DETECTION_SECONDS = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren de
 # Seconds from the detection of a lost node until the replacement containers are running.
 REPLACEMENT_SECONDS = RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
 HOST_WIDE_FAULTS = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults that affect the whole host
-ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 
 
 def fault_plan(
@@ -236,8 +240,7 @@ def _refusals(role: str, kind: str, there: int, count: int, why_one_manager: str
         if there <= count:
             yield (
                 f"Not enough workers are left: the fault `{kind}` hits {count} of {there} workers, which leaves "
-                f"{there - count}, so the containers cannot be rescheduled; add worker hosts or raise "
-                f"warren_load_workers, or {ANYWAY}."
+                f"{there - count}, so the containers cannot be rescheduled; {ADD_WORKERS}, or {ANYWAY}."
             )
     elif there == 1 and (kind in FATAL or role != "leader"):
         remedies = ["leave warren_load_fault out for an outage that ends"] if role == "leader" else []

@@ -115,6 +115,7 @@ def test_the_worker_that_holds_most_is_hit_first():
 def test_workers_that_are_not_enough():
     (refused,) = choose(found(workers={"worker-1": 6}), Options("worker", "kill")).refusals
     assert refused.startswith("Not enough workers are left: fault `kill` hits worker-1, which leaves 0 of 1")
+    assert "add worker hosts or raise warren_load_workers" in refused
     assert choose(found(workers={"worker-1": 6}), Options("worker", "slow_disk")).refusals == []
     with pytest.raises(ValueError, match="a fault on 3 workers needs that many ready workers, but there are 2"):
         choose(found(workers={"worker-1": 6, "worker-2": 1}), Options("worker", "kill", count=3))
