@@ -116,17 +116,15 @@ class OneHost(Mapping[str, object]):
         if name not in CONSTANT_VARIABLES:
             return self._host_vars[self._host][name]
         if self._host not in _settled_cache:
-            own = self._host_vars.get(self._host) or {}
-            if not own:
-                raise KeyError(name)  # do not cache a missing host, which may be added later
+            own = self._host_vars[self._host]
             _settled_cache[self._host] = {each: own[each] for each in CONSTANT_VARIABLES if each in own}
         return _settled_cache[self._host][name]
 
     def __iter__(self) -> t.Iterator[str]:
-        return iter(self._host_vars.get(self._host) or {})
+        return iter(self._host_vars[self._host])
 
     def __len__(self) -> int:
-        return len(self._host_vars.get(self._host) or {})
+        return len(self._host_vars[self._host])
 
 
 @functools.lru_cache(maxsize=1)
