@@ -94,6 +94,8 @@ class LeanClient:
     """
 
     _protocol: type[Connection] = Connection
+    _requests_kept = REQUESTS_KEPT
+    _polls_for_cancelled = True  # if false, the server learns of a cancelled call by its deadline at the latest
 
     def __init__(self, address: str, resolved: Resolved, dialect: Dialect) -> None:
         if HPACK_IMPORT_ERROR is not None:
@@ -207,7 +209,7 @@ class LeanClient:
         )
         clock, full_timeout = asyncio.get_running_loop().time, _timeout_header(timeout)
 
-        @functools.lru_cache(maxsize=REQUESTS_KEPT)
+        @functools.lru_cache(maxsize=self._requests_kept)
         def framed(encoded: bytes) -> Request:
             return request(method, fields, full_timeout, MESSAGE.pack(0, len(encoded)) + encoded)
 
@@ -274,15 +276,13 @@ class LeanClient:
     # --- deadlines
 
     def _schedule_check(self, deadline: float) -> None:
-        """Schedule the next check for expired and cancelled calls.
-
-        The check runs at ``deadline``, or after MAX_CHECK_INTERVAL seconds if that is sooner.
-        """
+        """Schedule the next check for expired and cancelled calls, at ``deadline`` or sooner."""
         if self._check_timer:
             self._check_timer.cancel()
         loop = asyncio.get_running_loop()
         now = loop.time()
-        self._next_check_at = max(now + MIN_CHECK_INTERVAL, min(deadline, now + MAX_CHECK_INTERVAL))
+        due = min(deadline, now + MAX_CHECK_INTERVAL) if self._polls_for_cancelled else deadline
+        self._next_check_at = max(now + MIN_CHECK_INTERVAL, due)
         self._check_timer = loop.call_at(self._next_check_at, self._check_deadlines)
 
     def _check_deadlines(self) -> None:

@@ -423,7 +423,10 @@ class Fleet:
 
     def stats(self) -> dict[str, t.Any]:
         """Return the contents of the stats file: counters since startup, Unix time, CPU seconds and memory in bytes."""
-        states = dict(sum((worker.states for worker in self.workers), Counter[str]()))
+        states = Counter[str]()
+        for worker in self.workers:
+            for state, count in worker.states.items():
+                states[state] += count
         return {
             "time": time.time(),
             "pid": os.getpid(),
@@ -431,7 +434,7 @@ class Fleet:
             "nodes": len(self.workers),
             "registered": len(self.registered),
             "containers": sum(states.values()),
-            "states": states,
+            "states": dict(+states),
             "heartbeats": dataclasses.asdict(self.heartbeats),
             "polls": dataclasses.asdict(self.polls),
             "missed_deadlines": self.heartbeats.missed + self.polls.missed,

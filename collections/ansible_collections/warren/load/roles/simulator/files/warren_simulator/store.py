@@ -82,7 +82,7 @@ class Table:
         return len(self.records)
 
     def __iter__(self) -> Iterator[t.Any]:
-        return (self.records[record_id] for record_id in self._ids)
+        return map(self.records.__getitem__, self._ids)
 
     def get(self, record_id: str) -> t.Any | None:
         """Return the record with this id, or None."""
@@ -129,12 +129,17 @@ class Table:
     def list(self) -> bytes:
         """Return all records as an encoded list response."""
         if self._encoded_list is None:
-            self._encoded_list = self.join(self)
+            self._encoded_list = self._join_ids(self._ids)
         return self._encoded_list
 
     def join(self, records: Iterable[t.Any]) -> bytes:
         """Return ``records`` as an encoded list response."""
         return b"".join(map(self.encoded, records))
+
+    def _join_ids(self, ids: Iterable[str]) -> bytes:
+        """Like ``join``, but faster, because it reads no record whose encoding is cached."""
+        cached = self._encoded.get
+        return b"".join([cached(record_id) or self.encoded(self.records[record_id]) for record_id in ids])
 
 
 class Containers(Table):

@@ -14,6 +14,7 @@ import random
 import resource
 
 import grpc.aio
+import hpack
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -23,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.api import http2
 from ansible_collections.warren.load.plugins.module_utils.api.call import Request
 from ansible_collections.warren.load.plugins.module_utils.api.channel import PLAINTEXT
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected
+from ansible_collections.warren.load.plugins.module_utils.api.errors import DeadlineExceeded, Rejected
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES, PURGE_MARK
@@ -672,6 +673,32 @@ def test_a_connection_keeps_no_old_heartbeats():
             return sum(isinstance(one, Request) and b"kept-" in one.message for one in gc.get_objects())
 
     assert asyncio.run(scenario()) <= 1
+
+
+def test_a_moved_connection_names_its_new_server():
+    old, new = (http2_server.Http2Server(lambda peer, stream: peer.say(http2_server.reply(stream))) for _n in range(2))
+
+    async def scenario():
+        async with old.running(), new.running(), connection.Connection(old.address, PLAINTEXT, Dialect.TASKS) as own:
+            await own.call("Heartbeat", b"", 30)
+            own.move(new.address, PLAINTEXT)
+            await own.call("Heartbeat", b"", 30)
+
+    asyncio.run(scenario())
+    (block,) = (payload for kind, _flags, _stream, payload in new.peers[0].heard if kind == http2.HEADERS)
+    assert dict(hpack.Decoder().decode(block))[":authority"] == new.address
+
+
+def test_a_call_times_out_before_the_deadline_of_an_earlier_call():
+    server = http2_server.Http2Server(lambda peer, stream: stream == 1 and peer.say(http2_server.reply(stream)))
+
+    async def scenario():
+        async with server.running(), connection.Connection(server.address, PLAINTEXT, Dialect.TASKS) as own:
+            await own.call("Heartbeat", b"", 1000)
+            await asyncio.wait_for(own.call("Heartbeat", b"", 0.01), 30)
+
+    with pytest.raises(DeadlineExceeded):
+        asyncio.run(scenario())
 
 
 def test_a_connection_pings_after_each_reply_as_grpc_go_does():
