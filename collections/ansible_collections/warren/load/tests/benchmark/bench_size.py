@@ -6,7 +6,7 @@
 
 It runs load-custom.yml in the sandbox, with services of 10 containers. The simulator has one manager, ideal costs and
 the repair `placement`. The verdict is about the simulator and does not count, but all containers must run, and nothing
-may be left. With any option, the figures are only printed, and the two sides run one after the other.
+may be left. With any option, the figures are only printed, and the two sides run once, one after the other.
 """
 
 from __future__ import annotations
@@ -26,6 +26,7 @@ from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, chil
 from ansible_collections.warren.load.tests.benchmark.releases import RELEASE, Figures, compare
 
 NODES, CONTAINERS, REPLICAS = 300, 10_000, 10
+ROUNDS = 3  # CPU time follows a run's length, which depends on where its phases fall between the manager's ticks
 MARK = "WARREN_LOAD_BENCHMARK"  # in the environment of all that a playbook starts
 INTERVAL = 0.5  # seconds between two samples
 ANSIBLE, GENERATOR, HOLLOW, SIMULATOR = "Ansible", "load generator", "hollow workers", "simulator"
@@ -117,6 +118,7 @@ def main() -> int:
             LIMITS if is_default else dict.fromkeys(LIMITS, math.inf),
             release=options.release,
             together=is_default,
+            rounds=ROUNDS if is_default else 1,
         )
 
 

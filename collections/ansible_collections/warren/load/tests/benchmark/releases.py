@@ -13,6 +13,7 @@ from __future__ import annotations
 import json
 import os
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -24,7 +25,7 @@ from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND, h
 from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, SIDE_VARIABLE, machine
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Mapping, Sequence
 
 RELEASE = "90b2eb0e"  # the limits of the benchmarks are ratios to this commit
 PARTS = ("ansible.cfg", "collections", "inventories", "playbooks", "plugins")
@@ -46,11 +47,12 @@ def compare(
     release: str = RELEASE,
     together: bool = True,
     one_core: bool = False,
+    rounds: int = 1,
 ) -> int:
     """Run ``measure`` on both sides, and hold each figure's ratio against its limit. Return the exit code.
 
     Set ``one_core`` for single-threaded work. Each side would otherwise stay on a core of its own, and one core of a
-    shared VM can be 1.5 times as fast as the other for seconds.
+    shared VM can be 1.5 times as fast as the other for seconds. Each figure is the mean of ``rounds`` measurements.
     """
     if is_side():
         Path(os.environ[OUTPUT_VARIABLE]).write_text(json.dumps(measure()), encoding="utf-8")
@@ -65,7 +67,8 @@ def compare(
         ThreadPoolExecutor(2 if together else 1, initializer=_pin_to_one_core if one_core else None) as pool,
     ):
         sides = _copy_sides(Path(folder), archive.stdout)
-        before, after = pool.map(_measure_side, sides, range(2))
+        pairs = [tuple(pool.map(_measure_side, sides, range(2))) for _round in range(rounds)]
+    before, after = map(_means, zip(*pairs, strict=True))
     return int(not judge(before, after, limits, release))
 
 
@@ -76,6 +79,10 @@ def judge(before: Figures, after: Figures, limits: Mapping[str, float], release:
         for name, limit in limits.items()
     ]
     return all(held)
+
+
+def _means(rounds: Sequence[Figures]) -> Figures:
+    return {name: statistics.fmean(figures[name] for figures in rounds) for name in rounds[0]}
 
 
 def _pin_to_one_core() -> None:
