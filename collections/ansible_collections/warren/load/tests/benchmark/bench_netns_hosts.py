@@ -42,4 +42,4 @@ if __name__ == "__main__":
     if not usable():
         print("skipped: network namespaces need root and Linux")
         sys.exit(NOT_AT_HAND)
-    sys.exit(compare(measure, LIMITS))
+    sys.exit(compare(measure, LIMITS, rounds=3))
