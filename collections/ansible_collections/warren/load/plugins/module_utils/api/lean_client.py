@@ -83,6 +83,24 @@ def _timeout_header(seconds: float) -> bytes:
     return _header_block({"grpc-timeout": f"{min(max(1, math.ceil(seconds * 1000)), TIMEOUT_MAX)}m"})
 
 
+@functools.lru_cache(maxsize=64)
+def _shared_framer(scheme: str, authority: str, path: str, method: str, timeout: float) -> Callable[[bytes], Request]:
+    """Return a function that adds headers to an encoded request. They are encoded once for all clients."""
+    fields = _header_block(
+        {
+            ":method": "POST",
+            ":scheme": scheme,
+            ":path": path,
+            ":authority": authority,
+            "te": "trailers",
+            "content-type": "application/grpc",
+            "user-agent": "warren.load",
+        }
+    )
+    full_timeout = _timeout_header(timeout)
+    return lambda encoded: request(method, fields, full_timeout, MESSAGE.pack(0, len(encoded)) + encoded)
+
+
 class LeanClient:
     """A low-overhead client for raw unary calls to one manager. Use it as ``async with LeanClient(…) as client``.
 
@@ -94,7 +112,6 @@ class LeanClient:
     """
 
     _protocol: type[Connection] = Connection
-    _requests_kept = REQUESTS_KEPT
     _polls_for_cancelled = True  # if false, the server learns of a cancelled call by its deadline at the latest
 
     def __init__(self, address: str, resolved: Resolved, dialect: Dialect) -> None:
@@ -195,35 +212,23 @@ class LeanClient:
 
     def raw(self, method: str, timeout: float) -> Callable[[bytes], Call]:
         """Return a function that sends an encoded request to the RPC ``method``. ``timeout`` is in seconds."""
-        fields = _header_block(
-            {
-                ":method": "POST",
-                ":scheme": "https" if self._context else "http",
-                ":path": self.dialect.path(method),
-                # Choose the :authority header in the same way as the gRPC library.
-                ":authority": self._resolved.server_name if self._context else self.address,
-                "te": "trailers",
-                "content-type": "application/grpc",
-                "user-agent": "warren.load",
-            }
-        )
-        clock, full_timeout = asyncio.get_running_loop().time, _timeout_header(timeout)
+        framed = functools.lru_cache(maxsize=REQUESTS_KEPT)(self._framer(method, timeout))
+        clock = asyncio.get_running_loop().time
+        return lambda encoded: self._send(framed(encoded), clock() + timeout)
 
-        @functools.lru_cache(maxsize=self._requests_kept)
-        def framed(encoded: bytes) -> Request:
-            return request(method, fields, full_timeout, MESSAGE.pack(0, len(encoded)) + encoded)
+    def _framer(self, method: str, timeout: float) -> Callable[[bytes], Request]:
+        # Choose the :authority header in the same way as the gRPC library.
+        scheme, authority = ("https", self._resolved.server_name) if self._context else ("http", self.address)
+        return _shared_framer(scheme, authority, self.dialect.path(method), method, timeout)
 
-        def send(encoded: bytes) -> Call:
-            deadline = clock() + timeout
-            call = Call(framed(encoded), deadline)
-            connection = self._connection
-            if connection is None or self.waiting or not connection.send(call):
-                self._enqueue(call)
-            if deadline < self._next_check_at:
-                self._schedule_check(deadline)
-            return call
-
-        return send
+    def _send(self, framed: Request, deadline: float) -> Call:
+        call = Call(framed, deadline)
+        connection = self._connection
+        if connection is None or self.waiting or not connection.send(call):
+            self._enqueue(call)
+        if deadline < self._next_check_at:
+            self._schedule_check(deadline)
+        return call
 
     # --- queued calls
 

@@ -11,7 +11,6 @@ because a thousand channels of the gRPC library take much more CPU and memory.
 from __future__ import annotations
 
 import asyncio
-import functools
 import random
 import typing as t
 
@@ -73,7 +72,6 @@ class Connection(LeanClient):
     """
 
     _protocol = _PingingProtocol
-    _requests_kept = 1  # a worker repeats only its last request, and a heartbeat can be large
     _polls_for_cancelled = False  # a worker cancels no call, and the poll would wake the fleet once more for each
 
     def __init__(
@@ -82,7 +80,6 @@ class Connection(LeanClient):
         super().__init__(address, resolved, dialect)
         self._clock_factor = clock_factor
         self._longest_delay = BASE_DELAY if eager else MAX_DELAY
-        self._sender = functools.cache(self.raw)
         self.slow_reconnects = 0  # connections that succeeded after a wait of more than a heartbeat interval
         self.seconds_waited = 0.0  # the sum of those waits, in simulated seconds
 
@@ -97,11 +94,8 @@ class Connection(LeanClient):
 
     async def call(self, method: str, request: bytes, timeout: float) -> bytes:
         """Send an encoded request, and return the encoded reply. Raises WarrenError."""
-        return await self._sender(method, timeout)(request)
-
-    def move(self, address: str, resolved: Resolved) -> None:
-        super().move(address, resolved)
-        self._sender.cache_clear()  # the headers name the server
+        # The function that raw() returns caches its requests. Keeping it would keep every old heartbeat.
+        return await self._send(self._framer(method, timeout)(request), asyncio.get_running_loop().time() + timeout)
 
     async def _reopen(self) -> None:
         delay, waits = 0.0, delays(random.Random(), self._longest_delay)
