@@ -60,11 +60,11 @@ class ConfirmedList:
         Return the union of all replies, with the latest version of each item.
         """
         items = await fetch()
-        ids = {item.id for item in items}
+        found = {item.id: item for item in items}
+        ids = set(found)
         absent = self._staying - ids
         gone = self._retired_and_gone | ((self._ids or set()) - self._staying - ids)
         if self._needs_confirming(ids):
-            found = {item.id: item for item in items}
             for _read in range(MAX_READS - 1):
                 again = {item.id: item for item in await fetch()}
                 agree = bool(again) and again.keys() == found.keys()
@@ -72,9 +72,9 @@ class ConfirmedList:
                 if agree:
                     break
             items, ids = list(found.values()), set(found)
-        self._ids, self._staying = ids, {item.id for item in items if must_stay(item)}
+        self._ids, self._staying = ids, {name for name, item in found.items() if must_stay(item)}
         self.omitted = absent & self._staying
-        self.revived = {item.id for item in items if item.id in gone and is_revivable(item)}
+        self.revived = {name for name in gone & ids if is_revivable(found[name])}
         self._retired_and_gone = gone - ids
         return items
 

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import statistics
 import time
 import typing as t
@@ -177,27 +178,29 @@ class _ContainerTracker:
         self._ended_on: dict[str, str] = {}  # the node of each container that has ended
         self._pulled: set[tuple[str, str]] = set()  # (node, image) pairs for which the image pull is over
         self._polled_at = early.polled_at
+        self.running = 0
 
     def record_poll(self, containers: list[ContainerRecord]) -> list[ContainerRecord]:
         """Update the state from a poll's container records, and return those seen running for the first time."""
         now = time.time()
         self.records_read += len(containers)
-        self.records = {one.id: one for one in containers if self._options.owns(one.service_name)}
+        owns = functools.cache(self._options.owns)
+        self.records = {one.id: one for one in containers if owns(one.service_name)}
         if new := self.records.keys() - self._known:
             self.grew_at = time.monotonic()
             self._known |= new
             for one in (self.records[name] for name in new):
                 self.placed_at[self.slot(one)].append(nanoseconds(one.created_at))
-        self._ended |= {
-            one.id: (self.slot(one), one.error and generalise(one.error.replace(one.id, "<id>")))
-            for one in self.records.values()
-            if one.actual_state in ENDED
-        }
-        self._ended_on |= {one.id: one.node_id for one in self.records.values() if one.actual_state in ENDED}
+        for name, one in self.records.items():
+            if one.actual_state in ENDED:
+                self._ended[name] = (self.slot(one), one.error and generalise(one.error.replace(name, "<id>")))
+                self._ended_on[name] = one.node_id
+        running = {name: one for name, one in self.records.items() if is_running(one)}
+        self.running = len(running)
         self._pulled.update(
-            (one.node_id, one.image) for one in self.records.values() if is_running(one) or one.id in self._ended
+            (one.node_id, one.image) for name, one in self.records.items() if name in running or name in self._ended
         )
-        newly_running = [one for one in self.records.values() if is_running(one) and one.id not in self._ran]
+        newly_running = [one for name, one in running.items() if name not in self._ran]
         self._ran.update((one.id, self.slot(one)) for one in newly_running)
         for one in (each for each in newly_running if each.id not in self.running_at):
             self.running_at[one.id] = now
@@ -208,10 +211,6 @@ class _ContainerTracker:
 
     def slot(self, record: ContainerRecord) -> Slot:
         return slot_of(record, self._sizes)
-
-    @property
-    def running(self) -> int:
-        return sum(is_running(one) for one in self.records.values())
 
     def all_running(self, wanted: dict[Slot, _Expected]) -> bool:
         """Return whether every slot has all of its containers running."""

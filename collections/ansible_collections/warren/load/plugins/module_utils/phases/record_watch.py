@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
 import math
 import time
 import typing as t
@@ -50,7 +51,8 @@ RECORDS_PER_BATCH = 50
 
 def watched_records(records: Iterable[ContainerRecord], run_id: str) -> list[ContainerRecord]:
     """Return the records whose changes a run journals: those of its load, including the failing services."""
-    return [one for one in records if (run_id_of(one.service_name) or run_id_of_failing(one.service_name)) == run_id]
+    run_of = functools.cache(lambda name: run_id_of(name) or run_id_of_failing(name))
+    return [one for one in records if run_of(one.service_name) == run_id]
 
 
 class Changes:
@@ -78,25 +80,26 @@ class Changes:
         records = list(records)
         at = math.floor(at * 1e3) / 1e3  # round down, so that the poll's timestamp never follows the next event's
         self.roll.take(records, at)
-        nodes = {one.id: one.node_id for one in records}
+        pairs = [(one.id, one) for one in records]  # each read of a protobuf field builds a new string
+        nodes = {name: one.node_id for name, one in pairs}
         if moved := {one: node for one, node in nodes.items() if node and self._nodes.get(one, node) != node}:
             self._journal.write(self._phase, {"event": MOVED, "at": at, "to": moved})
         self._nodes |= nodes
-        alive = {one.id for one in records if is_active(one)}
-        running = [one for one in records if is_running(one)]
-        counts = Counter(one.service_id for one in running)
+        alive = {name for name, one in pairs if is_active(one)}
+        running = [(name, one) for name, one in pairs if is_running(one)]
+        counts = Counter(one.service_id for _name, one in running)
         changed = {one: counts[one] for one in counts | self._counts if counts[one] != self._counts[one]}
-        new = {one.id for one in records} - self._known  # new containers, including any that have already ended
+        new = nodes.keys() - self._known  # new containers, including any that have already ended
         self._known |= new
         ended = sorted((self._alive | new) - alive)
         if ended or changed:
             ran = {one: self._ran[one] for one in ended if one in self._ran}
             self._journal.write(self._phase, {"event": RECORDS, "at": at, "of": changed, "ended": ended, "ran": ran})
-        failed = {one.id: at for one in records if one.id not in alive and run_id_of_failing(one.service_name)}
+        failed = {name: at for name, one in pairs if name not in alive and run_id_of_failing(one.service_name)}
         if removed := {one: self._failed[one] for one in self._failed.keys() - failed.keys() - alive}:
             self._journal.write(self._phase, {"event": REMOVED, "last_seen": removed})
         self._failed = failed
-        self._alive, self._counts, self._ran = alive, counts, {one.id: at for one in running}
+        self._alive, self._counts, self._ran = alive, counts, {name: at for name, _one in running}
 
 
 def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:

@@ -95,18 +95,19 @@ class Leftovers:
         """Update the state from a poll: the container records by id, and the ids of the services that still exist."""
         steps = len(self._stopped) + len(self._vanished)
         self._vanished -= records.keys()  # a lagging follower may omit a record that later reappears
-        for one in records.values():
-            before = self._seen.get(one.id)
-            if one.service_id in services:
-                self._orphaned.discard(one.id)
-            elif before is None and self._deleted_at is None:
-                self._orphaned.add(one.id)
+        should_run = {name: _should_run(one) for name, one in records.items()}
+        self._in_use = {name for name, one in records.items() if one.service_id in services} if services else set()
+        self._orphaned -= self._in_use
+        for name in records.keys() - self._in_use:
+            before = self._seen.get(name)
+            if before is None and self._deleted_at is None:
+                self._orphaned.add(name)
             elif before is None:
                 # A record first seen now was created just before the delete, so assume its desired state was "running".
                 before = True
-            stopped = before and not _should_run(one) and one.actual_state != "failed"
-            if stopped and one.id not in self._reported and one.service_id not in services:
-                self._stopped.add(one.id)
+            stopped = before and not should_run[name] and records[name].actual_state != "failed"
+            if stopped and name not in self._reported:
+                self._stopped.add(name)
         soon = self._since_delete() < PROMPT_REMOVAL_TIME
         for gone in self._present.keys() - records.keys():
             if gone not in self._reported or (soon and self._seen[gone]):
@@ -116,10 +117,9 @@ class Leftovers:
             self._slowest = self._since_delete() if self._warren_active else self._slowest
             marked = MARKED if self._since_delete() >= removal_time(self._slowest) else UNDECIDED
             for name in records.keys() - self._reported:
-                self._fates[name] = UNTOUCHED if _should_run(records[name]) else marked
+                self._fates[name] = UNTOUCHED if should_run[name] else marked
         self._present = dict(records)
-        self._in_use = {one.id for one in records.values() if one.service_id in services}
-        self._seen.update((name, _should_run(one)) for name, one in records.items())
+        self._seen |= should_run
 
     @property
     def being_removed(self) -> bool:

@@ -242,12 +242,13 @@ class Cleanup:
         self.services_left = {service.id for service in services}
         ours = self._ids | self.services.keys()
         records = [
-            one for one in await observer.containers() if self._options.owns(one.service_name) or one.service_id in ours
+            one for one in await observer.containers() if one.service_id in ours or self._options.owns(one.service_name)
         ]
         # Skip the containers of the reservation placeholder service, because Warren would only replace them.
         self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)
-        self._retired = sum(one.desired_state != "running" for one in self.containers_left.values())
+        retired = [name for name, one in self.containers_left.items() if one.desired_state != "running"]
+        self._retired = len(retired)
         if not self.services_left:
             self._empty_since = min(self._empty_since, time.monotonic())
         for new in self.containers_left.keys() - self.containers.keys():
@@ -259,8 +260,8 @@ class Cleanup:
         self.leftovers.observe(self.containers_left, self.services_left)
         for record_id in self.containers.keys() - self.containers_left.keys():
             self._record_step(record_id, GONE)
-        for one in self.containers_left.values():
-            self._record_step(one.id, STOPPING if one.desired_state != "running" else 0)
+        for record_id in retired:
+            self._record_step(record_id, STOPPING)
         self._roll.take(self.containers_left.values())
 
     async def _find_unlisted(self, listed: set[str]) -> list[ServiceRecord]:

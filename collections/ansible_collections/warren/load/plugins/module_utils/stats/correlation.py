@@ -12,6 +12,7 @@ fraction of values above a quantile.
 from __future__ import annotations
 
 import math
+import operator
 import typing as t
 
 if t.TYPE_CHECKING:
@@ -60,7 +61,7 @@ def effective_size(values: Sequence[float]) -> float:
         return min(float(n), max(1.0, variance / n / spread * effective_size(means))) if spread else float(n)
 
     def correlation(lag: int) -> float:
-        return sum(a * b for a, b in zip(centred, centred[lag:])) / variance
+        return sum(map(operator.mul, centred, centred[lag:])) / variance
 
     return max(1.0, n / _autocorrelation_time(correlation, n))
 
