@@ -43,7 +43,7 @@ plugin_routing:
     settle: {action_plugin: warren.load._phase}
     throughput: {action_plugin: warren.load._phase}
     # end
-    # Modules that run on a cluster's hosts, and need no action of their own
+    # Modules that need no action of their own
     _admit: {action_plugin: warren.load._framed}
     _edits: {action_plugin: warren.load._framed}
     _join_token: {action_plugin: warren.load._framed}
@@ -54,6 +54,7 @@ plugin_routing:
     containers: {action_plugin: warren.load._framed}
     fault_target: {action_plugin: warren.load._framed}
     footprint: {action_plugin: warren.load._framed}
+    netns: {action_plugin: warren.load._framed}
     resume: {action_plugin: warren.load._framed}
   module_utils:
     engine.audit: {redirect: warren.load.engine.generator_audit}
