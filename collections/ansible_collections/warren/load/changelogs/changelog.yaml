@@ -270,6 +270,8 @@ releases:
           and the objectives on containers. Workers on one machine share its memory.
           ``--check`` exits with 2 if the load does not fit. Two workers with one
           node id are refused.
+        - Workers that return too late from a pause or cut fail ``workers-back``.
+          If a run saw few heartbeats, that objective could stay unjudged.
         - '``hosts-up.yml`` refuses Lima VMs that, with the inventory''s running VMs,
           exceed physical memory. A shortage of free memory is now only a warning.'
         - '``sudo make`` sets up ``.venv`` as you, so it fails with a Python that

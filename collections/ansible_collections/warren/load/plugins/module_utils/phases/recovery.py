@@ -246,6 +246,12 @@ class RecoveryTracker:
         """The median interval between a node's heartbeats in seconds, or 0 if none was seen."""
         return statistics.median(self._intervals) if self._intervals else 0.0
 
+    @property
+    def regular_heartbeat(self) -> float:
+        """The same without each node's longest silence, which may be the fault. Among few, it shifts the median."""
+        regular = Counter(self._intervals) - Counter(seconds for seconds, _seen in self._silences.values())
+        return statistics.median_low(regular.elements()) if regular else 0.0
+
     def silent_since(self, moment: float) -> set[str]:
         """Return the workers that Warren lists as ready, but that have sent no heartbeat since ``moment``."""
         return {node for node in self.ready if node in self._heartbeats and self._heartbeats[node][1] < moment}
@@ -451,7 +457,7 @@ def _measurements(sightings: RecoveryTracker, sizes: Sizes, over: FaultProgress)
         ],
         "bystanders": len(bystanders & sightings.ran),
         "bystanders_starting": len(bystanders - sightings.ran),
-        "heartbeat": round(sightings.heartbeat, 3),
+        "heartbeat": round(sightings.regular_heartbeat, 3),
         "back": {node: None if node in over.lost else at for node, at in sightings.back(over.ended).items()},
     }
 

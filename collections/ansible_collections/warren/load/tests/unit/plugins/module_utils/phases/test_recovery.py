@@ -348,3 +348,21 @@ def test_extra_containers_that_ran_before_the_fault_are_not_replacements(look, c
 
     measured = look(story).measurements
     assert (measured["records"], measured["replaced"], measured["last_replaced"]) == (6, 0, None)
+
+
+@pytest.mark.parametrize(
+    ("beats", "expected"),
+    [([100, 160, 165], 5.0), ([100, 105, 165], 5.0), ([100, 160], 0.0), ([100, 140, 180], 40.0)],
+    ids=["outage first", "outage last", "only the outage", "slow heartbeats"],
+)
+def test_an_outage_is_not_reported_as_the_heartbeat_interval(look, cluster, beats, expected):
+    pending = list(beats)
+
+    def story(_looks):
+        if pending:
+            cluster.nodes[0].last_heartbeat.seconds = pending.pop(0)
+        elif not over:
+            over.append(look.over(lost=[]))
+
+    over = []
+    assert look(story).measurements["heartbeat"] == expected
