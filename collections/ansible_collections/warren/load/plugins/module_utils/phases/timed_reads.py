@@ -19,7 +19,7 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import FAULT_PHASES
+from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
@@ -143,7 +143,7 @@ class TimedReads:
         if self._checks is None or not self._recording:
             return None
         found = summarize(self._recording, self._audit.stalls, self._rate, self._skipped)
-        if any(event.get("phase") in FAULT_PHASES for event in journal.read(self._reporter.journal.path)):
+        if ExpectedServices(journal.read(self._reporter.journal.path)).faults:
             for figure in found["response_time"].values():
                 figure["unjudged"] = "the run injects faults, but the limit is for a run without faults"
         return found | {"manager": self._manager, "mix": {METHOD: 1}, "replies": self._checks.summary()}
