@@ -425,8 +425,7 @@ class Fleet:
         """Return the contents of the stats file: counters since startup, Unix time, CPU seconds and memory in bytes."""
         states = Counter[str]()
         for worker in self.workers:
-            for state, count in worker.states.items():
-                states[state] += count
+            states.update(worker.states)
         return {
             "time": time.time(),
             "pid": os.getpid(),
