@@ -248,7 +248,7 @@ class RecoveryTracker:
 
     @property
     def regular_heartbeat(self) -> float:
-        """The same without each node's longest silence, which may be the fault. Among few, it shifts the median."""
+        """The median heartbeat interval without each node's longest, which may be the outage; 0 if none is left."""
         regular = Counter(self._intervals) - Counter(seconds for seconds, _seen in self._silences.values())
         return statistics.median_low(regular.elements()) if regular else 0.0
 
