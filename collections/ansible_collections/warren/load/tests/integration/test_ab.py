@@ -45,12 +45,16 @@ def cases(path):
     return {case.get("name"): [child.tag for child in case] for case in ET.parse(path).iter("testcase")}
 
 
-def strike_in_run(place, play, number, blow):
-    def loads():
+def wait_for_step(place, play, number, step):
+    def began():
         logs = place.results.glob(f"latest-*/logs/{number:02d}*.log")
-        return any("\ncreate " in "\n" + log.read_text(encoding="utf-8") for log in logs)
+        return any(f"\n{step} " in "\n" + log.read_text(encoding="utf-8") for log in logs)
 
-    play.until(loads, f"the load of run {number}")
+    play.until(began, f"the step {step} of run {number}")
+
+
+def strike_in_run(place, play, number, blow):
+    wait_for_step(place, play, number, "create")
     assert play.strike(blow) != 0
     place.wait_until_gone()
     assert place.locks() == []
@@ -97,7 +101,7 @@ def test_programs_run_side_by_side_and_resume_after_ctrl_c(place):
 @pytest.mark.usefixtures("rounds")
 def test_a_manager_that_dies_in_a_round_fails_the_comparison(place):
     play = place.start("ab", **SAME | {"warren_load_latency_seconds": 10})
-    play.until(lambda: any("latency " in log.read_text() for log in place.results.glob("latest-ab/logs/01*")), "calls")
+    wait_for_step(place, play, 1, "latency")
     subprocess.run(["pkill", "-KILL", "-f", f"cluster init .*{place.state}/sandbox/runs/[^/]*/new/"], check=True)
     assert play.wait() == 2
     summary = read(place, "latest-ab/summary.json")
@@ -160,7 +164,7 @@ def test_repeat_leaves_a_running_cluster_up_and_ab_refuses_it(place):
     assert "error" in cases(place.results / "junit.xml").popitem()[1]
 
     play = place.start("repeat", runs=2, playbook="load-small")
-    play.until(lambda: any("\ncreate " in log.read_text() for log in place.results.glob("latest-*/logs/02*")), "run 2")
+    wait_for_step(place, play, 2, "create")
     play.strike(signal.SIGINT)
     place.wait_until_left(nodes)
     place.run("repeat", runs=2, playbook="load-small", resume="latest")
