@@ -290,6 +290,8 @@ releases:
           behind.
         - The CI recipe works in GitLab's world-writable checkouts, a Mac's free memory
           is read correctly, and refusals by sudo-rs get the right advice.
+        - The command that repeats a run was usually refused for its seed. ``warren_load_seed``
+          now takes every seed that a run draws, also from stored reports.
         - The default ``ab.yml`` makes at least 12 small rounds. On a slow machine,
           equal builds often ended in ``not enough runs``.
         - Traffic between nodes bypasses proxies. Image pulls still use them.

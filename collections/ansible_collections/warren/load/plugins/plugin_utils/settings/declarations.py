@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import duration_
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 
 PREFIX = "warren_load_"
-NUMBER_LIMIT = 1e9  # exclusive upper bound of every numeric setting
+NUMBER_LIMIT = 1e9  # exclusive upper bound of the numeric settings that declare no maximum
 UNITS = {"milliseconds": 0.001, "seconds": 1.0, "hours": 3600.0}
 # Matches the type and range at the end of a setting's description. The syntax is documented in argument_specs.yml.
 TYPE_PATTERN = re.compile(
@@ -84,11 +84,13 @@ class Setting:
             number = float(text)
         except ValueError:
             number = math.nan
-        if self.minimum <= number <= self.maximum and number < NUMBER_LIMIT and (number.is_integer() or not whole):
+        has_maximum = self.maximum != NUMBER_LIMIT
+        small_enough = number <= self.maximum if has_maximum else number < NUMBER_LIMIT
+        if self.minimum <= number and small_enough and (number.is_integer() or not whole):
             return int(number) if whole else number
         allowed = f"less than {NUMBER_LIMIT:.0f}" if number >= NUMBER_LIMIT else f"{self.minimum:g} or more"
-        if self.maximum < NUMBER_LIMIT:
-            allowed = f"{self.minimum:g} to {self.maximum:g}"
+        if has_maximum:
+            allowed = f"{self.minimum:g} to {self.maximum:.10g}"
         raise ValueError(f"it must be {'a whole number' if whole else 'a number'}, {allowed}")
 
 

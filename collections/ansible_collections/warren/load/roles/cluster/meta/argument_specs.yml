@@ -372,8 +372,8 @@ argument_specs:
         type: raw
       warren_load_seed:
         description: >-
-          Random seed for the times of the calls, by default new for each run. The results record it. Integer, 0 or
-          more.
+          Random seed for the times of the calls, by default new for each run. The results record it. Integer, 0 to
+          4294967295.
         type: raw
       # Permissions
       warren_load_follow_unlisted:

@@ -10,6 +10,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.phases.calling import CallOptions
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 from .derived import facts
@@ -47,6 +49,15 @@ def test_a_wrong_value_is_one_sentence_that_names_it(name: str, value: Any) -> N
 def test_a_number_that_is_too_large_is_told_so() -> None:
     assert facts({"warren_load_create_rate": "1e9"})["errors"] == [
         "warren_load_create_rate is '1e9': it must be a number, less than 1000000000."
+    ]
+
+
+def test_every_seed_that_a_run_draws_can_repeat_it():
+    drawn = [CallOptions(f"20260101-120000-{number:04x}").drawn_from for number in range(20)]
+    for seed in (0, *drawn, 2**32 - 1):
+        assert SETTINGS["seed"].parse(str(seed)) == seed
+    assert facts({"warren_load_seed": 2**32})["errors"] == [
+        "warren_load_seed is '4294967296': it must be a whole number, 0 to 4294967295."
     ]
 
 
