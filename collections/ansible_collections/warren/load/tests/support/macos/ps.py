@@ -11,6 +11,7 @@ import sys
 import time
 
 PROC = "/run/proc"  # where the stand-in keeps Linux's
+BOOT_TIME = "/run/btime"  # a copy, because setting the clock moves Linux's boot time, but no start time on macOS
 TICKS = os.sysconf("SC_CLK_TCK")
 
 
@@ -54,7 +55,8 @@ def main(arguments: list[str]) -> int:
         raise SystemExit(f"ps: illegal argument: {others[0]}")
     columns = [column for option, value in options if option == "-o" for column in value.split(",")]
     pids = [pid for option, value in options if option == "-p" for pid in value.split(",")]
-    boot = int(read("stat").partition("\nbtime")[2].split()[0])
+    with open(BOOT_TIME, encoding="utf-8") as file:
+        boot = int(file.read())
     if not all(column.endswith("=") for column in columns):
         print(*map(str.upper, columns))
     found = False

@@ -127,6 +127,8 @@ def prepare(folder: Path) -> list[str]:
     for name, target in links.items():
         (folder / "dev" / name).symlink_to(target)
     _install_tools(folder / "bin")
+    boot_time = Path("/proc/stat").read_text(encoding="utf-8").partition("\nbtime")[2].split()[0]
+    (folder / "btime").write_text(boot_time, encoding="utf-8")
     users = Path("/etc/passwd").read_text(encoding="utf-8")
     (folder / "passwd").write_text(f"mac:x:501:20::/run/home:/bin/sh\n{users}", encoding="utf-8")
     # No group tty: sshd would try to give it the terminal, which the user namespace does not allow.
