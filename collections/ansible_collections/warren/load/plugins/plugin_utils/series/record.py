@@ -29,7 +29,7 @@ SCHEMA = 1
 FILE = "series.json"
 LARGE = "large"  # the folder of a comparison that has a series for each size of its large rounds
 SIDES = {"ab": ("base", "new"), "repeat": ("",)}
-SEED_LIMIT = 10**9  # exclusive upper bound of the seeds of a series' runs
+SEED_LIMIT = 2**32  # exclusive upper bound of warren_load_seed
 DEFAULT_RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MAX_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
 # Default limits of a side-by-side comparison. The budget leaves 30 of 300 s for set-up, tracing and the report.

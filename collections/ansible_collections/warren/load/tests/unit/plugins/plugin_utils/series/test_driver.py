@@ -117,11 +117,12 @@ def test_each_run_gets_its_program_and_each_pair_a_seed(tmp_path):
     assert [line.endswith(" left") for line in bench.said] == [True] * 5 + [False]
 
 
-def test_every_seed_is_a_valid_setting(tmp_path):
+@pytest.mark.parametrize("seeds", [[3 * 10**9, 3 * 10**9 + 1, 3 * 10**9 + 2], [2**32 - 1, 0, 1]])
+def test_the_seeds_count_up_from_the_given_one_and_stay_valid_settings(tmp_path, seeds):
     bench = Bench(tmp_path)
-    bench.series.seed = 10**9 - 1
+    bench.series.seed = seeds[0]
     bench.run()
-    assert {SETTINGS["seed"].parse(one["warren_load_seed"]) for one in bench.given} == {10**9 - 1, 0, 1}
+    assert [SETTINGS["seed"].parse(one["warren_load_seed"]) for one in bench.given[::2]] == seeds
 
 
 def test_a_failed_run_is_named_and_repeated(tmp_path):
