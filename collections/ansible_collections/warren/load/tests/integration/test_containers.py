@@ -133,6 +133,8 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
             said,
         )
         assert verdicts(plays, "containers-running", "containers-died") == ["pass", "pass"]
+        told = json.loads((plays.folder / "results/latest/results.json").read_text())["measurements"]["containers"]
+        assert told["never_ended"] == told["left_running"]
         here = dict.fromkeys(("worker-1", "worker-2"), f"{CTR} tasks list --quiet")
         assert [hosts.run(host, tasks) for host, tasks in here.items()] == ["", ""]
 

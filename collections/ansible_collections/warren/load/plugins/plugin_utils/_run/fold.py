@@ -8,6 +8,7 @@ PRIVATE to the collection.
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -28,6 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     fault_proof,
     heartbeat_commits,
     invariants,
+    own_kills,
     process_figures,
     published_targets,
     replies,
@@ -68,6 +70,8 @@ def fold(
     in the order in which they failed.
     """
     observations = observations or Observations()
+    samplers = list(own_kills.without_own_kills(observations.samplers, observations.removed))
+    observations = dataclasses.replace(observations, samplers=samplers)
     results = by_phase(steps, records)
     measurements: Measurements = {
         name: result["measurements"] for name, result in results.items() if "measurements" in result

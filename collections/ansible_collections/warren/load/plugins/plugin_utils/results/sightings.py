@@ -135,10 +135,12 @@ def _orphans(run: Run) -> Sighting | None:
     running = count_at(run.measurements, "containers.left_running")
     if running is None or fates.undecided or not run.undisturbed:
         return None
-    if 0 in (running, count_at(run.measurements, "containers.never_ended")):
+    never_ended = count_at(run.measurements, "containers.never_ended")  # without probes; None after a gap in the events
+    if 0 in (running, never_ended):
         return _share(0, sum(fates), "container", "ran on")
     # A probe service is deleted while its container starts, so if that runs on, it is an early stop.
-    ran_on = running - run.total("containers.probes", "retired.exempt.early-stops.not_stopped")
+    ran_on = running - run.total("containers.probes") if never_ended is None else min(running, never_ended)
+    ran_on -= run.total("retired.exempt.early-stops.not_stopped")
     return _share(min(ran_on, sum(fates)), sum(fates), "container", "ran on") if ran_on > 0 else None
 
 

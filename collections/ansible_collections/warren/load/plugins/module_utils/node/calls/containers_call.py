@@ -9,6 +9,7 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 from __future__ import annotations
 
 import functools
+import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers
@@ -55,6 +56,7 @@ class _Result(t.TypedDict):
     orphans_left: int
     silent: str
     unreadable: Sequence[Mapping[str, object]]
+    _running_at: dict[str, float]  # for each container that Warren left running, the Unix time before its removal
 
 
 def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
@@ -78,6 +80,7 @@ def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
         orphans = {container: state for container, state in present.items() if container not in known}
     spared = set() if params["orphans"] else set(orphans)
     to_remove = {*found, *orphans} - spared
+    running_at = {one: time.time() for one, state in found.items() if state == containerd.RUNNING}
     remaining = spared | (to_remove if check_mode else containerd.remove(address, to_remove))
     states = list(found.values())
     return {
@@ -89,6 +92,7 @@ def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
         "orphans_left": sum(container in remaining for container in orphans),
         "silent": "",
         "unreadable": unreadable.rows(),
+        "_running_at": running_at,
     }
 
 

@@ -209,6 +209,7 @@ def test_a_shim_that_containerd_forgot_is_counted_and_killed(tmp_path, monkeypat
         found = clean({"ids": [name] * ours, "known": [], "orphans": True, "patience": 0}, check_mode=False)
         assert (found["running"], found["orphans"]) == ((1, {}) if ours else (0, {name: "running"}))
         assert (found["left"], found["orphans_left"]) == (0, 0)
+        assert list(found["_running_at"]) == [name] * ours
         assert shim.stdout.read() == b""  # the container's process held it open, too
 
 
