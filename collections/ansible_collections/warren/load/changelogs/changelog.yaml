@@ -288,6 +288,8 @@ releases:
           On other hosts, the plan warns.
         - Records that Warren has marked for shutdown are no longer reported as left
           behind.
+        - Slow Raft commits are no longer blamed for containers that the workers have
+          not started.
         - The CI recipe works in GitLab's world-writable checkouts, a Mac's free memory
           is read correctly, and refusals by sudo-rs get the right advice.
         - The command that repeats a run was usually refused for its seed. ``warren_load_seed``

@@ -460,7 +460,7 @@ _DEATH = {
 }
 _CONTAINERS = Fields(
     {
-        **dict.fromkeys(("exited", "never_ended", "probes"), Leaf("containers")),
+        **dict.fromkeys(("started", "exited", "never_ended", "probes"), Leaf("containers")),
         **{name: Items(Leaf()) for name in ("hosts", "cold", "warm")},
         **{name: Leaf("containers") for name in ("running", "died", "came", "unnoticed")},
         **{name: Leaf("containers") for name in ("left_running", "left_stopped", "left")},

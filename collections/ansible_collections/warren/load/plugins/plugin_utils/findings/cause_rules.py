@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import WORKER_CAUSES, bracketing_rows
@@ -90,7 +90,7 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             max(slow)[1],
             advice="Put the managers' data on a faster disk.",
-            families=_WAIT_FOR_COMMITS,
+            families=_delayed_by_commits(_WAIT_FOR_COMMITS, evidence),
             role=HARDWARE,
         )
 
@@ -130,9 +130,14 @@ def network(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             sentence,
             advice="Put the managers closer together, such as in one region.",
-            families=_WAIT_FOR_COMMITS,
+            families=_delayed_by_commits(_WAIT_FOR_COMMITS, evidence),
             role=HARDWARE,
         )
+
+
+def _delayed_by_commits(families: Iterable[str], evidence: Evidence) -> list[str]:
+    """Return those of the families that slow commits can explain. Starting a placed container takes no commit."""
+    return [family for family in families if family != "containers" or not evidence.stuck_on_workers()]
 
 
 def _commit_time(manager: Measurements) -> str:
@@ -151,6 +156,8 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         served = [family for family in texts_at(site, "families") if family != COST]  # waste_rules.py reads those
         if evidence.get("failed_starts.is_cause"):  # the containers were not slow, so no wait explains them
             served = [family for family in served if family != "containers"]
+        if site["kind"] != "worker" and _ROLES.get(_state(site)) == COMMITS:
+            served = _delayed_by_commits(served, evidence)
         # What delays the timed lists also delays the reads during writes, which may end too soon to be profiled.
         served += ["reads"] * ("calls" in served and "reads" in missed and site["kind"] == "calls")
         weights = {family: _cause_score(site, family, evidence) for family in served}
@@ -168,12 +175,16 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         if site.get("state") == "running" and ("cpu", site["function"], None) in best:
             continue
         severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
-        state = text_at(site, "holder.state") or text_at(site, "state")
+        state = _state(site)
         name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
         finding = Finding(name, severity, _sentence(site), "", sorted(families), _ROLES.get(state, PROFILE))
         yield with_profile_view(finding, site)
     for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed else ():
         yield Finding("capture-failed", "note", error)
+
+
+def _state(site: Measurements) -> str:
+    return text_at(site, "holder.state") or text_at(site, "state")
 
 
 @about("containers")

@@ -96,6 +96,9 @@ def running(evidence: Evidence) -> Iterator[Finding]:
         late = "Workers missed heartbeat deadlines, so the managers may not know which containers are running."
     elif evidence.value("await.nodes_ready") == 0:
         seen = seen or ["No node was ready to run the containers."]
+    elif evidence.stuck_on_workers() and not evidence.get("failed_starts.is_cause"):
+        placed, started = evidence.read("await.scheduling_latency.max"), evidence.read("containers.started")
+        seen.insert(0, f"All were placed within {placed} s, but containerd had started {started} of them by the end.")
     if not at_end and states.keys() == {"pending"} and _may_be_pulling(evidence):
         advice = (
             "The workers may still be pulling the image: -e warren_load_image_pull=before pulls it before the load."

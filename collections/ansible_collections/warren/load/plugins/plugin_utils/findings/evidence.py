@@ -203,6 +203,18 @@ class Evidence:
         peak, mapped = value_at(row, "rss_peak"), value_at(row, "mapped_at_peak")
         return row if "manager-memory" in self.missed and peak and mapped and mapped > peak / 2 else None
 
+    def stuck_on_workers(self) -> bool:
+        """Return whether most of the containers that a wait missed were placed early, but not started by its end."""
+        names = ("expected", "running", "duration", "scheduling_latency.max")
+        expected, running, waited, placed = (self.value(f"await.{name}") for name in names)
+        started = self.value("containers.started")
+        if expected is None or running is None or waited is None or placed is None or started is None:
+            return False
+        could_start = (
+            self.count("await.nodes_ready") > 0 and not self.count("await.unscheduled") and placed < waited / 2
+        )
+        return could_start and 0 < expected - running < 2 * (expected - started)
+
     def timed_methods(self) -> set[str]:
         """Return the RPCs that the latency and throughput steps timed."""
         return {*tree_at(self.measurements, "latency.mix"), *tree_at(self.measurements, "throughput.mix")}

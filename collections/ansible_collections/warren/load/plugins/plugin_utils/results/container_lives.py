@@ -173,6 +173,7 @@ def container_metrics(
         "died": _annotated_count(len(deaths) + len(recorded & unseen), missed),
         "deaths": _deaths(deaths, _replacement_delays(lives, services), ended),
         "exited": len(deaths) + _count_exits(hosts, failing),
+        "started": None if missed or silent or hollow else _count_starts(lives, value_at(measurements, "await.ended")),
         "never_ended": None if missed else sum(life.end is None for life in lives),
         "probes": probes,
         "unnoticed": _count_unnoticed_deaths(lives, deaths, known),
@@ -198,6 +199,10 @@ def container_metrics(
     )
     report["unreadable"] = unreadable + lists + journal
     return report
+
+
+def _count_starts(lives: list[Life], until: float | None) -> int | None:
+    return None if until is None else sum(life.start is None or life.start <= until for life in lives)
 
 
 def _count_exits(hosts: dict[str, Watch], ids: set[str]) -> int:

@@ -112,6 +112,39 @@ def test_a_slow_disk_comes_before_the_code_that_waits_for_it(small):
 
 
 @pytest.mark.parametrize(
+    "slow",
+    [
+        {"disk": {"sync_p50": 40.0}},
+        {"round_trips": {"manager-2": 35.0}},
+        {"sites": [site(kind="scheduler", state="raft", families=["containers"])]},
+    ],
+    ids=["disk", "network", "profile"],
+)
+@pytest.mark.parametrize(
+    ("started", "waited", "blames_commits"),
+    [
+        (0, {}, False),
+        (140, {}, True),
+        (None, {}, True),
+        (0, {"unscheduled": 100}, True),
+        (0, {"scheduling_latency": {"max": 290.0}}, True),
+        (0, {"nodes_ready": 0}, True),
+    ],
+    ids=["not started", "not reported", "not watched", "not placed", "placed late", "workers down"],
+)
+def test_slow_commits_do_not_explain_containers_that_workers_did_not_start(
+    small, slow, started, waited, blames_commits
+):
+    miss(small, "containers-running")
+    pending = {"expected": 150, "running": 0, "states": {"pending": 150}, "settled": False, "duration": 300.0}
+    small["measurements"]["await"] |= pending | {"nodes_ready": 2, "scheduling_latency": {"max": 8.0}} | waited
+    small["measurements"]["containers"] = {"hosts": ["worker-1"], "started": started}
+    (problem,) = report(small, **slow).problems
+    assert ("warren_load_image_pull=before" not in problem.advice) is blames_commits
+    assert ("containerd had started 0 of them" in problem.evidence[0]) is not blames_commits
+
+
+@pytest.mark.parametrize(
     ("manager", "words"),
     [
         ({"disk": {"sync_p50": 40.0}}, "is slow: a sync took 40 ms"),

@@ -75,6 +75,21 @@ def test_an_image_that_ends_at_once_never_ran():
     assert told["deaths"][0]["replaced"] == 0  # a sibling that starts later replaces nothing
 
 
+@pytest.mark.parametrize(
+    ("watch", "others", "started"),
+    [
+        ({}, {}, 1),
+        ({"until": 15.0}, {}, None),
+        ({"silent": [(5.0, 9.0, "it hangs")]}, {}, None),
+        ({}, {"hollow": True}, None),
+    ],
+)
+def test_the_starts_before_the_end_of_the_wait_are_counted_if_all_were_watched(watch, others, started):
+    seen = host("w1", ("a", 11.0, None, None), ("b", 45.0, None, None), **watch)
+    waited = {"await": {"expected": 3, "running": 0, "ended": 40.0}}
+    assert container_metrics([seen], run(*"abc", counts=()), waited, **others)["started"] == started
+
+
 def living(names, start=11.0, end=None):
     return [(name, start, end, None if end is None else 137) for name in names]
 
