@@ -24,7 +24,7 @@ def without_own_kills(samplers: Sequence[Measurements], removals: Sequence[Measu
         if not result.get("containerd"):
             yield result
             continue
-        watch = t.cast("Watch", result["containerd"])
+        watch = t.cast(Watch, result["containerd"])
         lives = []
         for name, start, end, code, out_of_memory in watch["lives"]:
             killed = end is not None and end >= (running_at.get(name) or math.inf)  # both are on the host's clock
