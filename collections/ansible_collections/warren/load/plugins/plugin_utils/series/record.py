@@ -24,12 +24,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     reporting_damaged_results,
     write,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 
 SCHEMA = 1
 FILE = "series.json"
 LARGE = "large"  # the folder of a comparison that has a series for each size of its large rounds
 SIDES = {"ab": ("base", "new"), "repeat": ("",)}
-SEED_LIMIT = 2**32  # exclusive upper bound of warren_load_seed
+SEED_LIMIT = int(SETTINGS["seed"].maximum) + 1  # exclusive upper bound of warren_load_seed
 DEFAULT_RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MAX_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
 # Default limits of a side-by-side comparison. The budget leaves 30 of 300 s for set-up, tracing and the report.
