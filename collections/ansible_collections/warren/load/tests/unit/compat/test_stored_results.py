@@ -75,9 +75,10 @@ def test_runs_of_different_releases_are_compared(stored, release, step):
     base, new = (stored[RELEASES[0]], stored[release])[::step]
     result = act(compare, results_dir=str(base.parent), base=base.name, new=new.name)
     compared = {row["label"]: row for row in result["rows"]}
-    for side, folder in (("base", base), ("new", new)):
+    shown = {}  # if a release renamed an objective, its row has the new side's label
+    for side, folder in (("new", new), ("base", base)):
         objectives = results.load(folder / "results.json")["judgement"]["objectives"]
-        labels = [row["label"] for row in objectives if row["value"] is not None]
+        labels = [shown.setdefault(row["id"], row["label"]) for row in objectives if row["value"] is not None]
         assert len(labels) > 5
         assert [label for label in labels if not compared[label][side][0].isdigit()] == []
 
