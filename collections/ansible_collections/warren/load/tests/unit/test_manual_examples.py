@@ -83,7 +83,7 @@ def test_a_burst_of_bytes_written():
     totals = {"cpu": [0] * 4, "commits": [0, 100, 200, 300], "written": [0, usual, 2 * usual, 2 * usual + (100 << 20)]}
     counters = {name: " ".join(f"{5 + 5 * at}:{one}" for at, one in enumerate(each)) for name, each in totals.items()}
     manager = {"name": "manager-1", "kind": "manager", "restarts": 0, "counters": counters, "disk": {"written": 110}}
-    (found,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": 5}}, {})
+    (found,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": 5}})
     spare = waste.WRITTEN_SLACK >> 20
     excess = found["used"]["value"] - found["allowed"]["value"] + spare
     assert f"the excess of {excess:.0f} MB is more than the spare {spare} MB" in page("runs.md")

@@ -127,6 +127,7 @@ _PROCESS = Fields(
         "goroutines_peak": Leaf("goroutines"),
         "restarts": Leaf("restarts"),
         "hybrid": Leaf(),
+        "clock_correction": Leaf(),
         "ended": Leaf(),
         "disturbed": Leaf("ms/s"),
         "stolen": Leaf("ms/s"),

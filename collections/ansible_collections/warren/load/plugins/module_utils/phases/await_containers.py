@@ -140,6 +140,11 @@ class _Services:
     def any_global(self) -> bool:
         return None in self.sizes.values()
 
+    def leader_ahead(self) -> float:
+        """Return how many seconds the leader's clock is ahead of this host's, by the create that it stamped soonest."""
+        gaps = (stamp / 1e9 - sent for name, stamp in self.stamps.items() if stamp and (sent := self.sent.get(name)))
+        return min(gaps, default=0.0)
+
     def on(self, nodes: list[NodeRecord]) -> tuple[dict[Slot, _Expected], dict[Slot, int]]:
         """Return what each slot needs on these nodes, and when it was asked for, in ns on the leader's clock.
 
@@ -384,7 +389,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             unscheduled=times.unscheduled - len(skipped),
             lost=len(asked_for.sizes.keys() - asked_for.stamps.keys()),
             silent=time.monotonic() - sightings.grew_at,
-            now=time.time(),
+            now=time.time() + asked_for.leader_ahead(),
         )
     found = {
         "expected": expected,

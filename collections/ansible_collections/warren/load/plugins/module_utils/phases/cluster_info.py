@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import time
 import typing as t
@@ -19,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     is_transient,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_claim
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import claims_among, leaders_time
 
 from .observing import Observer, check_positive, count_by_run, foreign_service_names, nanoseconds, ready_workers
@@ -216,12 +218,38 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         await query.pause(PAUSE)
 
 
+async def _leader_ahead(cluster: Cluster, found: ClusterView, query: Query) -> float:
+    """Return how many seconds the leader's clock is ahead of this host's, or 0 if nothing shows a difference.
+
+    The latest heartbeat looks too old if the workers are silent, or if the clocks differ. Only the next one can tell.
+    """
+    age = min((node["heartbeat_age"] for node in found["node_list"] if node["heartbeat_age"] is not None), default=0.0)
+    if found["leader"] and found["workers_ready"] and not -PAUSE <= age <= HEARTBEAT + PAUSE:
+        end = time.monotonic() + HEARTBEAT + PAUSE
+        with contextlib.suppress(WarrenError):
+            while time.monotonic() < end and not query.stopped():
+                await query.pause(PAUSE)
+                if (latest := leaders_time(await Observer(cluster).nodes())) != found["time"]:
+                    return max(-age, round(latest - time.time(), 1))
+    return max(0.0, -age)
+
+
+def _correct_ages(found: ClusterView, leader_ahead: float) -> None:
+    """Correct the ages that read_state() took from the leader's timestamps and this host's clock."""
+    found["_leader_ahead"] = leader_ahead
+    found["ended"] = {name: round(age + leader_ahead, 1) for name, age in found["ended"].items()}
+    for node in found["node_list"]:
+        if node["heartbeat_age"] is not None:
+            node["heartbeat_age"] = round(node["heartbeat_age"] + leader_ahead, 1)
+
+
 async def _wait_until_ready(cluster: Cluster, options: Options, query: Query) -> ClusterView:
     """Poll until the cluster meets ``wait_for``, and return its state. Raise ValueError on timeout."""
     while True:
         found = await read_state(cluster, min(LEADER_QUERY_TIMEOUT, options.timeout), options.tell_containers)
         lacking = _unmet_condition(found, options.wait_for) if options.wait_for is not None else None
         if lacking is None:
+            _correct_ages(found, await _leader_ahead(cluster, found, query))
             return {**found, "retries": dict(query.retries)}
         if query.stopped():
             raise ValueError(f"the cluster is not ready after {options.timeout:g} s: {lacking}")

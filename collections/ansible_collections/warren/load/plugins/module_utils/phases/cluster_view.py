@@ -72,4 +72,5 @@ class ClusterView(t.TypedDict):
     ended: dict[str, float]
     claims: t.NotRequired[list[dict[str, t.Any]]]
     container_ids: t.NotRequired[dict[str, list[str]]]
+    _leader_ahead: t.NotRequired[float]  # of this host's clock, in seconds
     retries: t.NotRequired[dict[str, int]]

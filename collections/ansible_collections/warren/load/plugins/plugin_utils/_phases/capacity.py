@@ -247,7 +247,7 @@ class Capacity(Phase):
             )
 
     def fold(self, run: FoldInput) -> Measurements:
-        return add_sampler_readings(run.measurements, run.seen.resources, run.seen.clocks)
+        return add_sampler_readings(run.measurements, run.seen.resources, run.seen.uncertainties)
 
 
 def _most_containers(options: Options) -> int | None:
@@ -279,7 +279,7 @@ def _fixed_load(options: Options) -> str:
 
 
 def add_sampler_readings(
-    measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
+    measurements: Measurements, resources: Measurements, uncertainties: Mapping[str, float]
 ) -> Measurements:
     """Add other hosts' memory and CPU readings, and real workers' failed heartbeats, to each size of a search.
 
@@ -287,25 +287,24 @@ def add_sampler_readings(
     """
     if "sizes" not in (search := tree_at(measurements, "capacity")):
         return {}
-    waits = manager_waits(resources, clocks).values()
-    hollow = process_waits(rows_at(resources, "others"), clocks).values()
+    waits = manager_waits(resources, uncertainties).values()
+    hollow = process_waits(rows_at(resources, "others"), uncertainties).values()
     sizes = []
     for row in rows_at(search, "sizes"):
         window = require(row, "started"), require(row, "ended")
         seen = {
             "memory": [
-                max(value for _at, value in one) / MEGABYTE
-                for one in _readings_within(resources, "rss", window, clocks)
+                max(value for _at, value in one) / MEGABYTE for one in _readings_within(resources, "rss", window)
             ],
             "cpu": [
                 100 * (one[-1][1] - one[0][1]) / (one[-1][0] - one[0][0])
-                for one in _readings_within(resources, "cpu", window, clocks)
+                for one in _readings_within(resources, "cpu", window)
                 if one[-1][0] > one[0][0]
             ],
             "cpu_wait": [min(100.0, 100 * share) for one in waits if (share := one.mean(window)) is not None],
         }
         added = {name: round(max(values), 2) for name, values in seen.items() if values and row[name] is None}
-        added |= _commits_within(resources, window, clocks)
+        added |= _commits_within(resources, window)
         limit, memory = value_at(search, "memory_limit"), added.get("memory")
         beyond = []
         if limit and memory and memory >= limit:
@@ -314,7 +313,7 @@ def add_sampler_readings(
         starved = max((one.mean(window) or 0.0 for one in hollow), default=0.0)
         failures = [_reattribute_failure(one, starved) for one in t.cast("list[Failure]", row["failures"])]
         if not any(one["cause"] == "heartbeats" and one["of"] == WARREN for one in failures):
-            beyond += _failed_heartbeats(resources, window, clocks)
+            beyond += _failed_heartbeats(resources, window)
         sizes.append(row | added | {"failures": failures + beyond})
     found: Measurements = {"capacity": add_conclusions(search | {"sizes": sizes})}
     if own := tree_at(measurements, "resources"):
@@ -323,15 +322,13 @@ def add_sampler_readings(
     return found
 
 
-def _failed_heartbeats(
-    resources: Measurements, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
-) -> list[Failure]:
+def _failed_heartbeats(resources: Measurements, window: tuple[float, float]) -> list[Failure]:
     """Return a failure if the real workers logged enough errors for heartbeats that they sent in ``window``."""
     # A late heartbeat is logged when its deadline passes, so the first errors belong to the time before the window.
     sent_within = window[0] + min(HEARTBEAT, (window[1] - window[0]) / 2), window[1]
     failed = {}
     for worker in worker_rows(resources):
-        start, end = _on_clock_of(worker, sent_within, clocks)
+        start, end = sent_within
         totals = next(iter(counters.decode(text_at(worker, f"counters.{heartbeat_errors.METRIC}"))), [])
         before, after = (max((total for at, total in totals if at <= moment), default=0) for moment in (start, end))
         if after > before:
@@ -342,23 +339,12 @@ def _failed_heartbeats(
     return [Failure(cause="heartbeats", of=WARREN, evidence=evidence)]
 
 
-def _on_clock_of(
-    process: Measurements, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
-) -> tuple[float, float]:
-    """Convert two times from the generator's clock to that of a process's host."""
-    ahead, within = clocks.get(text_at(process, "host"), (0.0, 0.0))
-    shift = ahead if abs(ahead) > within else 0.0
-    return window[0] + shift, window[1] + shift
-
-
-def _commits_within(
-    resources: Measurements, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
-) -> dict[str, float]:
+def _commits_within(resources: Measurements, window: tuple[float, float]) -> dict[str, float]:
     """Return the number of Raft commits per second in ``window``, and their mean duration in ms, if they were seen."""
     count, spent = (
         sum(
             (one[-1][1] - one[0][1]) / (one[-1][0] - one[0][0])
-            for one in _readings_within(resources, name, window, clocks)
+            for one in _readings_within(resources, name, window)
             if one[-1][0] > one[0][0]
         )
         for name in ("commits", "commit_time")
@@ -378,14 +364,11 @@ def _reattribute_failure(failure: Failure, starved: float) -> Failure:
 
 
 def _readings_within(
-    resources: Measurements, name: str, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
+    resources: Measurements, name: str, window: tuple[float, float]
 ) -> Iterator[list[tuple[float, float]]]:
-    """Yield each manager's (time, value) readings of the counter ``name`` between the two times in ``window``.
-
-    ``window`` is on the generator's clock. ``clocks`` has each host's clock offset and its uncertainty.
-    """
+    """Yield each manager's (time, value) readings of the counter ``name`` between the two times in ``window``."""
+    start, end = window
     for manager in rows_at(resources, "managers"):
-        start, end = _on_clock_of(manager, window, clocks)
         for life in counters.decode(text_at(manager, f"counters.{name}")):
             if points := [point for point in life if start <= point[0] <= end]:
                 yield points

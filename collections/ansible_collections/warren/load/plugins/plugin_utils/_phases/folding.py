@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils.results import fault_figures
+from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     tree_at,
 )
@@ -30,7 +30,7 @@ class Observations:
     # The run's containers as Warren's API reported them.
     containers: Measurements = dataclasses.field(default_factory=dict)
     retired: Measurements = dataclasses.field(default_factory=dict, kw_only=True)  # those that had to stop, by id
-    hosts: Sequence[Measurements] = ()
+    hosts: Sequence[Measurements] = ()  # each with its name and clock_offset
     generator: str = ""
     workers: Sequence[str] = ()  # the hosts that run containers
     has_hollow_workers: bool = False
@@ -48,9 +48,9 @@ class Observations:
     cost: Measurements = dataclasses.field(default_factory=dict, kw_only=True)
 
     @property
-    def clocks(self) -> dict[str, tuple[float, float]]:
-        """Each host's (clock offset, uncertainty) in seconds. A positive offset means ahead of the generator."""
-        return fault_figures.offsets(self.hosts, self.generator)
+    def uncertainties(self) -> dict[str, float]:
+        """By host, the seconds by which the observed times may be off. All of them are on the generator's clock."""
+        return Clocks(self.hosts, self.generator).uncertainties
 
 
 @dataclasses.dataclass(frozen=True)

@@ -21,6 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.command import 
 from ansible_collections.warren.load.plugins.plugin_utils.report.problems import problems, verdict_reason
 from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage, defects, failed_starts
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
+from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     require,
     rows_at,
@@ -121,7 +122,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         "measurements": measurements,
         "audit": options["audit"],
         "cleanup": measurements.get("cleanup", {}),
-        **_timeline(measurements, started),
+        **_timeline(measurements, started, Clocks.of_environment(options["environment"])),
         **({"anatomy": steps} if steps else {}),
         "findings": [],
         "judgement": {**concluded, "reason": reason, "objectives": [*judgements, *listed]},
@@ -167,10 +168,13 @@ def _secrets_in(secrets: Secrets, value: object) -> Secrets:
         return secrets
 
 
-def _timeline(measurements: Measurements, started: datetime.datetime | None) -> dict[str, Timeline]:
+def _timeline(measurements: Measurements, started: datetime.datetime | None, clocks: Clocks) -> dict[str, Timeline]:
     """Return ``{"timeline": ...}`` for the results, or {} if the run neither injected faults nor polled for outages."""
     faults, polls = rows_at(measurements, "faults.faults"), tree_at(measurements, "probe")
     if not (faults or polls):
         return {}
-    zero = started.timestamp() if started else require(polls, "started") if polls else require(faults[0], "start")
+    if started:
+        zero = clocks.from_controller(started.timestamp())
+    else:
+        zero = require(polls, "started") if polls else require(faults[0], "start")
     return {"timeline": timeline(zero, faults, measurements)}

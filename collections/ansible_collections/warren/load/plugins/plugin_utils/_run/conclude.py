@@ -66,7 +66,8 @@ def _profile_arguments(run: Run) -> dict[str, object]:
     removed = 0 if run.settings["keep"] else sum(phase.services_created(own) for phase, own in measured)
     unstarted = [result for one in state.watched.values() for result in one["profilers"] if "pid" not in result]
     return {
-        "results": unstarted + [result for one in state.collected.values() for result in one["profilers"]],
+        "results": unstarted
+        + [run.clocks.convert(result) for one in state.collected.values() for result in one["profilers"]],
         "folder": run.profiles_dir,
         "services": outcome.measurements.get("leaks", {}).get("churned", removed),
         **{name: value for phase, own in measured for name, value in phase.profile_arguments(own).items()},

@@ -117,19 +117,19 @@ def fold(
             *observations.capture_errors,
             *(error for result in observations.samplers for error in texts_at(result, "capture_errors")),
         ],
-        "containers": container_lives.container_metrics(
+        "containers": container_lives.from_converted(
             observations.samplers,
             observations.containers,
             measurements,
             observations.removed,
             observations.has_hollow_workers,
-            observations.hosts,
+            observations.uncertainties,
             observations.generator,
             observations.workers,
             mixed=observations.has_both_kinds,
         ),
         "retired": stops.retired_metrics(
-            observations.retired, observations.samplers, observations.resources, observations.clocks
+            observations.retired, observations.samplers, observations.resources, observations.uncertainties
         ),
         "steps": {key: result["measurements"] for key, result in separate.items() if "measurements" in result}
         | tree_at(measurements, "steps"),
@@ -144,7 +144,7 @@ def fold(
         measurements["defect_signs"] = signs
     # Faults and searches overload the cluster on purpose, and the simulator's cost says nothing about Warren.
     if not (observations.simulated or observations.fault_target or "capacity" in results) and (
-        wasted := waste.find_waste(observations.resources, measurements, observations.clocks, observations.fixed)
+        wasted := waste.find_waste(observations.resources, measurements, observations.fixed)
     ):
         measurements["cost"] = tree_at(measurements, "cost") | {"waste": wasted}
     problems = [text for result in results.values() for text in result.get("problems") or []]
@@ -157,10 +157,9 @@ def fold(
         or next(fault_proof.failures(measurements), {}),
         "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
     }
-    clocks = observations.clocks
-    waits = cpu_waits.manager_waits(observations.resources, clocks)
+    waits = cpu_waits.manager_waits(observations.resources, observations.uncertainties)
     measurements = cpu_waits.with_starved_fractions(measurements, waits, busy=bool(audits["managers"]))
-    measurements = cpu_shortage.mark_cpu_shortages(measurements, observations.resources, clocks)
+    measurements = cpu_shortage.mark_cpu_shortages(measurements, observations.resources, observations.uncertainties)
     return {
         "measurements": measurements,
         "audit": audit | {name: part for name, part in audits.items() if part},
@@ -200,7 +199,7 @@ def _defect_signs(run: FoldInput) -> Measurements:
     # Steps that run side by side, as with every fault, make commits that the other step's record does not count.
     steps = () if any(step.get("beside") for step in run.steps) else run.steps
     in_order = ((step["phase"], run.records.get(step["key"], {})) for step in steps)
-    commits = heartbeat_commits.while_steady(in_order, run.measurements, run.seen.resources, run.seen.clocks)
+    commits = heartbeat_commits.while_steady(in_order, run.measurements, run.seen.resources)
     return ({"heartbeats": commits} if commits else {}) | defects.signs(run.records.values())
 
 
@@ -210,7 +209,7 @@ def _cost(run: FoldInput) -> Measurements:
     # Also count the managers that preflight found, because the inventory may list only one API address.
     expected = max(seen.managers, len(run.records.get("preflight", {}).get("managers") or []))
     per_call = cost.cost_per_call(
-        calls, rows_at(seen.resources, "managers"), expected, seen.clocks | {seen.generator: (0.0, 0.0)}
+        calls, rows_at(seen.resources, "managers"), expected, seen.uncertainties | {seen.generator: 0.0}
     )
     totals = waste.costs(seen.resources)
     return (per_call or _NO_TIMED_CALLS) | totals if totals else per_call

@@ -48,6 +48,11 @@ class Outcome:
         return [result for one in collected for result in one["samplers"]]
 
     @cached
+    def _samples(self) -> list[Result]:
+        """The results of the stopped samplers, on the generator's clock."""
+        return list(map(self._run.clocks.convert, self.stopped_samplers))
+
+    @cached
     def removals(self) -> list[Result]:
         collected = filter(None, map(self._state.collected.get, self.reporting_hosts))
         return [result for one in collected for result in one["removals"]]
@@ -102,8 +107,11 @@ class Outcome:
     @cached
     def resources(self) -> Result:
         results = [result for result in self.started_samplers if "pid" not in result]
-        results += [{**result, "started": True} for result in self.stopped_samplers]
-        return process_figures.merge_sampler_results(results, len(self._run.settings["managers"]), self.span)
+        results += [{**result, "started": True} for result in self._samples]
+        uncertainty = max(self._run.clocks.uncertainties.values(), default=0.0)
+        return process_figures.merge_sampler_results(
+            results, len(self._run.settings["managers"]), self.span, uncertainty=uncertainty
+        )
 
     def _required_workers(self) -> list[str]:
         """Return the workers that were ready at the start, except hollow fleets and excused unreachable hosts."""
@@ -125,11 +133,11 @@ class Outcome:
             resources=self.resources,
             hollow=self.hollow_stats,
             profiles=state.profiles,
-            samplers=self.stopped_samplers,
-            removed=self.removals,
+            samplers=self._samples,
+            removed=list(map(run.clocks.convert, self.removals)),
             containers=state.cleanup.get("containers") or state.release.get("containers", {}),
             retired=retired_containers(run),
-            hosts=run.tested["hosts"],
+            hosts=run.timed_hosts,
             generator=run.settings["generator"],
             workers=run.settings["container_hosts"],
             has_hollow_workers="hollow" in run.marks,

@@ -72,7 +72,14 @@ def tell_supervisor(run_id: str) -> None:
             raise StageError(f"{path} cannot be written ({error.strerror}): free up space for the results.") from None
 
 
-def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str, object], variables: Variables) -> None:
+def store(
+    plan: Plan,
+    data: PlanData,
+    identity: Identity,
+    recorded: Mapping[str, object],
+    variables: Variables,
+    controller_ahead: float = 0.0,
+) -> None:
     """Save the plan in begun.json, so that a report can still be made if the run is killed. Raises ResultsError.
 
     ``recorded`` holds the run's settings and file checksums, under the keys ``settings`` and ``digests``.
@@ -80,7 +87,7 @@ def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str,
     options = plan.schedule.run
     run = {
         "id": identity["run_id"],
-        "started": time.time(),
+        "started": time.time() - controller_ahead,  # the end of a killed run is known only by the generator's clock
         "cluster": options["name"],
         "scenario": identity["scenario"],
         "scale": identity["scale"],

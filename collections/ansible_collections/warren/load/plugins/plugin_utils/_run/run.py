@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.host_report impor
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions, Step
+from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import tested_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
@@ -452,6 +453,19 @@ class Run:
     def tested(self) -> Result:
         """The information that the hosts under test reported about themselves and their Warren binaries."""
         return dict(tested_hosts({host: self.state.inspected.get(host, {}) for host in self.hosts_to_inspect}))
+
+    @property
+    def timed_hosts(self) -> list[Result]:
+        """The hosts whose clock was measured: when they were inspected, or else when their sampler started."""
+        watched = self.state.watched.items()
+        late = [
+            {"name": name, "clock_offset": host["clock_offset"]} for name, host in watched if "clock_offset" in host
+        ]
+        return [*self.tested["hosts"], *late]
+
+    @cached
+    def clocks(self) -> Clocks:
+        return Clocks(self.timed_hosts, self.settings["generator"])
 
     # Folders
 

@@ -69,6 +69,7 @@ class MonitoringResults(t.TypedDict):
     """
 
     by: str  # the host whose task started the pulls, samplers and profilers
+    clock_offset: t.NotRequired[Result]  # only if the host was not inspected
     pulls: list[Result]
     samplers: list[Result]
     profilers: list[Result]

@@ -255,7 +255,8 @@ def find_lost_step(run: Run, _host: Host) -> None:
 
 def _write_journal_event(run: Run, host: Host, step: Step, **event: object) -> None:
     """Write a journal event for a step that runs a task file. Modules write their own events."""
-    line = json.dumps({"t": round(time.time(), 6), "phase": step["phase"], "step": step["key"], **event})
+    now = run.clocks.from_controller(time.time())
+    line = json.dumps({"t": round(now, 6), "phase": step["phase"], "step": step["key"], **event})
     host.append(f"{run.work_dir}/journal.jsonl", f"{line}\n")
 
 

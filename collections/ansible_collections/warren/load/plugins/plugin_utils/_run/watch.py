@@ -12,6 +12,7 @@ import posixpath
 from collections.abc import Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process, Profiler, Sampler
 
 from . import captures
@@ -103,6 +104,10 @@ def watch(run: Run, host: Host, name: str) -> None:
         samplers=[next(replies) | {"item": one} for one in samplers],
         profilers=[next(replies) | {"item": one} for one in profilers],
     )
+    report = run.state.inspected.get(name) if name in run.hosts_to_inspect else None
+    folders = [reply["item"]["dir"] for reply in found["samplers"] if "pid" in reply]
+    if folders and (report is None or "msg" in report):  # no inspection measured this clock
+        found["clock_offset"] = tree_at(host.call("host_info", {"name": name, "path": folders[0]}), "host.clock_offset")
     run.state.watched[name] = found
     run.state.collected.pop(name, None)
 
@@ -166,8 +171,8 @@ def collect(run: Run, host: Host, name: str) -> None:
     stop_sampler = {
         "state": "stopped",
         "label": name,
-        "steady_from": steady_load_start(run),
-        "steady_to": run.state.cleanup.get("measurements", {}).get("first_delete"),
+        "steady_from": run.clocks.to_host(name, steady_load_start(run)),
+        "steady_to": run.clocks.to_host(name, run.state.cleanup.get("measurements", {}).get("first_delete")),
         "shortest": run.variables.get("load_shortest_trend"),
         **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if planned else {}),
     }

@@ -339,7 +339,10 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             f"{many(sum(each['status'] == 'down' for each in late), 'node')} as down.",
             _heartbeat_remedy(picture),
         )
-    ahead = [each["name"] for each in cluster["node_list"] if (each["heartbeat_age"] or 0) < -MAX_CLOCK_SKEW]
+    limit = cluster.get("_leader_ahead", 0.0) - MAX_CLOCK_SKEW
+    ahead = [
+        node["name"] for node in cluster["node_list"] if (age := node["heartbeat_age"]) is not None and age < limit
+    ]
     if ahead:
         yield Finding(
             "clock",

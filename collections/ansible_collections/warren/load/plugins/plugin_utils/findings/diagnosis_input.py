@@ -75,6 +75,7 @@ class ClusterInfo(t.TypedDict, total=False):
     managers: list[Manager]
     voters: list[object]
     node_list: list[Node]
+    _leader_ahead: float  # the seconds that were added to the ages, because the leader's clock is ahead
     workers_ready: list[str]
     services: int
     orphans: int

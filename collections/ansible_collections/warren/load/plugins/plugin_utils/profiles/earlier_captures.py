@@ -36,10 +36,15 @@ class Earlier(t.NamedTuple):
     rows: list[Row]
 
 
+def _host_time(row: Row) -> float:
+    """Return when a capture began by its host's clock, the only one that two captures are sure to share."""
+    return row["began"] + row.get("clock_correction", 0.0)
+
+
 def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
     """Find the most recent earlier capture that has a post-GC heap profile of one of the processes in ``rows``."""
     pids = {(row["process"], row["host"]): row["pid"] for row in rows if row.get("pid")}
-    began = min((row["began"] for row in rows), default=0.0)
+    began = {row["host"]: _host_time(row) for row in sorted(rows, key=_host_time, reverse=True)}  # the first of each
     found: list[tuple[float, Earlier]] = []
     for folder in sorted(folders, key=lambda each: each.stat().st_mtime if each.is_dir() else 0.0, reverse=True)[
         :MAX_FOLDERS_SEARCHED
@@ -50,15 +55,15 @@ def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | 
                 row
                 for row in captures
                 if row["moment"] in COMPARABLE
-                and row["began"] < began
                 and row.get("pid")
                 and pids.get((row["process"], row["host"])) == row["pid"]
+                and _host_time(row) < began[row["host"]]
                 and FILE.fullmatch(row["file"])
             ]
         except (OSError, ValueError, KeyError, TypeError):
             continue
         if any(row["profile"] == "heap" for row in same):
-            found.append((max(row["began"] for row in same), Earlier(folder, same)))
+            found.append((max(_host_time(row) - began[row["host"]] for row in same), Earlier(folder, same)))
     return max(found, key=lambda each: each[0])[1] if found else None
 
 
@@ -71,7 +76,8 @@ def comparison_message(rows: list[Row], earlier: Earlier) -> str:
     old = [row for row in earlier.rows if row["profile"] == "heap"]
     if not now:
         return ""
-    minutes = (min(row["began"] for row in now) - max(row["began"] for row in old)) / 60
+    gaps = (_host_time(new) - _host_time(row) for new in rows for row in old if new["host"] == row["host"])
+    minutes = min(gaps, default=0.0) / 60
     ago = f"{number(round(minutes))} min" if minutes >= 1 else f"{number(round(60 * minutes))} s"
     then, here = (_describe_load(of) for of in (old, now))
     loads = f" ({then} then, {here} now)" if then and here else ""

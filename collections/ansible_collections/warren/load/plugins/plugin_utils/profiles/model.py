@@ -34,6 +34,7 @@ class Capture(t.TypedDict, total=False):
     profile: str  # heap, allocs, goroutine, cpu, mutex or block
     file: str
     began: float  # Unix time
+    clock_correction: float  # the seconds that a run subtracted from the host's time, to get the generator's
     at: float | None  # seconds since the run's first create call
     seconds: float
     bytes: int

@@ -88,6 +88,7 @@ def index(rows: list[Row], notes: list[str], found: Found, first_create: float |
     captures = [
         {
             **{name: row.get(name) for name in TOLD},
+            **({"clock_correction": row["clock_correction"]} if "clock_correction" in row else {}),
             "at": None if first_create is None else round(row["began"] - first_create, 1),
         }
         for row in rows

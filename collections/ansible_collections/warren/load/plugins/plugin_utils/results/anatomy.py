@@ -16,9 +16,8 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
 
-from .fault_figures import offsets
+from .clocks import Clocks
 from .measurement import (
-    rows_at,
     texts_at,
     tree_at,
     value_at,
@@ -102,8 +101,7 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
 
 def _clock_uncertainty(environment: Row) -> float:
     """Return the largest uncertainty, in seconds, of any host's clock offset from the generator."""
-    known = offsets(rows_at(environment, "hosts"), str(environment.get("generator")))
-    return max((within for _ahead, within in known.values()), default=0.0)
+    return max(Clocks.of_environment(environment).uncertainties.values(), default=0.0)
 
 
 def _split_bounds(total: Span, max_durations: t.Mapping[str, float]) -> dict[str, Span]:

@@ -24,8 +24,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import HEAR
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import number, some
 
+from .clocks import Clocks
 from .container_records import RunContainers, Service, Watch
-from .fault_figures import offsets
 from .measurement import (
     count_at,
     require,
@@ -101,6 +101,26 @@ def container_metrics(
         workers: The hosts that should have been monitored.
         mixed: Whether there are real workers besides the hollow ones.
     """
+    measured = Clocks(clocks, generator)
+    converted = map(measured.convert, seen)
+    return from_converted(
+        converted, run, measurements, removed, hollow, measured.uncertainties, generator, workers, mixed=mixed
+    )
+
+
+def from_converted(
+    seen: t.Iterable[Told],
+    run: Told,
+    measurements: Told,
+    removed: t.Iterable[Told],
+    hollow: bool,
+    uncertainties: t.Mapping[str, float],
+    generator: str,
+    workers: t.Iterable[str],
+    *,
+    mixed: bool,
+) -> Measurements:
+    """Do the work of container_metrics(), for samples that are on the generator's clock."""
     hosts = {_host(result): t.cast("Watch", result["containerd"]) for result in seen if result.get("containerd")}
     if not run or (hollow and not mixed and not hosts):
         return {}
@@ -126,11 +146,8 @@ def container_metrics(
             if value is not None
         }
         return counts | ({"unreadable": journal} if journal else {})
-    ahead = offsets(clocks, generator)
-    # Do not correct a clock offset smaller than its uncertainty: the host may share the generator's clock.
-    shift = dict.fromkeys(hosts, 0.0) | {host: by for host, (by, within) in ahead.items() if abs(by) > within}
     lives = [
-        Life(one, host, service_of[one], _shifted(start, shift[host]), _shifted(end, shift[host]), code, out_of_memory)
+        Life(one, host, service_of[one], start, end, code, out_of_memory)
         for host, watch in hosts.items()
         for one, start, end, code, out_of_memory in watch["lives"]
         if one in service_of
@@ -146,9 +163,7 @@ def container_metrics(
     ]
     workers = {*workers, *hosts}
     first = min((duty.since for duty in duties.values()), default=math.inf)
-    partial = {
-        host for host in workers if host not in hosts or not _watched_throughout(hosts[host], first + shift[host])
-    }
+    partial = {host for host in workers if host not in hosts or not _watched_throughout(hosts[host], first)}
     unwatched = [f"{some(sorted(partial), 1)} not watched throughout"] if partial else []
     unreadable = [{**row, "host": host} for host, watch in hosts.items() for row in watch.get("unreadable") or []]
     garbled = {text_at(row, "host") for row in unreadable}
@@ -161,7 +176,7 @@ def container_metrics(
     unseen = service_of.keys() - certain if partial else set()
     filled = [life for life in lives if life.id in certain]
     filled += [Life(one, "", service_of[one], None, ended.get(one), None, False) for one in unseen]
-    slack = 2 * max((within for _by, within in ahead.values()), default=0.0)
+    slack = 2 * max(uncertainties.values(), default=0.0)
     running = None if hollow else _min_running(filled, duties, known, measurements, slack)
     removed = list(removed)
     cleaned = [result for result in removed if not result.get("skipped")]
@@ -183,7 +198,7 @@ def container_metrics(
         "warm": sorted(host for host, at_hand in used.items() if at_hand),
         "create_to_process": _with_clock_uncertainty(
             summary(_start_delays(lives, services, measurements), "s"),
-            max((ahead[host][1] for host in used if host in ahead), default=None),
+            max((uncertainties[host] for host in used if host in uncertainties), default=None),
         ),
     }
     complete = all("left" in result for result in cleaned)
@@ -214,7 +229,7 @@ def _unreadable_on(hosts: set[str]) -> list[str]:
 
 
 def _watched_throughout(watch: Watch, first: float) -> bool:
-    """Return whether a host was monitored from time ``first`` (on the host's own clock) until the end of the run."""
+    """Return whether a host was monitored from time ``first`` until the end of the run."""
     return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
 
 
@@ -229,10 +244,6 @@ def _annotated_count(
     if value is None or not coverage:
         return value
     return {"value": value, "unit": unit, "low": None, "high": None, "n": 1, "coverage": coverage, "complete": not gaps}
-
-
-def _shifted(when: float | None, by: float) -> float | None:
-    return None if when is None else when - by
 
 
 def _with_clock_uncertainty(distribution: dict[str, Number], within: float | None) -> dict[str, Number]:

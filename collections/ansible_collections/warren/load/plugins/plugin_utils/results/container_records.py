@@ -43,7 +43,7 @@ class RunContainers(t.TypedDict):
 
 
 class Watch(t.TypedDict):
-    """What a sampler observed of containerd on its host. Times are on that host's clock."""
+    """What a sampler observed of containerd on its host."""
 
     since: float | None
     until: float | None  # when monitoring stopped; None if it lasted until the end of the run

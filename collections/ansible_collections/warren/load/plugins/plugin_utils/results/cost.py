@@ -25,7 +25,6 @@ from .measurement import (
 from .model import Measurements
 
 Span = tuple[float, float]
-Offsets = Mapping[str, tuple[float, float]]
 
 # Maps each metric to (sampler counter, counter name for messages, unit, factor that converts the counter to the unit).
 FIGURES = {
@@ -42,13 +41,13 @@ class CostUnavailableError(Exception):
 
 
 def cost_per_call(
-    steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, offsets: Offsets
+    steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, uncertainties: Mapping[str, float]
 ) -> Measurements:
     """Return the managers' CPU time and allocated bytes per call over all steps, or {} if no step recorded its replies.
 
     ``managers`` has one row of sampler data per manager, and ``expected`` is the number of managers in the cluster.
-    ``offsets`` has each host's clock offset. A metric that cannot be computed has the value None, and the reason is
-    stored under the key ``unknown``. ``manager_cpu`` is the same CPU time in percent of a core.
+    ``uncertainties`` are those of the hosts' clocks. A metric that cannot be computed has the value None, and the
+    reason is stored under the key ``unknown``. ``manager_cpu`` is the same CPU time in percent of a core.
     """
     # No replies are recorded if no calls were made, the step was killed, or an older release wrote the results.
     if not any("answers" in step for step in steps):
@@ -62,7 +61,7 @@ def cost_per_call(
                 raise CostUnavailableError(
                     f"{len(managers)} of {expected} managers were sampled" if managers else "nothing was sampled"
                 )
-            value, calls = _per_call(_answers(recorded), managers, counter, words, offsets)
+            value, calls = _per_call(_answers(recorded), managers, counter, words, uncertainties)
             found[name] = number(factor * value, unit, round(calls))
         except CostUnavailableError as error:
             found[name], unknown[name] = number(None, unit, 0), str(error)
@@ -82,7 +81,11 @@ def _answers(recorded: Sequence[object]) -> list[Answers]:
 
 
 def _per_call(
-    steps: Sequence[Answers], managers: Sequence[Measurements], counter: str, counter_label: str, offsets: Offsets
+    steps: Sequence[Answers],
+    managers: Sequence[Measurements],
+    counter: str,
+    counter_label: str,
+    uncertainties: Mapping[str, float],
 ) -> tuple[float, float]:
     """Return (increase of a counter per call, number of calls that this is based on).
 
@@ -93,7 +96,7 @@ def _per_call(
     weights = [sum(step.between(*window) for step in steps) for window in windows]
     total, counted = 0.0, []
     for manager in managers:
-        lives, margin = _readings(manager, counter, counter_label, offsets)
+        lives, margin = _readings(manager, counter, counter_label, uncertainties)
         calls = 0.0
         for (start, end), weight in zip(windows, weights, strict=True):
             (first, before), (last, after) = _first_and_last_reading(
@@ -122,11 +125,11 @@ def _windows(steps: Sequence[Answers]) -> list[Span]:
 
 
 def _readings(
-    manager: Measurements, counter: str, counter_label: str, offsets: Offsets
+    manager: Measurements, counter: str, counter_label: str, uncertainties: Mapping[str, float]
 ) -> tuple[list[list[Span]], float]:
     """Return (a counter's readings, uncertainty of their timestamps in seconds).
 
-    Timestamps are converted to the generator's clock. The readings are split into a new list at each process restart.
+    The readings are split into a new list at each process restart.
     """
     try:
         lives = counters.decode(text_at(manager, f"counters.{counter}"))
@@ -134,12 +137,9 @@ def _readings(
         lives = []
     if not lives:
         raise CostUnavailableError(f"the {counter_label} of {manager['name']} could not be read")
-    if manager["host"] not in offsets:
+    if manager["host"] not in uncertainties:
         raise CostUnavailableError(f"the clock of {manager['host']} was not compared with the generator's")
-    ahead, within = offsets[text_at(manager, "host")]
-    # Do not correct a clock offset smaller than its uncertainty: the host may share the generator's clock.
-    shift = ahead if abs(ahead) > within else 0.0
-    return [[(when - shift, value) for when, value in life] for life in lives], within
+    return lives, uncertainties[text_at(manager, "host")]
 
 
 def _first_and_last_reading(

@@ -26,13 +26,13 @@ from .model import Measurements
 
 
 def mark_cpu_shortages(
-    measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
+    measurements: Measurements, resources: Measurements, uncertainties: Mapping[str, float]
 ) -> Measurements:
     """Return a copy of the measurements in which phases and steps that lacked CPU have the key ``cpu_shortage``.
 
-    ``clocks`` has each host's clock offset from the generator, and its uncertainty.
+    ``uncertainties`` are those of the hosts' clocks.
     """
-    waits = cpu_waits.process_waits([*rows_at(resources, "managers"), *rows_at(resources, "others")], clocks)
+    waits = cpu_waits.process_waits([*rows_at(resources, "managers"), *rows_at(resources, "others")], uncertainties)
 
     def mark(phase: object, measured_by: object) -> object:
         shortage = _shortage(tree_at(measured_by), waits)

@@ -61,19 +61,16 @@ class _Context(t.TypedDict, total=False):
 
 
 class Waits:
-    """A time series of how long one process waited for a CPU, converted to the generator's clock.
+    """A time series of how long one process waited for a CPU.
 
-    ``ahead`` is the clock offset of the process's host from the generator, and ``within`` is the uncertainty of that
-    offset. Both are in seconds.
+    ``within`` is the uncertainty of its host's clock, in seconds.
     """
 
-    def __init__(self, series: str, ahead: float = 0.0, within: float = 0.0) -> None:
+    def __init__(self, series: str, within: float = 0.0) -> None:
         points = [point.split(":") for point in series.split() if not point.startswith("@")]
-        # Do not correct a clock offset smaller than its uncertainty: the host may share the generator's clock.
-        shift = ahead if abs(ahead) > within else 0.0
-        self._times = [float(when) - shift for when, _total in points]
+        self._times = [float(when) for when, _total in points]
         self._totals = [float(total) / 1e3 for _when, total in points]
-        self._asleep = [float(word[1:]) - shift for word in series.split() if word.startswith("@")]
+        self._asleep = [float(word[1:]) for word in series.split() if word.startswith("@")]
         self._slack = SLACK + within
 
     def _was_idle(self, span: SlowSpan) -> bool:
@@ -130,15 +127,15 @@ class Waits:
         return float(statistics.median_low(shares))
 
 
-def manager_waits(resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
-    """Return each sampled manager's CPU waits, by name. ``clocks`` has each host's clock offset and uncertainty."""
-    return process_waits(rows_at(resources, "managers"), clocks)
+def manager_waits(resources: Measurements, uncertainties: Mapping[str, float]) -> dict[str, Waits]:
+    """Return each sampled manager's CPU waits, by name. ``uncertainties`` are those of the hosts' clocks."""
+    return process_waits(rows_at(resources, "managers"), uncertainties)
 
 
-def process_waits(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
+def process_waits(rows: Sequence[Measurements], uncertainties: Mapping[str, float]) -> dict[str, Waits]:
     """Return each process's CPU waits, by name. Processes without a ``cpu_wait`` series are skipped."""
     return {
-        text_at(row, "name"): Waits(text_at(row, "cpu_wait"), *clocks.get(text_at(row, "host"), (0.0, 0.0)))
+        text_at(row, "name"): Waits(text_at(row, "cpu_wait"), uncertainties.get(text_at(row, "host"), 0.0))
         for row in rows
         if row.get("cpu_wait")
     }

@@ -17,10 +17,9 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import first_new_leader
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
+from .clocks import Clocks
 from .fault_records import Fault, Outage, OutagePolls, Recovery
 from .measurement import (
-    Value,
-    read,
     require,
     rows_at,
     text_at,
@@ -41,14 +40,12 @@ MAX_OUTAGE_DELAY = 2.0  # an outage is attributed to the loss of a manager only 
 
 def offsets(hosts: Iterable[Row], generator: str) -> dict[str, tuple[float, float]]:
     """Return (clock offset from the generator, uncertainty) in seconds for each host, by host name."""
-    known = {str(host.get("name")): offset for host in hosts if (offset := read(host, "clock_offset"))}
-    base = known.get(generator, Value(0.0))
-    return {
-        name: (offset.value - base.value, _half_width(offset) + _half_width(base)) for name, offset in known.items()
-    }
+    return dict(Clocks(hosts, generator).offsets)
 
 
-def to_generator_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]) -> list[Fault]:
+def to_generator_clock(
+    faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]], controller: tuple[float, float] = (0.0, 0.0)
+) -> list[Fault]:
     """Convert the times in the ``fault`` task's results to the generator's clock, and sort the faults by start time."""
     rows: list[Fault] = []
     for fault in faults:
@@ -56,8 +53,8 @@ def to_generator_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, f
         if began is None:
             continue
         host = text_at(fault, "host")
-        # Hosts on the generator's machine share its clock.
-        shift, within = (0.0, 0.0) if fault.get("own_clock") is False else ahead.get(host, (0.0, None))
+        # Hosts on the controller's machine share its clock.
+        shift, within = controller if fault.get("own_clock") is False else ahead.get(host, (0.0, None))
         over = None if fault.get("kind") in FATAL else value_at(fault, "ended")  # a kill is never undone
         described = {key: fault.get(key) for key in ("kind", "target", "host", "undone_by", "outcome")}
         if "evidence" in fault:
@@ -184,7 +181,8 @@ def fault_metrics(
     The key ``faults`` is always present. ``failover`` is added if a fault targeted a manager that was being polled.
     ``loss`` is added if ``recovery`` is given.
     """
-    rows = to_generator_clock(faults, offsets(hosts, generator))
+    clocks = Clocks(hosts, generator)
+    rows = to_generator_clock(faults, clocks.offsets, clocks.controller if clocks.controller.correction else (0.0, 0.0))
     found: Measurements = {"faults": {"count": len(rows), "faults": rows}}
     polled = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
     if hit := next((row for row in rows if row["target"] in polled), None):
@@ -306,10 +304,6 @@ def _duration_with_bounds(seconds: float | None, finest: float, uncertainty: flo
         return number(None, "s", 0)
     within = uncertainty or 0.0
     return number(seconds, "s", 1, max(0.0, seconds - finest - within), seconds + within)
-
-
-def _half_width(offset: Value) -> float:
-    return 0.0 if offset.low is None or offset.high is None else (offset.high - offset.low) / 2
 
 
 # Deprecated aliases

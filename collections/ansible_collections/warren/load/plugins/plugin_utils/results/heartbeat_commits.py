@@ -17,7 +17,7 @@ from .measurement import count_at, counts_at, lookup, rows_at, text_at, tree_at,
 from .process_figures import worker_rows
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Sequence
 
     from .model import Measurements, Record
 
@@ -30,7 +30,6 @@ def while_steady(
     steps: Iterable[tuple[str, Record]],
     measurements: Measurements,
     resources: Measurements,
-    clocks: Mapping[str, tuple[float, float]],
 ) -> Measurements:
     """Return the counts for the first step that held the load steady for a heartbeat or more, or {}.
 
@@ -45,7 +44,7 @@ def while_steady(
             awaited = tree_at(record, "measurements") if phase == "await" else {}
         elif lookup(record, "measurements.churn"):
             continue  # its purges make commits, and keep hollow workers from reporting
-        elif awaited.get("settled") and (counted := _leader_commits(record, resources, clocks)):
+        elif awaited.get("settled") and (counted := _leader_commits(record, resources)):
             commits, seconds = counted
             periods = seconds * (value_at(measurements, "hollow.clock_factor") or 1.0) / HEARTBEAT
             containers, nodes = (count_at(awaited, name) or 0 for name in ("running", "nodes_ready"))
@@ -71,9 +70,7 @@ def commits_at(series: Sequence[tuple[float, float]], scraped: float) -> float:
     return series[max(0, bisect.bisect(series, (scraped + SCRAPE_JITTER, 0.0)) - 1)][1]
 
 
-def _leader_commits(
-    record: Record, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
-) -> tuple[int, float] | None:
+def _leader_commits(record: Record, resources: Measurements) -> tuple[int, float] | None:
     """Return the commits and the seconds between the first and the last scrape of the leader during a step."""
     began, ended = (value_at(record, f"measurements.{name}") or 0.0 for name in ("started", "ended"))
     for row in rows_at(resources, "managers"):
@@ -81,8 +78,7 @@ def _leader_commits(
         commits, scrapes = (counters.decode(text_at(row, f"counters.{name}")) for name in ("commits", "allocated"))
         if len(commits) != 1 or len(commits[0]) < 2 or lookup(row, "metrics.warren_raft_is_leader.end") == 0:
             continue
-        ahead = clocks.get(text_at(row, "host"), (0.0, 0.0))[0]
-        times = [at for series in (*commits, *scrapes) for at, _value in series if began <= at - ahead <= ended]
+        times = [at for series in (*commits, *scrapes) for at, _value in series if began <= at <= ended]
         if times:
             first, last = (commits_at(commits[0], at) for at in (min(times), max(times)))
             return int(last - first), max(times) - min(times)

@@ -27,6 +27,6 @@ def without_own_kills(samplers: Sequence[Measurements], removals: Sequence[Measu
         watch = t.cast(Watch, result["containerd"])
         lives = []
         for name, start, end, code, out_of_memory in watch["lives"]:
-            killed = end is not None and end >= (running_at.get(name) or math.inf)  # both are on the host's clock
+            killed = end is not None and end >= (running_at.get(name) or math.inf)
             lives.append((name, start, None if killed else end, None if killed else code, out_of_memory))
         yield {**result, "containerd": {**watch, "lives": lives}}

@@ -25,7 +25,7 @@ from .measurement import (
 )
 from .model import Measurements
 
-SLACK = 3.0  # seconds at the load's start and end that may go unsampled, due to sample timing or clock skew
+SLACK = 3.0  # seconds at the load's start and end that may go unsampled, due to sample timing
 
 
 DISTURBED_LIMIT = 1e3 * starvation.NOISE  # in ms per second
@@ -34,11 +34,16 @@ Row = Measurements
 
 
 def merge_sampler_results(
-    results: t.Iterable[t.Mapping[str, object]], managers: int = 0, load: t.Sequence[float | None] = (None, None)
+    results: t.Iterable[t.Mapping[str, object]],
+    managers: int = 0,
+    load: t.Sequence[float | None] = (None, None),
+    *,
+    uncertainty: float = 0.0,
 ) -> Measurements:
     """Merge the ``sampler`` module's results from all hosts. Return {} if no sampler was started.
 
-    ``load`` is the (start, end) of the load in Unix seconds; either may be None.
+    ``load`` is the (start, end) of the load in Unix seconds; either may be None. The results must be on the same
+    clock, to within ``uncertainty`` seconds.
     Each maximum and count is annotated with its coverage: the processes and the part of the load that were sampled.
     The result has the key ``interrupted`` if a sampler started but its samples were lost.
     """
@@ -71,7 +76,7 @@ def merge_sampler_results(
     if not_found := [row for result in asked for row in rows_at(result, "not_found")]:
         resources["not_found"] = not_found
     own = found["managers"] + found["workers"]
-    share = _sampled_fraction(found["sampler"], load)
+    share = _sampled_fraction(found["sampler"], load, SLACK + uncertainty)
     expected = {
         kind: max(least, len(found[f"{kind}s"]), sum(row["kind"] == kind for row in wanted))
         for kind, least in (("manager", managers), ("worker", 0))
@@ -96,7 +101,7 @@ def merge_sampler_results(
             unavailable.append(_unbounded(name, rates))
     resources["unavailable"] = list(dict.fromkeys(unavailable))
     _mark_gaps(resources, lost)
-    # A late start does not count as an interruption: it means that the run was resumed or the host's clock is ahead.
+    # A late start does not count as an interruption: it means that the run was resumed.
     died = share is not None and share < 1 and any(row.get("missed") for row in found["sampler"])
     if interrupted or died or any(gap["source"] != LOG_SOURCE for gap in unreadable):
         resources["interrupted"] = True
@@ -187,7 +192,7 @@ def _coverage(sampled_count: int, expected: int, what: str, share: float | None)
     return {"coverage": text, "complete": sampled_count >= expected and (share is None or share >= 1)}
 
 
-def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None]) -> float | None:
+def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None], slack: float) -> float | None:
     """Return the fraction of the load's duration during which all samplers ran, or None if that is unknown."""
     begin, end = load
     spans = [(require(row, "began"), require(row, "ended")) for row in samplers if row.get("began") is not None]
@@ -197,7 +202,7 @@ def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None]) -> fl
     collected = [require(row, "ended") + require(row, "missed") for row in samplers if row.get("missed")]
     until = end if end is not None else max([begin, *collected])
     first, last = max(span[0] for span in spans), min(span[1] for span in spans)
-    if first <= begin + SLACK and last >= until - SLACK:
+    if first <= begin + slack and last >= until - slack:
         return 1.0
     return min(0.99, max(0.0, min(last, until) - max(first, begin)) / max(until - begin, SLACK))
 

@@ -25,25 +25,25 @@ def retired_metrics(
     retired: Measurements,
     samplers: Sequence[Measurements],
     resources: Measurements,
-    clocks: Mapping[str, tuple[float, float]],
+    uncertainties: Mapping[str, float],
 ) -> Measurements:
     """Return how many retired containers were observed, and how many ran too long. Return {} if none was observed.
 
-    ``retired`` is from module_utils/checks/retirements.py. ``clocks`` has each host's clock offset and uncertainty.
+    ``retired`` is from module_utils/checks/retirements.py. ``uncertainties`` are those of the hosts' clocks.
     """
     killed = {text_at(row, "host") for row in worker_rows(resources) if row["ended"] or row["restarts"]}
     seen, late = 0, []
     exempt: dict[str, list[bool]] = {}  # by the known defect that exempts them, whether each container ran too long
     for result in samplers:
         host = text_at(result, "item.host")
-        ahead, within = clocks.get(host, (0.0, 0.0))
+        within = uncertainties.get(host, 0.0)
         for name, start, end in _lives(result):
             if not (one := tree_at(retired.get(name))):
                 continue
-            ran_on = end is None or end - ahead - within > require(one, "due")
+            ran_on = end is None or end - within > require(one, "due")
             if host in killed and name not in tree_at(result, "_stops"):
                 exempt.setdefault(FORGOTTEN_CONTAINERS.id, []).append(ran_on)
-            elif start is not None and start - ahead + within > require(one, "wanted_until"):
+            elif start is not None and start + within > require(one, "wanted_until"):
                 # A slow start leaves less time for the stop, so only a container that never ended counts.
                 exempt.setdefault(EARLY_STOPS.id, []).append(end is None)
             else:

@@ -24,7 +24,7 @@ from .measurement import count_at, rows_at, text_at, tree_at, value_at
 from .model import Measurements
 
 if t.TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
+    from collections.abc import Collection, Iterator
 
 Series = list[tuple[float, float]]
 KB, MB = 1 << 10, 1 << 20
@@ -70,14 +70,13 @@ def costs(resources: Measurements) -> Measurements:
 def find_waste(
     resources: Measurements,
     measurements: Measurements,
-    clocks: Mapping[str, tuple[float, float]],
     fixed: Collection[str] = (),
 ) -> list[Measurements]:
     """Return a row for each cost of a process that exceeds its allowance. ``resources`` must have its counters."""
     began = value_at(measurements, "create.first_sent")
     found: list[Measurements] = []
     for row in (*rows_at(resources, "managers"), *rows_at(resources, "workers")) if began else ():
-        cpu, start = _series(row, "cpu"), (began or 0.0) + clocks.get(text_at(row, "host"), (0.0, 0.0))[0]
+        cpu, start = _series(row, "cpu"), began or 0.0
         if cpu and not row["restarts"]:
             work = _work(row, measurements, max(0.0, cpu[-1][0] - start), fixed)
             for what, used, allowed, unit in (*_cpu(row, cpu, start, work), *_disk_and_log(row, start, work)):

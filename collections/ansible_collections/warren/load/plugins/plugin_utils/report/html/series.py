@@ -24,8 +24,8 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotLeader, from_message
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
-from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import offsets
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, rows_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 if t.TYPE_CHECKING:
@@ -133,12 +133,18 @@ class Run:
         return sorted(found.items())
 
     @functools.cached_property
+    def _clocks(self) -> Clocks:
+        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
+            return Clocks.of_environment(self.get("environment"))
+        return Clocks()
+
+    @functools.cached_property
     def start_unix_time(self) -> float:
-        """The start of the run, in Unix seconds."""
+        """The start of the run, in Unix seconds on the generator's clock."""
         with contextlib.suppress(*MALFORMED_DATA_ERRORS):
             return finite_float(self.get("timeline.zero"))
         with contextlib.suppress(*MALFORMED_DATA_ERRORS):
-            return datetime.datetime.fromisoformat(self.get("run.started")).timestamp()
+            return self._clocks.from_controller(datetime.datetime.fromisoformat(self.get("run.started")).timestamp())
         return float(self._events[0]["t"]) if self._events else 0.0
 
     @functools.cached_property
@@ -193,10 +199,14 @@ class Run:
 
     def _sampler_files(self, stem: str) -> Iterator[tuple[str, float, Path]]:
         """Yield (host, start of the run on that host's clock, path) for each sampler file."""
-        ahead: dict[str, tuple[float, float]] = {}
-        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
-            ahead = offsets(self.get("environment.hosts") or [], self.get("environment.generator") or "")
-        shifts = {host_label(host): shift for host, (shift, _within) in ahead.items()}
+        shifts = {host_label(host): offset.correction for host, offset in self._clocks.offsets.items()}
+        with contextlib.suppress(*MALFORMED_DATA_ERRORS):  # the environment lacks the hosts that were not inspected
+            shifts |= {
+                host_label(str(row["host"])): finite_float(row["clock_correction"])
+                for kind in ("managers", "workers", "others")
+                for row in rows_at(self.document, f"measurements.resources.{kind}")
+                if "clock_correction" in row
+            }
         for name, path in self.files(f"{stem}-*"):
             host = name.removeprefix(f"{stem}-")
             yield host, self.start_unix_time + shifts.get(host, 0.0), path

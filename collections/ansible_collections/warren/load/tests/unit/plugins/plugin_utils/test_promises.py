@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_waits, process_figures, replies
 from ansible_collections.warren.load.tests.confusion.worlds import rows
+from ansible_collections.warren.load.tests.support.clocks import converted_rows
 
 CLEAN = {"cleanup": {"services_left": 0, "containers_left": 0}}
 AWAITED = {"expected": 150, "running": 150}
@@ -79,10 +80,10 @@ def test_wrong_replies_of_any_step_fail_with_an_example_however_busy_the_host():
 )
 def test_only_a_wait_at_the_time_of_the_slow_calls_excuses_them(starved_at, ahead, verdict):
     series = " ".join(f"{now}:{400 * now + 1000 * (now > starved_at)}" for now in range(90))
-    resources = {"managers": [{"name": "manager-1", "host": "node-1", "cpu_wait": series}]}
+    resources = {"managers": converted_rows([{"name": "manager-1", "host": "node-1", "cpu_wait": series}], ahead)}
     slow = {"value": 915.0, "unit": "ms", "low": 700.0, "high": 990.0, "n": 1000}
     latency = {"started": 0, "ended": 60, "slow_spans": [{"start": 30, "end": 31, "calls": 20}]}
-    waits = cpu_waits.manager_waits(resources, {"node-1": (ahead, 0.01)})
+    waits = cpu_waits.manager_waits(resources, {"node-1": 0.01})
     measurements = cpu_waits.with_starved_fractions(
         {"latency": latency | {"response_time": {"p99": slow}}}, waits, busy=True
     )

@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
+from ansible_collections.warren.load.tests.support.clocks import converted_rows
 from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
 from ansible_collections.warren.load.tests.support.searches import objectives
 
@@ -260,7 +261,7 @@ def test_samplers_supply_the_figures_of_a_manager_on_another_host():
     manager = {"name": "m", "host": "h", "counters": series, "cpu_wait": "1090:0 1130:400 1190:400 1230:400"}
     peak = {"manager_rss_max": {"value": 600}}
     measured = capacity.add_sampler_readings(
-        {"capacity": search, "resources": peak}, {"managers": [manager]}, {"h": (1000, 0.1)}
+        {"capacity": search, "resources": peak}, {"managers": converted_rows([manager], 1000)}, {"h": 0.1}
     )
     found = measured["capacity"]
     assert [(row["memory"], row["cpu"], row["cpu_wait"]) for row in found["sizes"][:2]] == [(100, 20, 1), (600, 50, 0)]
@@ -311,5 +312,5 @@ def test_global_services_are_judged_by_containers_and_nodes(sizes, containers, g
 def test_real_workers_logs_show_late_heartbeats(logged, summary):
     workers = [{"name": f"w{n}", "host": "h", "counters": {"heartbeats_failed": one}} for n, one in enumerate(logged)]
     search = {"capacity": answer(size(100), size(200), size(300))}
-    measured = capacity.add_sampler_readings(search, {"workers": workers}, {"h": (1000, 0.1)})
+    measured = capacity.add_sampler_readings(search, {"workers": converted_rows(workers, 1000)}, {"h": 0.1})
     assert measured["capacity"]["summary"] == summary

@@ -19,9 +19,10 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import co
 from ansible_collections.warren.load.plugins.plugin_utils._run import fold
 from ansible_collections.warren.load.plugins.plugin_utils.report.sections import sections
 from ansible_collections.warren.load.plugins.plugin_utils.results import cost
+from ansible_collections.warren.load.tests.support.clocks import converted_rows
 
 START = 1_800_000_000.0
-CLOCKS = {"node": (0.0, 0.0)}
+CLOCKS = {"node": 0.0}
 CPU, ALLOCATED = 1.2, 80.0  # ms and KB for each call
 
 
@@ -75,8 +76,8 @@ def test_a_burst_of_answers_is_placed_in_time() -> None:
 
 def test_managers_add_up_each_on_its_own_clock() -> None:
     calls, done = step()
-    rows = [manager(done), manager(done, 0.5, ahead=8.0) | {"host": "far"}]
-    found = cost.cost_per_call([calls], rows, 2, CLOCKS | {"far": (8.0, 0.001)})
+    rows = [manager(done), *converted_rows([manager(done, 0.5, ahead=8.0) | {"host": "far"}], 8.0)]
+    found = cost.cost_per_call([calls], rows, 2, CLOCKS | {"far": 0.001})
     assert values(found) == pytest.approx((1.5 * CPU, 1.5 * ALLOCATED), rel=0.004)
 
 

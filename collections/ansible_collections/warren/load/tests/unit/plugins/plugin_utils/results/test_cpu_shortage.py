@@ -11,6 +11,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.plugin_utils._run import assembly
 from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage as shortages
 from ansible_collections.warren.load.tests.confusion.worlds import rows
+from ansible_collections.warren.load.tests.support.clocks import converted_rows
 
 STUCK = {"expected": 10_000, "running": 0, "settled": False, "nodes_ready": 100, "ended": 200, "duration": 100}
 CLEAN = {"services_left": 0, "containers_left": 0, "first_delete": 200, "duration": 50}
@@ -57,7 +58,8 @@ def test_the_note_names_who_starved_most():
 
 def test_the_wait_is_read_on_the_clock_of_its_host():
     resources = {"managers": [process("one", 200, 300)]}
-    assert judged({"await": STUCK}, resources, {"one": (100.0, 0.01)})["containers-running"]["verdict"] == "invalid"
+    resources = {kind: converted_rows(own, 100.0) for kind, own in resources.items()}
+    assert judged({"await": STUCK}, resources, {"one": 0.01})["containers-running"]["verdict"] == "invalid"
 
 
 def test_containers_that_ran_and_then_went_missing_still_fail():

@@ -141,7 +141,7 @@ def heartbeats(per_period, *, nodes=2, writes=0, between=(), leader=1, marks=("h
     steady = {"measurements": {"started": 99, "ended": 161}, "rpcs": {"UpdateService": {"answered": {"0": writes}}}}
     series = " ".join(f"{5 * at}:{at * per_period}" for at in range(40))
     manager = {"counters": {"commits": series}, "metrics": {"warren_raft_is_leader": {"end": leader}}}
-    counts = while_steady([("await", awaited), *between, ("latency", steady)], {}, {"managers": [manager]}, {})
+    counts = while_steady([("await", awaited), *between, ("latency", steady)], {}, {"managers": [manager]})
     return state("heartbeats", {"defect_signs": {"heartbeats": counts}, "hollow": {"mode": "full", **hollow}}, marks)
 
 

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging, rows
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.results.stops import retired_metrics
+from ansible_collections.warren.load.tests.support.clocks import converted
 from ansible_collections.warren.load.tests.support.searches import objectives
 
 RETIRED = {"c": {"node": "worker-1", "service": "web", "wanted_until": 90.0, "since": 100.0, "due": 130.0}}
@@ -29,7 +30,7 @@ def real(end, start=50.0, **gaps):
     ("end", "ahead", "late"), [(113, 0, 0), (None, 0, 1), (140, 0, 1), (140, 27, 0), (113, -27, 1)]
 )
 def test_a_container_must_have_stopped_when_it_is_due(host, end, ahead, late):
-    found = retired_metrics(RETIRED, [host(end)], {}, {"edge": (ahead, 0.1)})
+    found = retired_metrics(RETIRED, [converted(host(end), ahead)], {}, {"edge": 0.1})
     assert (found["observed"], found["not_stopped"]) == (1, late)
 
 

@@ -57,7 +57,7 @@ def run(idle=0.01, cpu=0.1, commits=30, per_commit=40_000, extra=0, grown=2, log
         "resources": {"managers": [manager | row]},
         "sites": list(sites),
     }
-    measured["cost"] = {"waste": waste.find_waste(measured["resources"], measured, {})}
+    measured["cost"] = {"waste": waste.find_waste(measured["resources"], measured)}
     found = find({"measurements": measured, "audit": {}, "run": {}})
     return {one.id: one.sentence for one in found if one.id.startswith("waste-")}
 
@@ -113,7 +113,7 @@ def test_commits_count_while_a_busy_manager_answers_no_scrapes(unanswered, extra
     }
     disk = {"written": {"value": written[times[-1]] / MB}}
     manager = {"name": "manager-1", "kind": "manager", "restarts": 0, "counters": series, "disk": disk}
-    rows = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": START}}, {})
+    rows = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": START}})
     assert [row["what"] for row in rows] == found
 
 
@@ -121,7 +121,7 @@ def test_writes_count_while_a_manager_answers_but_commits_nothing():
     series = {"commits": "995:0 1000:10 1005:20", "allocated": counter(1, 1), "written": counter(0, 4 * MB)}
     manager = {"name": "m", "kind": "manager", "restarts": 0, "disk": {"written": {"value": 240}}}
     manager["counters"] = series | {"cpu": counter(0.01, 0.01)}
-    (row,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": START}}, {})
+    (row,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": START}})
     assert row["what"] == "written"
 
 

@@ -137,11 +137,11 @@ def test_resources_are_on_the_generators_clock(run):
     hosts = [{"name": name, "cores": 4, "clock_offset": {"value": ahead}} for name, ahead in (("g", 1), ("a:b", 101))]
     run.document["environment"] = {"generator": "g", "hosts": hosts}
     rows = [
-        f"{ZERO + 100 + at},m,1,1,{size * MB},1,{cpu},1,1" for at, size, cpu in ((1, 10, 5), (2, 30, 5.5), (3, 20, 0))
+        f"{ZERO + 101 + at},m,1,1,{size * MB},1,{cpu},1,1" for at, size, cpu in ((1, 10, 5), (2, 30, 5.5), (3, 20, 0))
     ]
     run.csv("resources-a_b", USAGE, *rows)
-    busy = [f"{ZERO + 101},-,cpu_busy_s,7", f"{ZERO + 102},-,cpu_busy_s,10"]
-    run.csv("metrics-a_b", METRICS, f"{ZERO + 101},m,go_goroutines,40", *busy)
+    busy = [f"{ZERO + 102},-,cpu_busy_s,7", f"{ZERO + 103},-,cpu_busy_s,10"]
+    run.csv("metrics-a_b", METRICS, f"{ZERO + 102},m,go_goroutines,40", *busy)
     found = run.charts()
     assert plotted(found["memory"], "m") == {1.5: 10, 2.5: 30, 3.5: 20}
     assert plotted(found["cpu"], "m") == {1.5: 50}  # the restart is no negative rate
