@@ -48,6 +48,7 @@ A measurement marked ``complete: false`` can fail but not pass; its ``coverage``
 is ``not judged`` if its value is missing or impossible. The run is then not green if the objective is mandatory,
 either always (``required``) or for this run (``promised``). An objective is also ``not judged`` if its measurement
 says why no limit applies (``unjudged``). That keeps the run from being green only if the objective is ``required``.
+The controller also requires the verdicts that the run's plan lists (plugin_utils/results/owed.py).
 
 An objective with the key ``each`` is judged separately for each measured RPC, so that a fast read cannot hide a slow
 write.
@@ -129,44 +130,20 @@ def judge(
 
     Return ``{judgements, verdict, green, counts, summary}``, as documented in the ``judge`` module.
     """
-    cases = [
-        (*one, own_audit)
-        for row in per_step.applicable_objectives(rows, scenario, ())
-        for own_row, own, own_audit in per_step.split_by_step(row, as_dict(measurements), audit, steps)
-        for one in _split_by_method(own_row, own)
+    cases = per_step.cases(per_step.applicable_objectives(rows, scenario, ()), as_dict(measurements), audit, steps)
+    judged = [
+        (case.row, _judge_row(case.row, case.measurements, case.audit, scale=scale, fail_at=fail_at, marks=marks))
+        for case in cases
     ]
-    rows = [row for row, _measurements, _audit in cases]
-    judged = {
-        row.id: _judge_row(row, measured, own_audit, scale=scale, fail_at=fail_at, marks=marks)
-        for row, measured, own_audit in cases
-    }
-    for row in rows:
+    for row, judgement in judged:
         if row.advisory:
-            _make_advisory(judged[row.id])
-    others = [judged[row.id] for row in rows if not row.size]
-    for row in rows:
+            _make_advisory(judgement)
+    others = [judgement for row, judgement in judged if not row.size]
+    for row, judgement in judged:
         if row.size:
-            _judge_size(judged[row.id], others)
-    judgements = [judged[row.id] for row in rows]
+            _judge_size(judgement, others)
+    judgements = [judgement for _row, judgement in judged]
     return {"judgements": judgements, **conclude(judgements, audit)}
-
-
-def _split_by_method(row: Row, measurements: Tree) -> t.Iterator[tuple[Row, Tree]]:
-    """Yield the (objective, measurements) pairs to judge.
-
-    A per-RPC objective (one that sets ``each``) is yielded once for each matching RPC, with the latency measurements of
-    that RPC alone.
-    """
-    latency = as_dict(as_dict(measurements).get("latency"))
-    methods = latency.get("methods")
-    rpcs = [one for one in methods if isinstance(one, dict)] if isinstance(methods, list) else []
-    wanted = [one for one in rpcs if bool(one.get("write")) == (row.each == "write")]
-    if not row.each or (len(rpcs) < 2 and (wanted or (not rpcs and row.each == "read"))):
-        yield row, measurements
-    elif len(rpcs) > 1:
-        for one in wanted:
-            named = row.of_method(str(one.get("method"))) if len(wanted) > 1 else row
-            yield named, {**measurements, "latency": {**latency, **one}}
 
 
 def _judge_row(
@@ -232,8 +209,11 @@ def _judge_row(
         if mark in row.not_judged_with:
             judgement["note"] = row.not_judged_with[mark]
             return judgement
-    measured = parse_measurement(search(row.path, measurements), row)
+    figure = search(row.path, measurements)
+    measured = parse_measurement(figure, row)
     if isinstance(measured, str):
+        if as_dict(figure).get("unjudged"):
+            judgement["exempt"] = True
         judgement["note"] = measured if measured != "was not measured" else row.if_missing or f"{row.path} {measured}"
         return judgement
     check, undecided = LimitCheck(row, limits, fail_at), ""
@@ -270,7 +250,7 @@ def _judge_value(
     if measured.capped and row.direction == "above" and (verdict, judgement["level"]) != ("pass", "target"):
         # A rate that the user capped says nothing about Warren's maximum, so it is not judged and cannot fail the run.
         judgement.pop("required", None)
-        judgement |= {"level": None, "failing": False}
+        judgement |= {"level": None, "failing": False, "exempt": True}
         judgement["note"] = f"Warren kept up with {quantity(measured.value, row.unit)}, as capped by {measured.capped}"
         return judgement
     unanswered = measured.missing and not judgement["failing"] and check.fails(measured.worst)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import typing as t
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
@@ -18,6 +19,15 @@ class _Step(t.TypedDict):
     key: str
     id: str
     stands_for: list[str]
+
+
+class Case(t.NamedTuple):
+    """An objective as it applies to one step and RPC. Each case gets one verdict."""
+
+    row: Row
+    measurements: Tree
+    audit: Tree
+    step: str = ""  # the step's key, if the step is reported separately
 
 
 def applicable_objectives(
@@ -36,15 +46,64 @@ def applicable_objectives(
                 f"Objective '{row.id}' reads {missing}, which no step of the scenario measures: add a step that "
                 "measures it, or remove the objective."
             )
-        if not (missing and row.scenarios):
-            found.append(dataclasses.replace(row, required=True) if row.id in added and not missing else row)
+        # A user's file may serve several scenarios, and a capacity search judges calls within its own phase.
+        meant_for_it = not missing or (row.scenarios and scenario != "capacity")
+        if row.id in added and meant_for_it:
+            found.append(dataclasses.replace(row, required=True))
+        elif not (missing and row.scenarios):
+            found.append(row)
     return found
 
 
-def split_by_step(
-    row: Row, measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]
-) -> Iterator[tuple[Row, Tree, Tree]]:
-    """Yield (objective, measurements, audit) for each scenario step that the objective applies to.
+def cases(rows: Sequence[Row], measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]) -> list[Case]:
+    """Split the objectives by step and by RPC, and give each part a unique id."""
+    found: list[Case] = []
+    for row in rows:
+        parts = [part for case in _split_by_step(row, measurements, audit, steps) for part in _split_by_method(case)]
+        if not parts and row.required:
+            reason = f"no {row.each} was timed: add one to warren_load_latency_methods"
+            parts = [Case(dataclasses.replace(row, if_missing=reason), measurements | {"latency": {}}, audit)]
+        found += parts
+    return _with_unique_ids(found)
+
+
+def unused_id(wanted: str, taken: Collection[str]) -> str:
+    """Return ``wanted``, with a number appended if it is taken."""
+    numbered = (f"{wanted}-{number}" for number in itertools.count(2))
+    return next(name for name in itertools.chain([wanted], numbered) if name not in taken)
+
+
+def _with_unique_ids(found: list[Case]) -> list[Case]:
+    """Rename the cases whose ids collide, as those of the steps `latency-2` and `latency_2` do.
+
+    An objective that declares the id keeps it. Otherwise the last case does, whose value stored runs have under it.
+    """
+    owners = {case.row.id: case for case in sorted(found, key=lambda case: not case.row.objective)}
+    unique = []
+    for case in found:
+        if owners[case.row.id] is not case:
+            case = case._replace(row=dataclasses.replace(case.row, id=unused_id(case.row.id, owners)))
+            owners[case.row.id] = case
+        unique.append(case)
+    return unique
+
+
+def _split_by_method(case: Case) -> Iterator[Case]:
+    """Yield a case that sets ``each`` once for each matching RPC, with the latency of that RPC alone."""
+    row, latency = case.row, as_dict(case.measurements.get("latency"))
+    methods = latency.get("methods")
+    rpcs = [rpc for rpc in methods if isinstance(rpc, dict)] if isinstance(methods, list) else []
+    wanted = [rpc for rpc in rpcs if bool(rpc.get("write")) == (row.each == "write")]
+    if not row.each or (len(rpcs) < 2 and (wanted or (not rpcs and row.each == "read"))):
+        yield case
+        return
+    for rpc in wanted:
+        named = row.of_method(str(rpc.get("method"))) if len(wanted) > 1 else row
+        yield case._replace(row=named, measurements=case.measurements | {"latency": latency | rpc})
+
+
+def _split_by_step(row: Row, measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]) -> Iterator[Case]:
+    """Yield a case for each scenario step that the objective applies to.
 
     Steps of the same kind overwrite each other's top-level measurements, so each step is judged separately. Each item
     of ``steps`` describes one step; its ``stands_for`` field lists the top-level measurement keys that the step
@@ -57,7 +116,7 @@ def split_by_step(
     else:
         own = [step for step in outlines if any(map(row.reads, step["stands_for"]))]
     if not own:
-        yield row, measurements, audit
+        yield Case(row, measurements, audit)
         return
     measured, audits = as_dict(measurements.get("steps")), as_dict(audit.get("steps"))
     for step in own:
@@ -66,8 +125,9 @@ def split_by_step(
         view = {key: as_dict(found).get("planned" if key == "latency" else key, found) for key in step["stands_for"]}
         seen: Tree = {"steps": {**measured, named: found}} if named else view
         shared = {name: part for name, part in audit.items() if name != "steps"}
-        yield (
+        yield Case(
             row.of_step(step["key"]) if len(own) > 1 else row,
             measurements | seen,
             shared | as_dict(audits.get(step["key"])),
+            step["key"],
         )

@@ -212,6 +212,11 @@ def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> li
     return rows
 
 
+def parse_rows(raw: t.Iterable[object]) -> list[Row]:
+    """Convert objectives to Rows without checking their paths, since the controller may lack jmespath."""
+    return [_parse_row(entry, position, None) for position, entry in enumerate(raw, 1)]
+
+
 def compile_path(path: str) -> t.Any:
     """Compile a JMESPath expression. Raise ValueError with jmespath's message if the expression is invalid."""
     if jmespath is None:
@@ -232,7 +237,7 @@ def search(path: str, measurements: object) -> object:
         return None
 
 
-def _parse_row(entry: object, position: int, shape: Fields) -> Row:
+def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
     if not isinstance(entry, dict):
         raise ObjectiveError(f"Objective number {position} is not a mapping: write 'id: ...', 'path: ...' and so on.")
     name = f"Objective '{entry['id']}'" if isinstance(entry.get("id"), str) else f"Objective number {position}"
@@ -314,7 +319,9 @@ def _parse_row(entry: object, position: int, shape: Fields) -> Row:
     )
 
 
-def _path_shape(name: str, key: str, path: str, within: Fields) -> object:
+def _path_shape(name: str, key: str, path: str, within: Fields | None) -> object:
+    if within is None:
+        return None
     try:
         return shape_of(compile_path(path).parsed, within)
     except ValueError as error:
@@ -323,7 +330,7 @@ def _path_shape(name: str, key: str, path: str, within: Fields) -> object:
         raise ObjectiveError(f"{name}: '{key}' is '{path}', but {error}.") from error
 
 
-def _check_path(name: str, key: str, path: str, unit: str, within: Fields) -> None:
+def _check_path(name: str, key: str, path: str, unit: str, within: Fields | None) -> None:
     shape = _path_shape(name, key, path, within)
     if isinstance(shape, (Fields, Each, Items)):
         raise ObjectiveError(f"{name}: '{key}' is '{path}', which is a group of values: name one of them.")
@@ -350,7 +357,12 @@ def _parse_mapping(name: str, key: str, value: object, allowed: tuple[str, ...])
 
 
 def _parse_limits(
-    name: str, entry: dict[str, object], key: str, value: object, shape: Fields, base: dict[str, Limit] | None = None
+    name: str,
+    entry: dict[str, object],
+    key: str,
+    value: object,
+    shape: Fields | None,
+    base: dict[str, Limit] | None = None,
 ) -> dict[str, Limit]:
     """Validate and return a set of limits, without filling in defaults.
 

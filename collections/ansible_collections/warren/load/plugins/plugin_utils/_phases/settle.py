@@ -5,11 +5,17 @@
 
 from __future__ import annotations
 
+import copy
+
 from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import with_caveats
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
+from .folding import FoldInput
 from .load import Demand, Load
 
 
@@ -50,6 +56,16 @@ class Settle(Phase):
                 "One round shows only a before-and-after difference. Telling a leak from noise needs at least two "
                 "rounds, preferably three (warren_load_rounds).",
             )
+
+    def fold(self, run: FoldInput) -> Measurements:
+        """Give the reads of this phase and of the cleanup each other's caveats, since only the slower are judged."""
+        phases = {name: copy.deepcopy(tree_at(run.measurements, name)) for name in (self.name, "cleanup")}
+        spreads = [tree_at(measured, "reads.response_time") for measured in phases.values()]
+        for statistic in spreads[0].keys() & spreads[1].keys():
+            figures = [tree_at(spread, statistic) for spread in spreads]
+            for spread, figure in zip(spreads, figures, strict=True):
+                spread[statistic] = with_caveats(figure, figures)
+        return phases if all(spreads) else {}
 
 
 def _seconds_per_round(options: Options) -> float:

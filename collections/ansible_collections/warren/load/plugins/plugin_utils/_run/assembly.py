@@ -14,12 +14,13 @@ from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import conclude_with_reason
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+from ansible_collections.warren.load.plugins.module_utils.objectives.per_step import unused_id
 from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import FROM_ERROR, Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import offered
 from ansible_collections.warren.load.plugins.plugin_utils.report.problems import problems, verdict_reason
-from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage, defects, failed_starts
+from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage, defects, failed_starts, owed
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
 from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -96,7 +97,11 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     measurements = dict(options["measurements"])
     judged = options["judgement"] or {}
     measurements["defects"] = known_defects = defects.observe(measurements, options["environment"], options["marks"])
-    judgements, listed = judged.get("judgements", []), defects.judge(known_defects, texts_at(run, "fixed"))
+    if judgements := judged.get("judgements", []):
+        judgements = owed.enforce(t.cast("list[owed.Owed]", rows_at(options["plan"], "owed")), judgements, measurements)
+    listed, taken = defects.judge(known_defects, texts_at(run, "fixed")), {row["id"] for row in judgements}
+    for row in listed:
+        row["id"] = unused_id(row["id"], taken)
     # An absent defect must not pass a run in which no objective passed.
     proven = any(one["verdict"] == "pass" for one in judgements)
     deciding = [*judgements, *(one for one in listed if proven or one["failing"])]

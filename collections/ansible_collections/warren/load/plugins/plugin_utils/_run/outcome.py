@@ -113,7 +113,7 @@ class Outcome:
             results, len(self._run.settings["managers"]), self.span, uncertainty=uncertainty
         )
 
-    def _required_workers(self) -> list[str]:
+    def required_workers(self) -> list[str]:
         """Return the workers that were ready at the start, except hollow fleets and excused unreachable hosts."""
         settings = self._run.settings
         ready = self._state.preflight.get("workers_ready", [])
@@ -142,7 +142,7 @@ class Outcome:
             workers=run.settings["container_hosts"],
             has_hollow_workers="hollow" in run.marks,
             has_both_kinds=run.workers.mixed,
-            required_workers=self._required_workers(),
+            required_workers=self.required_workers(),
             fault_target=run.fault["role"] if run.fault else "",
             fixed=run.settings["judged_fixed"],
             foreign=not run.settings["ours"],

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, Profiling
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 
-from . import faults, generators, guards, memory_fit, notes, planning, survey
+from . import faults, generators, guards, memory_fit, notes, owed, planning, survey
 from .host import Host, StageError, require_success
 from .outcome import Outcome
 from .run import Run, merge_objectives
@@ -159,6 +159,8 @@ def _plan(run: Run) -> None:
     data, lines = planning.announce(plan, identity, run.variables, check_mode=run.check_mode)
     if not run.check_mode:
         planning.store(plan, data, identity, run.state.checked or {}, run.variables, run.clocks.controller.correction)
+        data["owed"] = owed.verdicts(run)
+        planning.store(plan, data, identity, run.state.checked or {}, run.variables)
     run.state.plan, run.state.identity = data, identity
     run.state.plan_lines = render(lines).splitlines()
 
@@ -191,6 +193,7 @@ def _notes(run: Run) -> list[str]:
         *notes.resume_notes(run),
         *notes.slow_disk_notes(run),
         *guards.warnings(run),
+        *owed.warnings(run),
         *preflight.get("findings", []),
     ]
     if settings["profile"] and settings["profile_note"]:

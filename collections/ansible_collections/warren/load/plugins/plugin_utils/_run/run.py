@@ -203,7 +203,7 @@ class Run:
         """Read the scenario's file. Raises ScenarioError."""
         context = self.variables.context
         derive = functools.partial(cluster_lookup.derive, *context)
-        return selection.prepare(cluster_lookup.scenario(*context), self.settings, derive, self._built_in_objectives)
+        return selection.prepare(cluster_lookup.scenario(*context), self.settings, derive, self.built_in_objectives)
 
     @overridable("load_scenario_read")
     def scenario(self) -> PreparedScenario:
@@ -221,14 +221,14 @@ class Run:
         return [step | {"vars": values.get(step["key"], {})} for step in steps]
 
     @cached
-    def _built_in_objectives(self) -> list[Result]:
+    def built_in_objectives(self) -> list[Result]:
         """The rows are read-only: `unsafe` skips Ansible's deep copy, which costs more than parsing the file."""
         return list(self.variables.loader.load_from_file(self.variables.get("load_built_in_objectives"), unsafe=True))
 
     @overridable("load_objectives")
     def objectives(self) -> list[Result]:
         """The built-in objectives, with the scenario's overrides applied."""
-        rows = self._built_in_objectives
+        rows = self.built_in_objectives
         if self.settings["all_targets"]:
             rows = [{key: value for key, value in row.items() if key != "advisory"} for row in rows]
         return merge_objectives(rows, self.scenario["objectives"])

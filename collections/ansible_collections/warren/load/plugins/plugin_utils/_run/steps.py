@@ -251,6 +251,9 @@ def find_lost_step(run: Run, _host: Host) -> None:
     if lost and not (run.errors or run.check_mode):
         reason = "one of its tasks could not reach a host, or ended the play"
         run.fail(lost["id"], f"Step {lost['id']} did not finish: {reason}.")
+    for step in run.scenario["steps"] if not (run.errors or run.check_mode) else ():
+        if phase_of(step).module and "measurements" not in run.state.records[step["key"]]:
+            run.fail(step["id"], f"Step {step['id']} returned no measurements.")
 
 
 def _write_journal_event(run: Run, host: Host, step: Step, **event: object) -> None:

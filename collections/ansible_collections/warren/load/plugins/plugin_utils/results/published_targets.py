@@ -30,9 +30,11 @@ def published_target_metrics(measurements: Measurements) -> dict[str, Measuremen
     """Return the metrics to compare with Warren's published targets. Those that the run did not measure are omitted."""
     resources = tree_at(measurements, "resources")
     managers = rows_at(resources, "managers")
+    steps = map(tree_at, tree_at(measurements, "steps").values())
+    searches = [tree_at(measurements, "throughput"), *(step for step in steps if text_at(step, "limit.of"))]
     found = {
         "busiest_worker": _busiest_worker_share(tree_at(measurements, "await")),
-        "request_rate": _request_rate(tree_at(measurements, "throughput")),
+        "request_rate": min(filter(None, map(_request_rate, searches)), key=require, default=None),
         "manager_cpu": _highest_cpu_use(managers, tree_at(resources, "manager_rss_max")),
         "worker_cpu": _highest_cpu_use(rows_at(resources, "workers"), tree_at(resources, "worker_rss_max")),
         "raft_apply_p99": _slowest_p99(managers, "warren_raft_apply_duration_seconds", "log entry", "log entries"),

@@ -4,7 +4,8 @@
 
 """Merge the records of a phase that ran in several rounds, so that all rounds are judged.
 
-Counts are added up, distributions come from the worst round, and other details come from the last round.
+Counts are added up, each statistic comes from its own worst round, and other details come from the last round.
+A value that one round lacks is incomplete, so that the others cannot pass for it.
 """
 
 from __future__ import annotations
@@ -80,32 +81,40 @@ def _measurements(rounds: list[Row]) -> Row:
     found = dict(rounds[-1])
     if moments := [name for name in TIMESTAMP_KEYS if name in found]:
         found["round_times"] = [{name: one[name] for name in moments} for one in rounds]
-    if reads := _subtrees(rounds, "reads"):
-        found["reads"] = _merge_reads(reads)
-    if deletes := _subtrees(rounds, "delete_time"):
-        found["delete_time"] = _worst(deletes)
+    if _subtrees(rounds, "reads"):
+        found["reads"] = _merge_reads([tree_at(measured, "reads") for measured in rounds])
+    if _subtrees(rounds, "delete_time"):
+        found["delete_time"] = _worst(rounds, "delete_time")
     if "orphans" in found:  # a settle step's leftover counts are already cumulative, so do not add them up
         if fates := _subtrees(rounds, "fates"):
             found["fates"] = fates[-1] | {"removed": _total(fates, "removed")}
+        if "services_left" in found:  # but each round deletes the services that the previous one left
+            found["services_left"] = max(count_at(measured, "services_left") or 0 for measured in rounds)
         return found | {name: _total(rounds, name) for name in ("deleted", "duration")}
     for name in found:
         if name in ADDED:
-            found[name] = _total(rounds, name)
+            found[name] = _total(rounds, name) if all(name in measured for measured in rounds) else None
         elif name in COUNTS:
             found[name] = _counted(rounds, name)
         elif name == "start_by_node":
             times = [(require(seconds), node) for row in _subtrees(rounds, name) for node, seconds in row.items()]
             found[name] = {node: seconds for seconds, node in sorted(times)}  # keeps the longest time of each node
-        elif name in SPREADS and (spreads := _subtrees(rounds, name)):
-            found[name] = _worst(spreads)
+        elif name in SPREADS and _subtrees(rounds, name):
+            found[name] = _worst(rounds, name)
+        elif name == "scheduler":
+            found[name] = _merge_ticks([tree_at(measured, name) for measured in rounds])
+        elif name == "nodes_ready":
+            found[name] = min(
+                (ready for measured in rounds if (ready := count_at(measured, name)) is not None), default=None
+            )
         elif name in RESOLUTIONS and (resolutions := _subtrees(rounds, name)):
             found[name] = max(resolutions, key=duration_sort_key)
     if "settled" in found:
         found["settled"] = all(one["settled"] for one in rounds)
         found["missing"] = _prefix_with_round([texts_at(one, "missing") for one in rounds])
         found["last_running"] = None  # the time until the last container ran is meaningless across rounds
-        duration = value_at(found, "duration")
-        found["poll_share"] = 100 * require(found, "poll_time") / duration if duration else None
+        duration, polling = value_at(found, "duration"), value_at(found, "poll_time")
+        found["poll_share"] = 100 * polling / duration if duration and polling is not None else None
     if "first_sent" in found:
         found["first_sent"] = min((sent.value for one in rounds if (sent := read(one, "first_sent"))), default=None)
         found |= _rates(rounds)
@@ -136,16 +145,33 @@ def _merge_reads(rounds: list[Row]) -> Row:
     """Merge the metrics of the reads that ran alongside writes, taking each statistic from its worst round."""
     found = dict(max(rounds, key=lambda one: _slowness_key(tree_at(one, "response_time"))))
     for spread in ("response_time", "server_time"):
-        figures = {name: _subtrees(rounds, f"{spread}.{name}") for name in tree_at(found, spread)}
-        found[spread] = {name: with_caveats(max(own, key=duration_sort_key), own) for name, own in figures.items()}
+        found[spread] = _worst(rounds, spread)
     found["errors"] = _counted(rounds, "errors")
     return found | {name: _total(rounds, name) for name in ("calls", "ok", "error_count")}
 
 
-def _worst(spreads: list[Row]) -> Row:
-    """Return the distribution of the slowest round, flagged as incomplete if any round's data is incomplete."""
-    worst = max(spreads, key=_slowness_key)
-    return {name: with_caveats(tree_at(one), _subtrees(spreads, name)) for name, one in worst.items()}
+def _merge_ticks(rounds: list[Row]) -> Row:
+    """Return the scheduler's ticks of the round with the lowest rate, and the longest durations of any round."""
+    found = dict(min(rounds, key=lambda ticks: duration_sort_key(ticks.get("rate"))))
+    durations = found.keys() & {"placing", "duration"}
+    return found | {name: worst_figure([tree_at(ticks, name) for ticks in rounds]) for name in durations}
+
+
+def _worst(rounds: list[Row], spread: str) -> Row:
+    """Return a distribution in which each statistic is that of its worst round."""
+    statistics = dict.fromkeys(name for measured in rounds for name in tree_at(measured, spread))
+    return {name: worst_figure([tree_at(measured, f"{spread}.{name}") for measured in rounds]) for name in statistics}
+
+
+def worst_figure(figures: list[Row]) -> Row:
+    """Return the largest of some durations, with the highest bounds and the caveats of all."""
+    worst = with_caveats(max(figures, key=duration_sort_key), figures)
+    for bound in ("low", "high", "largest"):
+        if worst.get(bound) is not None:
+            worst[bound] = max(value for figure in figures if (value := value_at(figure, bound)) is not None)
+    if any(value_at(figure) is None and figure.get("n") != 0 for figure in figures):
+        worst |= {"complete": False, "coverage": "not measured in every round"}
+    return worst
 
 
 def with_caveats(figure: Row, others: t.Iterable[Row]) -> Row:
@@ -171,7 +197,7 @@ def with_caveats(figure: Row, others: t.Iterable[Row]) -> Row:
 
 def _slowness_key(spread: Row) -> list[float]:
     """Return a sort key for a distribution: its p99, with its maximum as a fallback for small samples."""
-    return [duration_sort_key(spread[name]) for name in ("p99", "max")]
+    return [duration_sort_key(spread.get(name)) for name in ("p99", "max")]
 
 
 def duration_sort_key(figure: object) -> float:

@@ -9,7 +9,7 @@ import base64
 import re
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.objectives import judging, rows
+from ansible_collections.warren.load.plugins.module_utils.objectives import judging, per_step, rows
 from ansible_collections.warren.load.plugins.module_utils.paired.spec import CHECKS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run import fold
@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import a
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, texts_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.owed import Owed
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     encode,
     mask_file_content,
@@ -76,10 +77,11 @@ def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], se
     records = t.cast("dict[str, Record]", side["records"])
     folded = fold.fold(_STEPS, records, {ROUND: side["error"]} if side["error"] else {}, seen)
     folded["measurements"] |= side["start_up"]
+    applying = rows.load_rows([row for row in objectives if row["id"] in OBJECTIVES])
     judged = judging.judge(
         folded["measurements"],
         folded["audit"],
-        rows.load_rows([one for one in objectives if one["id"] in OBJECTIVES]),
+        applying,
         scale=text_at(known.run, "scale"),
         fail_at=text_at(known.run, "fail_at"),
         marks=known.marks,
@@ -90,7 +92,7 @@ def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], se
             "marks": known.marks,
             "phases": [row for row in folded["phases"] if row["name"] in (ROUND, *records)],
             "environment": known.environment,
-            "plan": {},
+            "plan": {"owed": _owed(applying, known)} if records else {},
             "measurements": folded["measurements"],
             "audit": folded["audit"],
             "judgement": {"judgements": judged["judgements"]},
@@ -100,6 +102,15 @@ def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], se
         },
         secrets,
     )
+
+
+def _owed(objectives: Sequence[rows.Row], known: Known) -> list[Owed]:
+    """Return the verdicts that a round owes: all of them, unless its services have no containers."""
+    excused = () if known.run.get("containers") else ("containers-stable",)
+    judged = (
+        row for row in per_step.applicable_objectives(objectives, "load", ()) if not (row.disabled or row.advisory)
+    )
+    return [Owed(id=row.id, label=row.label) for row in judged if row.id not in excused]
 
 
 def write_files(side: SideResult, folder: Path, secrets: Secrets) -> None:

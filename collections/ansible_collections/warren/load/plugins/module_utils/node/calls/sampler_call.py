@@ -89,6 +89,8 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
     )
     syncs = sampler.sync_times(params["dir"])
     result = {"changed": True, "pid": pid, "ended": replaced, "image_at_hand": at_hand, "sync_times": syncs}
+    if unreadable := sampler.unreadable_at_start(params["dir"], targets):
+        result["_unreadable"] = unreadable
     if sockets and at_hand is not None:
         with contextlib.suppress(containerd.ContainerdError):
             result["_containers"] = [

@@ -131,6 +131,17 @@ def sync_times(folder: str) -> dict[str, float]:
     return {name: statistics.median(times) for name, times in syncs.items() if times}
 
 
+def unreadable_at_start(folder: str, targets: Sequence[sampling.Target]) -> dict[str, list[str]]:
+    """Return what the first sample lacks, by name: the `process`, and its `memory` if no metrics page has that."""
+    series = read_series(os.path.join(folder, FILES["resources"]))
+    pages = read_metrics(os.path.join(folder, FILES["metrics"]))
+    return {
+        target.name: ["process"] if row_from_metrics(target, pages.get(target.name, {})) else ["process", "memory"]
+        for target in targets
+        if target.kind != "other" and not series.get(target.name, Series()).times
+    }
+
+
 def stop(folder: str) -> str:
     """Stop the sampler that writes to ``folder``. Return its run id, or "" if no sampler was running."""
     record = identity.running_record(os.path.join(folder, "pid.json"))

@@ -1,0 +1,68 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gather what decides which verdicts a run owes: its objectives, and what its samplers can read."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row, parse_rows
+from ansible_collections.warren.load.plugins.plugin_utils.results.owed import Owed
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.owed import Readable, Share, owed_verdicts
+
+from .outcome import Outcome
+from .run import Run, merge_objectives
+from .state import Result
+
+
+def verdicts(run: Run) -> list[Owed]:
+    """Return the verdicts that the run owes. Raises ObjectiveError."""
+    rows = _applicable(run)
+    # The rule for a built-in objective ends where the user has it read another value, or says when it is required.
+    built_in = {(row["id"], row["path"], row.get("promised", "")) for row in run.built_in_objectives}
+    unchanged = {row.id for row in rows if (row.id, row.path, row.promised) in built_in}
+    absent = run.schedule.absent_measurements
+    measured = {row.id for row in rows if not any(map(row.reads, absent))}
+    return owed_verdicts(rows, unchanged & measured, run.schedule, _readable(run))
+
+
+def warnings(run: Run) -> Iterator[str]:
+    """Yield a warning for each of the user's own objectives that no step measures."""
+    built_in = {row["id"] for row in run.built_in_objectives}
+    for row in _applicable(run):
+        absent = next(filter(row.reads, run.schedule.absent_measurements), None)
+        if absent and not (row.id in built_in or row.disabled or "capacity" in run.schedule.phases):
+            yield f"Objective '{row.id}' is not judged: it reads {absent}, which no step of this scenario measures."
+
+
+def _applicable(run: Run) -> list[Row]:
+    given = t.cast(list[Result], run.judge_arguments["objectives"])
+    rows = parse_rows(merge_objectives(given, run.objective_changes))
+    added = {row.id for row in rows} - {row["id"] for row in given}
+    return per_step.applicable_objectives(rows, run.scenario["judge_as"], run.schedule.absent_measurements, added)
+
+
+def _readable(run: Run) -> Readable:
+    samplers = [result for watched in run.state.watched.values() for result in watched["samplers"]]
+    listed = [(process, result) for result in samplers for process in result["item"]["processes"]]
+
+    def share(kind: str, what: str) -> Share:
+        readable = [
+            "pid" in result and what not in result.get("_unreadable", {}).get(process["name"], ())
+            for process, result in listed
+            if process["kind"] == kind
+        ]
+        return Share(sum(readable), max(len(readable), len(run.settings["managers"]) if kind == "manager" else 0))
+
+    answering = sum(result.get("image_at_hand") is not None for result in samplers)
+    fleets = ["pid" in result for process, result in listed if "stats_file" in process]
+    return Readable(
+        memory={f"{kind}s": share(kind, "memory") for kind in ("manager", "worker")},
+        processes={f"{kind}s": share(kind, "process") for kind in ("manager", "worker")},
+        containerds=Share(answering, len(run.settings["container_hosts"])),
+        hollow_logs=bool(fleets) and all(fleets),
+        required_workers=bool(Outcome(run).required_workers()),
+    )

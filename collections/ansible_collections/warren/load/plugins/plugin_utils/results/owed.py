@@ -1,0 +1,130 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hold a run to the verdicts that its plan lists, so that lost evidence is never green.
+
+The list comes from scenario/owed.py. The absence of a measurement excuses nothing: only an observation can, such as
+that a killed worker had no container to restore.
+"""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+from collections.abc import Callable, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+
+from .measurement import lookup, rows_at, tree_at, value_at
+from .model import Measurements
+
+
+class Terms(t.TypedDict, total=False):
+    """What an objective must have been judged on."""
+
+    partial: bool  # whether an incomplete value will do, which can fail but not pass
+    needs: list[str]  # the paths of measurements without which the value would cover less than was planned
+    processes: dict[str, int]  # how many `managers` and `workers` must have samples
+
+
+class Owed(Terms):
+    """An entry of ``plan.owed``."""
+
+    id: str
+    label: str
+    step: t.NotRequired[str]  # the key of its step, if that is reported separately
+
+
+def enforce(owed: Sequence[Owed], judgements: Sequence[Judgement], measurements: Measurements) -> list[Judgement]:
+    """Return the judgements, with each owed verdict that lacks evidence ``not judged`` and ``required``."""
+    entries, given = {entry["id"]: entry for entry in owed}, {row["id"] for row in judgements}
+    checked = [_checked(row, entries[row["id"]], measurements) if row["id"] in entries else row for row in judgements]
+    return checked + [_missing(entry) for entry in owed if entry["id"] not in given]
+
+
+def _checked(row: Judgement, entry: Owed, measurements: Measurements) -> Judgement:
+    if row["verdict"] in ("fail", "invalid") or row.get("failing") or row.get("exempt"):
+        return row
+    if row["value"] is not None and (gap := _gap(entry, measurements)):
+        return row | {"verdict": "not judged", "level": None, "incomplete": True, "required": True, "note": gap}
+    if row["verdict"] != "not judged":
+        return row | {"required": True}
+    waiver = _WAIVERS.get(row.get("objective", row["id"]))
+    own = tree_at(measurements, f"steps.{entry['step']}") if "step" in entry else measurements
+    excused = (entry.get("partial") and row.get("incomplete")) or (waiver and waiver(own))
+    return row if excused else row | {"required": True}
+
+
+def _gap(entry: Owed, measurements: Measurements) -> str:
+    for path in entry.get("needs", ()):
+        if lookup(measurements, path) is None:
+            return f"{path} was not measured"
+    for kind, count in entry.get("processes", {}).items():
+        if (sampled := len(rows_at(measurements, f"resources.{kind}"))) < count:
+            return f"only {sampled} of the {count} {kind} that could be read at the start have samples"
+    return ""
+
+
+def _missing(entry: Owed) -> Judgement:
+    return {
+        "id": entry["id"],
+        "family": causes.family({"id": entry["id"]}),
+        "label": entry["label"],
+        "sentence": f"{entry['label']} is judged.",
+        "source": "the run's plan",
+        "statistic": "value",
+        "direction": "below",
+        "inclusive": False,
+        "value": None,
+        "unit": "1",
+        "low": None,
+        "high": None,
+        "n": None,
+        "level": None,
+        "failing": False,
+        "verdict": "not judged",
+        "required": True,
+        "limit": None,
+        "limits": {},
+        "marks": [],
+        "note": "it was planned, but not measured",
+        "advice": [],
+    }
+
+
+def _processes(measurements: Measurements) -> list[Measurements]:
+    return rows_at(measurements, "resources.managers") + rows_at(measurements, "resources.workers")
+
+
+def _too_short_for_a_trend(measurements: Measurements) -> bool:
+    return any(value_at(row, "growth.needs") for row in _processes(measurements))
+
+
+def _never_sampled(resource: str, measurements: Measurements) -> bool:
+    """Return whether a process that was sampled does not report the resource at all."""
+    return any(row.get(resource) is None for row in _processes(measurements))
+
+
+def _never_in_footprint(resource: str, measurements: Measurements) -> bool:
+    """Return whether a manager, or some workers but not all, have footprints without the resource."""
+    held = rows_at(measurements, "leaks.held")
+    reporting = {(row["kind"], row["process"]) for row in held if row["what"] == resource}
+    kinds = {"manager", *(kind for kind, _name in reporting)}
+    return any(row["kind"] in kinds and (row["kind"], row["process"]) not in reporting for row in held)
+
+
+# The observations that show that an owed objective had nothing to judge. Each gets the measurements of its step.
+_WAIVERS: dict[str, Callable[[Measurements], bool]] = {
+    "memory-bounded": _too_short_for_a_trend,
+    "memory-plateau": _too_short_for_a_trend,
+    "goroutines-plateau": functools.partial(_never_sampled, "goroutines"),
+    "files-plateau": functools.partial(_never_sampled, "open_files"),
+    "leaked-heap": functools.partial(_never_in_footprint, "heap"),
+    "leaked-goroutines": functools.partial(_never_in_footprint, "goroutines"),
+    "leaked-files": functools.partial(_never_in_footprint, "open_files"),
+    "leaked-database": functools.partial(_never_in_footprint, "database"),
+    "containers-stopped": lambda measurements: bool(lookup(measurements, "retired.exempt")),
+    "failover-election": lambda fault: lookup(fault, "failover.imposed") is True,
+    "replicas-restored": lambda fault: value_at(fault, "loss.touched") == 0,
+}

@@ -1,0 +1,297 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""List the verdicts that a run owes, before its load: from its steps, its objectives and the hosts that can be read.
+
+A built-in objective that applies to the scenario is owed, unless its rule in ``_RULES`` says otherwise.
+results/owed.py holds the finished run to the list.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import typing as t
+from collections.abc import Callable, Collection, Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_WITHIN
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row
+from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES, parse_mix
+from ansible_collections.warren.load.plugins.plugin_utils._phases import calls, phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import MIN_STEADY_SECONDS
+from ansible_collections.warren.load.plugins.plugin_utils._phases.rollout import rollout_options
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options, Step
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_proof
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.results.owed import Owed, Terms
+
+from .schedule import Schedule
+
+CALLING = ("latency", "throughput")
+ELECTION_WITHIN = 10.0  # seconds of a leader's silence after which there must be a new one: the acceptable limit
+
+
+class Share(t.NamedTuple):
+    readable: int
+    listed: int
+
+
+class Readable(t.NamedTuple):
+    """What the samplers could read when they started. The mappings have the keys `managers` and `workers`."""
+
+    memory: Mapping[str, Share]  # a metrics page is enough for that
+    processes: Mapping[str, Share]
+    containerds: Share
+    hollow_logs: bool
+    required_workers: bool  # whether any worker must stay ready
+
+
+def owed_verdicts(rows: Sequence[Row], built_in: Collection[str], schedule: Schedule, hosts: Readable) -> list[Owed]:
+    """Return the verdicts that the run owes on ``rows``. One that is not in ``built_in`` is owed if it is required."""
+    found = []
+    for case in per_step.cases(rows, _planned_calls(schedule), {}, schedule.separately_judged_steps):
+        row, name = case.row, case.row.objective or case.row.id
+        if row.disabled or row.advisory or row.not_judged_with.keys() & set(schedule.run["marks"]):
+            continue
+        terms: Terms | bool = row.required
+        if name in built_in and not (row.required or row.size):
+            terms = _RULES[name](_Planned(schedule, hosts, case)) if name in _RULES else True
+        if terms is not False:
+            fields = {"id": row.id, "label": row.label, "step": case.step, **({} if terms is True else terms)}
+            found.append(t.cast(Owed, {key: value for key, value in fields.items() if value}))
+    return found
+
+
+def _planned_calls(schedule: Schedule) -> Measurements:
+    """Return the RPCs that the steps will time, where the measurements will have them."""
+    steps: Measurements = {}
+    found: Measurements = {"steps": steps}
+    for step in (step for step in schedule.steps if step["phase"] in CALLING):
+        mix = parse_mix(schedule.options(step)["latency_methods"])
+        steps[step["key"]] = timed = {"methods": [{"method": name, "write": name in WRITES} for name in mix]}
+        if step["phase"] == "latency" or "latency" not in schedule.phases:
+            found["latency"] = timed
+    return found
+
+
+@dataclasses.dataclass(frozen=True)
+class _Planned:
+    """The plan, as the rule for one case sees it."""
+
+    schedule: Schedule
+    hosts: Readable
+    case: per_step.Case
+
+    def steps(self, *phases: str) -> list[Step]:
+        return [step for step in self.schedule.steps if step["phase"] in phases]
+
+    def has(self, *phases: str) -> bool:
+        return any(phase in self.schedule.phases for phase in phases)
+
+    def options(self, *phases: str) -> Options:
+        """Return the options of the case's step, which has one of these phases."""
+        steps = self.steps(*phases)
+        return self.schedule.options(next((step for step in steps if step["key"] == self.case.step), steps[-1]))
+
+    @property
+    def cleans_up(self) -> bool:
+        return not self.schedule.run["keep"]
+
+    @property
+    def ends_with_services(self) -> bool:
+        return [step["phase"] for step in self.steps("create", "settle")][-1:] == ["create"]
+
+    @property
+    def awaits_containers(self) -> bool:
+        return self.has("await", "recovery")
+
+    def checks(self, name: str) -> list[str]:
+        """Return the paths of one of the checks that precede the deletes."""
+        return [
+            f"{phase}.{name}" for phase in [*map(_path, self.steps("settle")), *(["cleanup"] if self.cleans_up else [])]
+        ]
+
+
+def _path(step: Step) -> str:
+    return f"steps.{step['key']}" if step["separate"] else step["phase"]
+
+
+# Processes and containers on the hosts
+
+
+def _sampled(plan: _Planned, shares: Mapping[str, Share], *kinds: str) -> Terms | bool:
+    counts = {kind: shares[kind].readable for kind in kinds if shares[kind].readable}
+    # The samplers of a resumed run have missed its first part.
+    partial = bool(plan.schedule.run["resume"]) or any(shares[kind].readable < shares[kind].listed for kind in kinds)
+    return bool(counts) and Terms(partial=partial, processes=counts)
+
+
+def _processes(plan: _Planned) -> Terms | bool:
+    return _sampled(plan, plan.hosts.processes, "managers", "workers")
+
+
+def _sees_every_process(plan: _Planned) -> bool:
+    return isinstance(terms := _processes(plan), dict) and not terms["partial"]
+
+
+def _trend(plan: _Planned) -> bool:
+    """Return whether the load ends with enough steady time for a trend."""
+    seconds = 0.0
+    for step in reversed(plan.schedule.steps):
+        if phase_of(step).changes_load or "fault" in step:
+            steady = step["phase"] not in ("create", "settle")
+            return steady and seconds >= MIN_STEADY_SECONDS and _sees_every_process(plan)
+        if step["phase"] in ("hold", "latency") and not step["beside"]:
+            seconds += (phase_of(step).estimate(plan.schedule.options(step)) or (0.0,))[0]
+    return False
+
+
+def _footprints(plan: _Planned, rounds: int) -> bool:
+    return len(plan.steps("footprint")) > len(plan.steps("settle")) >= rounds and _sees_every_process(plan)
+
+
+def _containerds(plan: _Planned) -> Terms | bool:
+    readable, listed = plan.hosts.containerds
+    partial = bool(plan.schedule.run["resume"]) or readable < listed
+    return readable > 0 and Terms(partial=partial, needs=["containers.hosts"])
+
+
+def _sees_every_containerd(plan: _Planned) -> bool:
+    return isinstance(terms := _containerds(plan), dict) and not terms["partial"]
+
+
+def _containers(plan: _Planned) -> Terms:
+    """Where no containerd can be read, Warren's records are judged."""
+    terms = _containerds(plan)
+    if isinstance(terms, dict):
+        return terms | {"needs": [*terms["needs"], *plan.checks("invariants")]}
+    return Terms(partial=plan.hosts.containerds.listed > 0, needs=plan.checks("invariants"))
+
+
+def _retires_containers(plan: _Planned) -> bool:
+    """Return whether a step retires containers that can be observed. A `settle` may delete them before they are due."""
+    resizes = (rollout_options(plan.schedule.options(step)) for step in plan.steps("scale"))
+    retires = plan.has("rolling_update") or any(size["containers"] < size["containers_before"] for size in resizes)
+    observed = _sees_every_containerd(plan) if plan.schedule.run["real_workers"] else plan.hosts.hollow_logs
+    return retires and observed and not plan.has("settle", "faults")
+
+
+# Calls
+
+
+def _constant_rate(plan: _Planned) -> bool:
+    options = plan.options(*CALLING)
+    closed_loop = options["step"]["phase"] == "latency" and options["latency_concurrency"]
+    return not closed_loop and options["latency_arrivals"] not in RISING
+
+
+def _tail(plan: _Planned) -> Terms | bool:
+    """A fault takes its own time out of the calls', and a throughput step ends early once it has enough samples."""
+    options = plan.options(*CALLING)
+    short = calls.sending_seconds(options) < calls.MIN_DURATION_FRACTION * options["latency_window"]
+    shortened = options["step"].get("beside_fault", False) or options["step"]["phase"] == "throughput"
+    return _constant_rate(plan) and Terms(partial=short or shortened)
+
+
+def _lists_services(plan: _Planned) -> bool:
+    return _constant_rate(plan) and "ListServices" in parse_mix(plan.options(*CALLING)["latency_methods"])
+
+
+def _with_probes(plan: _Planned) -> Terms:
+    steps = (step for step in plan.schedule.steps if step["probes"])
+    probing = (step for step in steps if phase_of(step).arguments(plan.schedule.options(step)).get("probes"))
+    return Terms(
+        needs=[f"{_path(step)}{'.planned' if step['phase'] == 'throughput' else ''}.probes" for step in probing]
+    )
+
+
+def _reads_during_deletes(plan: _Planned) -> Terms | bool:
+    needs = ["settle.reads"] if plan.has("settle") else []
+    needs += ["cleanup.reads"] if plan.cleans_up and plan.ends_with_services else []
+    return bool(needs) and not plan.has("faults") and Terms(needs=needs)
+
+
+def _replies(plan: _Planned) -> Terms | bool:
+    needs = [*(f"{_path(step)}.replies" for step in plan.steps("latency")), *plan.checks("replies")]
+    return plan.has("create", "capacity", *CALLING) and Terms(needs=needs)
+
+
+def _churns(plan: _Planned) -> bool:
+    options = plan.options("hold")
+    return bool(options["churn"]) and options["hold"] >= 2 * options["churn_interval"]
+
+
+# Faults
+
+
+def _hits(plan: _Planned, *roles: str) -> bool:
+    return plan.options("faults")["fault"]["role"] in roles
+
+
+def _silences(plan: _Planned, seconds: float) -> bool:
+    fault = plan.options("faults")["fault"]
+    lasts = fault["kind"] in FATAL or fault["seconds"] - fault_proof.TOLERANCE >= seconds
+    return fault["kind"] in UNRESPONSIVE_KINDS and lasts
+
+
+def _alone(plan: _Planned) -> bool:
+    return plan.options("faults")["fault"].get("alone", False)
+
+
+def _loses_worker(plan: _Planned) -> bool:
+    return _hits(plan, "worker") and _silences(plan, NODE_DOWN_WITHIN)
+
+
+def _workers_return(plan: _Planned) -> bool:
+    ends = plan.options("faults")["fault"]["kind"] not in FATAL
+    return ends and (_hits(plan, "worker") or _alone(plan)) and _silences(plan, NODE_DOWN_WITHIN)
+
+
+# A rule returns False if the plan excuses the objective, True if it is owed, or the terms on which it is owed.
+_RULES: dict[str, Callable[[_Planned], Terms | bool]] = {
+    "manager-memory": lambda plan: _sampled(plan, plan.hosts.memory, "managers"),
+    "worker-memory": lambda plan: _sampled(plan, plan.hosts.memory, "workers"),
+    "manager-cpu": lambda plan: _sampled(plan, plan.hosts.processes, "managers"),
+    "worker-cpu": lambda plan: _sampled(plan, plan.hosts.processes, "workers"),
+    "process-stability": _processes,
+    **dict.fromkeys(("memory-bounded", "memory-plateau", "goroutines-plateau", "files-plateau"), _trend),
+    **dict.fromkeys(("api-latency-p50", "write-latency-p50"), _constant_rate),
+    **dict.fromkeys(("api-latency-p99", "write-latency-p99"), _tail),
+    "list-average": _lists_services,
+    **dict.fromkeys(("service-creation", "failed-creations", "scheduler-latency"), _with_probes),
+    **dict.fromkeys(("reads-during-delete-p50", "reads-during-delete-p99"), _reads_during_deletes),
+    "delete-p99": lambda plan: plan.cleans_up and plan.ends_with_services,
+    "wrong-replies": _replies,
+    "calls-refused": lambda plan: plan.has("create", "capacity", *CALLING),
+    "writes-applied": lambda plan: plan.has("create", "capacity") and Terms(needs=plan.checks("invariants")),
+    "containers-stable": lambda plan: plan.awaits_containers and Terms(needs=plan.checks("invariants")),
+    "containers-running": lambda plan: plan.has("await") and _containers(plan),
+    "containers-died": lambda plan: plan.awaits_containers and _containers(plan),
+    "containers-stopped": _retires_containers,
+    "containerd-answers": _containerds,
+    "left-on-hosts": lambda plan: plan.cleans_up and _containerds(plan),
+    "failed-records": lambda plan: bool(plan.schedule.run["failing"]) and plan.has("hold"),
+    "workers-kept": lambda plan: plan.hosts.required_workers and not plan.has("faults", "capacity"),
+    "churn-failures": _churns,
+    **dict.fromkeys(("leaked-records", "leaked-services"), lambda plan: plan.has("settle")),
+    "leaked-containers": lambda plan: _footprints(plan, 1) and _sees_every_containerd(plan),
+    **dict.fromkeys(
+        ("leaked-heap", "leaked-goroutines", "leaked-files", "leaked-database"),
+        functools.partial(_footprints, rounds=2),
+    ),
+    # The deletes on a cluster that is discarded have a timeout.
+    "no-leftover": lambda plan: plan.cleans_up and Terms(partial=plan.schedule.run.get("discards_cluster", False)),
+    "wrong-target": lambda plan: _hits(plan, "leader"),
+    "failover-election": lambda plan: _hits(plan, "leader") and not _alone(plan) and _silences(plan, ELECTION_WITHIN),
+    "write-outage": lambda plan: not _hits(plan, "worker"),
+    "read-outage": lambda plan: not (_hits(plan, "worker") or _alone(plan)),
+    **dict.fromkeys(("worker-undetected", "worker-detection", "replicas-restored"), _loses_worker),
+    "workers-back": _workers_return,
+    "worker-spread": lambda plan: plan.has("await"),
+    "request-rate": lambda plan: plan.has("throughput"),
+    # Not every build publishes these histograms.
+    **dict.fromkeys(("raft-apply-p99", "reconciliation-p99"), lambda _plan: False),
+}
