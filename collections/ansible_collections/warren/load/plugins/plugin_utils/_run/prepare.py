@@ -158,9 +158,8 @@ def _plan(run: Run) -> None:
     plan = planning.with_earlier_runs(plan)
     data, lines = planning.announce(plan, identity, run.variables, check_mode=run.check_mode)
     if not run.check_mode:
-        planning.store(plan, data, identity, run.state.checked or {}, run.variables, run.clocks.controller.correction)
         data["owed"] = owed.verdicts(run)
-        planning.store(plan, data, identity, run.state.checked or {}, run.variables)
+        planning.store(plan, data, identity, run.state.checked or {}, run.variables, run.clocks.controller.correction)
     run.state.plan, run.state.identity = data, identity
     run.state.plan_lines = render(lines).splitlines()
 
