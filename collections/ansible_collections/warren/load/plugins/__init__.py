@@ -9,6 +9,7 @@ On a controller under sudo, it keeps root's files out of the caller's folders.
 
 from __future__ import annotations
 
+import functools
 import importlib
 import importlib.machinery
 import os
@@ -20,13 +21,17 @@ from pathlib import Path
 class _Redirects:
     """An import finder that redirects former module names. It runs last, so it sees only imports that would fail."""
 
+    @functools.cached_property
+    def _targets(self) -> dict[str, dict[str, str]]:
+        import yaml
+
+        text = (Path(__file__).parents[1] / "meta/runtime.yml").read_text(encoding="utf-8")
+        return yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))["import_redirection"]
+
     def find_spec(self, name: str, *_context: object) -> importlib.machinery.ModuleSpec | None:
         if not name.startswith(f"{__name__}."):
             return None
-        import yaml
-
-        runtime = yaml.safe_load((Path(__file__).parents[1] / "meta/runtime.yml").read_text(encoding="utf-8"))
-        target = runtime["import_redirection"].get(name)
+        target = self._targets.get(name)
         return importlib.machinery.ModuleSpec(name, self, loader_state=target["redirect"]) if target else None  # type: ignore[arg-type]
 
     def create_module(self, _spec: importlib.machinery.ModuleSpec) -> None:

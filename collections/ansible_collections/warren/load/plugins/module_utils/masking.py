@@ -222,6 +222,7 @@ class Secrets:
         return fewer
 
 
+@functools.lru_cache(maxsize=4096)  # results repeat a few hundred keys many times
 def is_secret(name: str) -> bool:
     """Return whether a variable or key called ``name`` holds a secret."""
     return bool(re.search(_SECRET_NAME, name, re.IGNORECASE)) and not (

@@ -25,6 +25,16 @@ RUN_ID = "20261123-120102-4f1a"
 TUNABLES = DataLoader().load_from_file(f"{COLLECTION}/roles/load/defaults/main/run.yml")
 
 
+class CachingLoader(DataLoader):
+    """Parses the roles' files once for all tests. A test's own files are not shared."""
+
+    _shared = DataLoader()
+
+    def load_from_file(self, file_name, *args, **kwargs):
+        loader = self._shared if str(file_name).startswith(f"{COLLECTION}/roles/") else super()
+        return loader.load_from_file(file_name, *args, **kwargs)
+
+
 def make_run(folder, scenario, facts=None, **settings):
     """Return the Run of a scenario's text or name. ``settings`` have no prefix; ``facts`` are other variables."""
     (folder / "mine-tasks.yml").write_text("- ansible.builtin.debug:\n")
@@ -52,7 +62,7 @@ def make_run(folder, scenario, facts=None, **settings):
         "load_work_dir": "/work",
         **(facts or {}),
     }
-    loader = DataLoader()
+    loader = CachingLoader()
     templar = Templar(loader=loader, variables=variables)
     variables["load_cluster"] = cluster_lookup.derive(variables, templar, loader) | variables.get("cluster", {})
     return Run(Variables(variables, templar, loader), State(folder / "run"))
