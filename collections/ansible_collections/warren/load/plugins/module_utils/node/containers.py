@@ -15,7 +15,7 @@ import contextlib
 import os
 import re
 import signal
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
@@ -33,6 +33,7 @@ class ContainerUsage:
     count: int
     memory: int
     shims: int
+    cpu: float = field(default=0.0, compare=False)  # seconds so far, including the shims and containerd
 
 
 def measure_containers(address: str = "") -> ContainerUsage | None:
@@ -46,7 +47,9 @@ def measure_containers(address: str = "") -> ContainerUsage | None:
     children = process_table.children(processes)
     found = [pid for pid, words in _shims(processes).items() if not address or _belongs_to(address, pid, words)]
     inside = [process_table.with_descendants(children.get(shim, []), children) for shim in found]
+    daemons = [pid for pid, (name, _parent) in processes.items() if name == "containerd" and found]
     return ContainerUsage(
+        cpu=sum(map(process_table.cpu_seconds_with_children, {*daemons, *found}.union(*inside))),
         count=sum(bool(pids) for pids in inside),
         memory=sum(process_memory(pid) for pids in inside for pid in pids),
         shims=sum(process_memory(pid) for pid in found),

@@ -285,6 +285,11 @@ def cpu_wait_seconds(pid: int) -> float | None:
     return sum(nanoseconds) / 1e9 if nanoseconds else None
 
 
+def cpu_seconds_with_children(pid: int) -> float:
+    """Return the CPU time of a process and of the children that it has waited for, or 0 if it is unknown."""
+    return sum(int(ticks) for ticks in (_stat_fields(pid) or [])[11:15] if ticks.isdecimal()) / TICKS
+
+
 def cpu_clock(pid: int) -> float | None:
     """Return the CPU seconds that a process has used, from its high-resolution CPU clock; None if unavailable."""
     if sys.platform != "linux" or pid <= 0:

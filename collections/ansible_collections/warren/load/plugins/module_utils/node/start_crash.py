@@ -30,7 +30,12 @@ _ABOUT_TOKENS = re.compile(r"token|credential|join", re.IGNORECASE)
 _OTHER_STEP = ("\u2713 ", "  - ", "Warning: ")  # how v1.6.0 begins its reports of the earlier steps
 
 
-class Crash(TypedDict):
+class _Place(TypedDict, total=False):
+    host: str
+    full_disk: bool
+
+
+class Crash(_Place):
     """A node's exit at start-up.
 
     ``code`` is negative for a signal, and None if nobody saw it. ``stack`` has Go's message and then the frames,

@@ -45,6 +45,7 @@ OTHERS_WRITE = stat.S_IWGRP | stat.S_IWOTH
 OPEN_FOLDER_FLAGS = os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC | getattr(os, "O_PATH", os.O_RDONLY)
 # The name of the file that stores pinned certificate fingerprints. The API client writes it even in an unmarked folder.
 PIN_FILE = "pin"
+FULL_MB = 2.0  # a disk with less free space is full
 
 
 class StateFolderError(Exception):
@@ -57,6 +58,19 @@ def is_root() -> bool:
     That can happen in a user namespace, where uid 0 is not the real root.
     """
     return os.geteuid() == 0 and (not os.path.exists("/var") or os.stat("/var").st_uid == 0)
+
+
+def is_disk_full(path: str) -> bool:
+    """Return whether the disk of ``path`` is full now. If ``path`` could not be created, its parent's disk counts."""
+    path = os.path.abspath(path)
+    while not os.path.exists(path):
+        path = os.path.dirname(path)
+    try:
+        disk = os.statvfs(path)
+    except OSError:
+        return False
+    no_blocks = disk.f_blocks > 0 and disk.f_bavail * disk.f_frsize < FULL_MB * 2**20
+    return no_blocks or (disk.f_files > 0 and disk.f_favail == 0)
 
 
 def write_error_message(description: str, place: str, error: Exception) -> str:

@@ -227,7 +227,10 @@ def _crash(name: str, log_file: str, code: int | None) -> start_crash.Crash:
     stack = start_crash.stack(_log_end(log_file, CRASH_BYTES))
     last = [] if stack else [line for line in log_tail(log_file) if line.strip()][-3:]
     stack, last = ([masked(line)[:MAX_QUOTED] for line in lines] for lines in (stack, last))
-    return {"node": name, "code": code, "stack": stack, "last_lines": last, "known": False}
+    crash: start_crash.Crash = {"node": name, "code": code, "stack": stack, "last_lines": last, "known": False}
+    if state_folder.is_disk_full(os.path.dirname(log_file)):
+        crash["full_disk"] = True
+    return crash
 
 
 def _exit_error(program: Program, message: str, code: int | None) -> SupervisionError:

@@ -2,14 +2,19 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Group a run's missed objectives by their likely cause. Pure functions. PRIVATE to the collection."""
+"""Ask cause_table.py what explains a miss, and group a run's misses by their cause. PRIVATE to the collection."""
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
-from . import undeclared
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import SEEN
+
+from . import cause_evidence, cause_table, undeclared
+from .cause_evidence import Case, Miss
 from .model import Judgement
+from .type_narrowing import Tree, as_dict
 
 # The families of related objectives and findings. Causes are listed before their symptoms.
 FAMILIES = (
@@ -26,9 +31,14 @@ PHASE_FAMILIES = {
     "recovery": "workers",
     "cleanup": "cleanup",
 }
-_API_DEPENDENT = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
+_ROOT_CAUSES = ("crash", "replies", "writes")
+# The counts that fall short if Warren is slow, and those that have a bound but do not depend on its speed.
+_LATE_WORK = ("containers-running", "calls-answered", "scale-converged", "update-finished")
+_BOUNDED_COUNTS = ("update-available", "update-one-by-one", "worker-spread")
 # Within a family, a wrong count comes before a slow time. These counts come before the others.
 _DEEPEST = ("writes-recovered", "containerd-answers", "containers-died", "containers-stable")
+
+objective = cause_evidence.objective
 
 
 def family(entry: t.Mapping[str, object]) -> str:
@@ -36,22 +46,99 @@ def family(entry: t.Mapping[str, object]) -> str:
     return str(entry.get("family") or undeclared.family(str(entry.get("id"))))
 
 
-def objective(entry: t.Mapping[str, object]) -> str:
-    """Return the id of a judgement's objective, without the step or the RPC for which it was judged."""
-    return str(entry.get("objective") or entry.get("id"))
-
-
 def phase_family(phase: t.Mapping[str, object]) -> str:
     return str(phase.get("family") or PHASE_FAMILIES.get(str(phase.get("name")), ""))
 
 
-def group_by_cause(missed: t.Sequence[Judgement], leading: str = "") -> list[list[Judgement]]:
+def failed_phase(name: str, families: t.Sequence[str] = ()) -> Miss:
+    return Miss(f"phase {name}", next(iter(families), ""), frozenset({cause_table.PHASE}))
+
+
+@dataclasses.dataclass(frozen=True)
+class Causes:
+    """The table of causes, applied to a run's measurements and to the judgements of its misses."""
+
+    measurements: Tree
+    missed: t.Sequence[t.Mapping[str, object]] = ()
+
+    def miss(self, entry: t.Mapping[str, object]) -> Miss:
+        """Describe a judgement in the table's terms."""
+        name = objective(entry)
+        traits = {
+            cause_table.SYMPTOM: family(entry) not in _ROOT_CAUSES,
+            cause_table.AMOUNT: name in _LATE_WORK
+            or (entry.get("direction") != "equal" and name not in _BOUNDED_COUNTS),
+            cause_table.TIMED_OUT: entry.get("at_least") or cause_evidence.unanswered_calls(entry),
+            cause_table.HOLLOW: "hollow" in cause_evidence.names(entry, "marks"),
+            cause_table.UNDECIDED: entry.get("verdict") in ("invalid", "inconclusive", "not judged"),
+        }
+        nodes = cause_evidence.nodes_of(name, self.measurements)
+        return Miss(name, family(entry), frozenset(filter(traits.get, traits)), str(entry.get("path", "")), nodes)
+
+    def weight(
+        self, cause: str, miss: Miss | t.Mapping[str, object], seen: t.Mapping[str, object] | None = None
+    ) -> float:
+        """Return how well a cause explains a miss, from 0 to about 1. ``seen`` is the run's record of the cause."""
+        case = Case(miss if isinstance(miss, Miss) else self.miss(miss), seen or {}, self.measurements, self.missed)
+        rows = (row for row in cause_table.CAUSES if row.name == cause and _applies(row, case))
+        return max((row.weight * (row.size(case) if row.size else 1.0) for row in rows), default=0.0)
+
+    def explains(
+        self, cause: str, miss: Miss | t.Mapping[str, object], seen: t.Mapping[str, object] | None = None
+    ) -> bool:
+        return self.weight(cause, miss, seen) > 0
+
+    def follows_from(self, cause: Judgement, miss: Miss | t.Mapping[str, object]) -> bool:
+        """Return whether a miss belongs to the same problem as the missed objective ``cause``."""
+        lead, effect = self.miss(cause), miss if isinstance(miss, Miss) else self.miss(miss)
+        if cause_table.UNDECIDED in lead.traits:  # a crash or a lost write that is itself in doubt settles nothing
+            effect = effect._replace(traits=effect.traits - {cause_table.UNDECIDED, cause_table.PHASE})
+        seen = {**cause, "nodes": list(lead.nodes)}
+        return lead.family == effect.family or any(
+            self.explains(f"missed {name}", effect, seen) for name in (lead.name, lead.family)
+        )
+
+    def is_overloaded(self) -> bool:
+        return cause_evidence.overloaded(Case(Miss(""), {}, self.measurements, self.missed))
+
+
+def _applies(row: cause_table.Cause, case: Case) -> bool:
+    miss = case.miss
+    if row.same_node and not (miss.nodes and miss.nodes <= cause_evidence.names(case.seen, "nodes")):
+        return False
+    own = {miss.name, miss.family, *miss.traits}
+    listed = any(name in own or ("." in name and name in miss.path) for name in row.explains)
+    return listed and all(need(case) for need in row.needs)
+
+
+def defect_explains(defect: str, miss: t.Mapping[str, object], results: t.Mapping[str, object]) -> bool:
+    """Return whether a stored run saw a known defect, and whether that explains the judgement ``miss`` of the run."""
+    measurements = as_dict(results.get("measurements"))
+    sighting = as_dict(as_dict(measurements.get("defects")).get(defect))
+    return sighting.get("state") == SEEN and Causes(measurements).explains(f"defect {defect}", miss, sighting)
+
+
+def shown_by(defects: t.Iterable[str]) -> tuple[str, ...]:
+    """Return the beginnings of the ids of the findings that show these defects best."""
+    wanted = {f"defect {name}" for name in defects}
+    return tuple(row.shown_by for row in cause_table.CAUSES if row.name in wanted and row.shown_by)
+
+
+def blocks_later_steps(entry: Judgement) -> bool:
+    """Return whether a failure of this objective explains the failure of any phase."""
+    return Causes({}).explains(f"missed {family(entry)}", failed_phase(""))
+
+
+def group_by_cause(
+    missed: t.Sequence[Judgement], leading: str = "", measurements: Tree | None = None
+) -> list[list[Judgement]]:
     """Group missed objectives by their likely cause.
 
     In each group, the first objective is the cause and the rest are its symptoms. Root causes are listed first.
     The objective with the id ``leading`` is known to be a cause, and follows only a crash or a lost write.
     """
-    before = ({"containers-running": "calls"} if is_overloaded(missed) else {}) | {leading: "replies"}
+    table = Causes(measurements or {}, missed)
+    before = ({"containers-running": "calls"} if table.is_overloaded() else {}) | {leading: "replies"}
 
     def rank(entry: Judgement) -> tuple[int, ...]:
         name, own = objective(entry), family(entry)
@@ -61,58 +148,9 @@ def group_by_cause(missed: t.Sequence[Judgement], leading: str = "") -> list[lis
 
     groups: list[list[Judgement]] = []
     for entry in sorted(missed, key=rank):
-        group = next((group for group in groups if _explains(group[0], entry, missed)), None)
+        group = next((group for group in groups if table.follows_from(group[0], entry)), None)
         if group is None:
             groups.append([entry])
         else:
             group.append(entry)
     return groups
-
-
-def affected_families(group: t.Sequence[Judgement]) -> set[str]:
-    """Return a group's families. If the manager is overloaded or leaves calls unanswered, add all that need it."""
-    unresponsive = is_overloaded(group) or any(map(_unanswered_calls, group))
-    return {*map(family, group), *(_API_DEPENDENT if unresponsive else ())}
-
-
-def is_root_cause(entry: t.Mapping[str, object]) -> bool:
-    """Return whether this objective is a root cause: if it fails, other objectives fail as a result."""
-    return family(entry) in ("crash", "replies", "writes")
-
-
-def blocks_later_steps(entry: t.Mapping[str, object]) -> bool:
-    """Return whether a failure of this objective prevents the later steps of a run from finishing."""
-    return family(entry) in ("crash", "writes")
-
-
-def is_overloaded(missed: t.Sequence[Judgement]) -> bool:
-    """Return whether the manager is overloaded: containers are missing and the scheduler is slow."""
-    return {"containers-running", "scheduler-latency"} <= set(map(objective, missed))
-
-
-def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement]) -> bool:
-    kind, other = family(cause), family(entry)
-    if kind == other:
-        return True
-    if objective(cause) in ("replicas-missing", "workers-kept"):
-        return other == "containers"
-    if kind == "crash":
-        return other in _API_DEPENDENT
-    if kind == "containers" and is_overloaded(missed):
-        return other in _API_DEPENDENT
-    if kind == "writes":
-        return other in ("replies", "cleanup") or entry["id"] == "leaked-services"
-    unanswered = sum(_unanswered_calls(one) for one in missed)
-    if kind == "replies":
-        # Releases up to 0.2 also counted each wrong reply as a timeout, so wrong replies can explain timeouts.
-        failed_calls = bool(entry.get("at_least") or _unanswered_calls(entry))
-        return other in ("calls", "reads") and failed_calls and 2 * (cause["value"] or 0) >= unanswered
-    if kind == "calls":
-        return other == "reads" or (other in _API_DEPENDENT and unanswered > 0)
-    return False
-
-
-def _unanswered_calls(entry: Judgement) -> float:
-    if objective(entry) != "calls-answered" or (answered := entry.get("value")) is None:
-        return 0.0
-    return float((entry.get("limit") or 0) - answered)

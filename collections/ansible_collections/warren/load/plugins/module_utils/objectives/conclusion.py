@@ -15,9 +15,10 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
 )
 
 from . import causes
+from .cause_table import NOT_UNDONE, UNPROVEN
 from .model import Conclusion, Judgement
 from .type_narrowing import as_dict
-from .validity import NOT_UNDONE, UNPROVEN, audit_reasons
+from .validity import audit_reasons
 
 VERDICTS = ("pass", "fail", "inconclusive", "invalid", "not judged")
 """The verdicts of a row. A run can also get ``error``: no objective failed, but a phase did."""

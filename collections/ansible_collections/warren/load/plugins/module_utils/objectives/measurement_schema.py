@@ -136,6 +136,7 @@ _PROCESS = Fields(
                 "place": Leaf(),
                 "lost": Leaf(),
                 "crash": Items(Leaf()),
+                "error_groups": Items(Fields({"peer": Leaf(), "count": Leaf("1"), "first": Leaf()})),
                 "size": Leaf("KB"),
                 "heartbeats_failed": Leaf("1"),
                 "longest": Fields({"bytes": Leaf("B"), "text": Leaf()}),
@@ -186,6 +187,8 @@ _SAMPLER = Fields(
         "scrape_time": Leaf("ms"),
         "scrapes_failed": Leaf("1"),
         "slowness": Leaf("1"),
+        "own_cpu": Leaf("%"),
+        "machine": Leaf(),
     }
 )
 
@@ -519,7 +522,15 @@ MEASUREMENTS = Fields(
         "manager_starts": Fields(dict.fromkeys(("attempts", "known_panics", "failed_joins"), Leaf("1"))),
         "start_crashes": Items(
             Fields(
-                {"node": Leaf(), "code": Leaf(), "stack": Items(Leaf()), "last_lines": Items(Leaf()), "known": Leaf()}
+                {
+                    "node": Leaf(),
+                    "code": Leaf(),
+                    "stack": Items(Leaf()),
+                    "last_lines": Items(Leaf()),
+                    "known": Leaf(),
+                    "host": Leaf(),
+                    "full_disk": Leaf(),
+                }
             )
         ),
         "failed_starts": Fields(
@@ -736,6 +747,8 @@ MEASUREMENTS = Fields(
                 "container_memory": Leaf("MB"),
                 "ended": Leaf("processes"),
                 "crashed": Leaf("processes"),
+                "crashed_nodes": Items(Leaf()),
+                "small_host": Fields({"host": Leaf(), "own_cpu": Leaf("%")}),
                 "log_errors": Leaf("1"),
                 "log_warnings": Leaf("1"),
                 "memory_growth": Leaf("MB/min"),

@@ -9,32 +9,15 @@ import dataclasses
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import other_than_timeouts
 from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_dict
-from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
+from ansible_collections.warren.load.plugins.module_utils.stats.starvation import OWN_PROCESSES, is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import (
     dimension,
 )
 
-from .causes import family, is_root_cause
+from .causes import Causes, family
 from .limits import LimitCheck
 from .measured import Measured, format_value, parse_measurement, percentile_to_maximum
 from .rows import Row, search
-
-# Two ways in which the test bed can fail: a fault did not happen as planned, or it outlasted its step.
-UNPROVEN, NOT_UNDONE = "unproven-fault", "active-fault"
-
-# The phase to check for a CPU shortage, keyed by a substring of the affected measurement's path.
-_CPU_SHORTAGE_PHASES = {
-    "await.": "await",
-    # A CPU shortage can explain high memory use, because calls pile up in the manager.
-    "resources.manager_rss_max": "await",
-    # A CPU shortage can explain replaced containers, because it makes the workers' heartbeats late.
-    "invariants.containers_changed": "await",
-    "scale.unconverged": "scale",
-    "rolling_update.unconverged": "rolling_update",
-    "cleanup.containers_left": "cleanup",
-    "loss.missing": "loss",
-    "probe.writes.outages": "probe",
-}
 
 
 def audit_reasons(audit: object) -> list[str]:
@@ -69,9 +52,8 @@ def why_invalid(
 
     The load generator may have added delay or sent less load than planned, or a host may have been short of CPU.
     """
-    bed = as_dict(as_dict(audit).get("test_bed"))
-    if verdict != "pass" and bed and _can_break(str(bed["kind"]), row):
-        return str(bed["failure"])
+    if verdict != "pass" and (failure := _bed_failure(row, measurements, audit)):
+        return failure
     if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
         return excuse
     if not (row.timed or row.best):
@@ -96,17 +78,19 @@ def why_invalid(
     return "; ".join([reason, *audit_reasons(audit), *shortfalls(audit)])
 
 
-def _can_break(failure: str, row: Row) -> bool:
-    """Return whether a kind of failure of the test bed can make Warren miss an objective."""
-    symptom = not is_root_cause({"id": row.id, "family": row.family})
-    # If hollow workers exit, only what rests on them is in doubt. Less of a fault than planned excuses nothing.
-    return {"process": symptom and "hollow" in row.marks, UNPROVEN: False, NOT_UNDONE: symptom}.get(failure, True)
+def _bed_failure(row: Row, measurements: Tree, audit: object) -> str:
+    """Return the failure of the test bed that explains the miss of an objective, or ""."""
+    bed = as_dict(as_dict(audit).get("test_bed"))
+    while bed and not Causes(measurements).explains(str(bed["kind"]), vars(row), bed):
+        bed = as_dict(bed.get("also"))
+    return str(bed.get("failure", ""))
 
 
 def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured) -> str:
     """Return a message if a CPU shortage on the host explains why the value violates its limit, else ""."""
-    for phase in (phase for part, phase in _CPU_SHORTAGE_PHASES.items() if part in row.path):
-        if shortage := search(f"{phase}.cpu_shortage", measurements):
+    for phase, figures in measurements.items():
+        shortage = as_dict(figures).get("cpu_shortage")
+        if shortage and Causes(measurements).explains(f"starved {phase}", vars(row)):
             return str(shortage)
     managers = as_dict(as_dict(audit).get("managers"))
     counts_answers = row.path == "latency.ok"
@@ -125,7 +109,8 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
         return ""
     if starved is None:
         return str(managers["disturbance"])
-    return f"for {waited:.0%} of that time, a manager waited for a CPU that other programs or the hypervisor took"
+    who = OWN_PROCESSES if search("resources.small_host", measurements) else "other programs or the hypervisor"
+    return f"for {waited:.0%} of that time, a manager waited for a CPU that {who} took"
 
 
 def _sleeping_share(row: Row, measurements: Tree) -> float:

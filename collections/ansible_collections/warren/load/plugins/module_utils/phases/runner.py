@@ -180,11 +180,18 @@ def _module(arguments: Arguments) -> AnsibleModule:
     return module
 
 
+def _disk_state(path: Path | None) -> dict[str, bool]:
+    """Return the key by which results/bed_failures.py learns that the generator's disk is full."""
+    return {"_full_disk": True} if path and state_folder.is_disk_full(str(path)) else {}
+
+
 def _guarded(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | None = None) -> t.Any:
     try:
         return run(body)
     except (WarrenError, ValueError, state_folder.StateFolderError) as error:
-        return module.fail_json(msg=untrusted.sanitise_text(error_message(error)), **getattr(error, "returned", {}))
+        return module.fail_json(
+            msg=untrusted.sanitise_text(error_message(error)), **getattr(error, "returned", {}), **_disk_state(log)
+        )
     except Exception as error:
         where = ""
         if log is not None:
@@ -193,7 +200,9 @@ def _guarded(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | N
                 where = f"; its traceback is in {log}"
             except OSError:
                 pass
-        return module.fail_json(msg=f"Unexpected {type(error).__name__}: {error}{where}. This is a bug in warren.load.")
+        return module.fail_json(
+            msg=f"Unexpected {type(error).__name__}: {error}{where}. This is a bug in warren.load.", **_disk_state(log)
+        )
 
 
 def run_phase(
@@ -269,8 +278,8 @@ def run_phase(
     except state_folder.StateFolderError as error:
         module.fail_json(msg=f"work_dir: {error}")
     except OSError as error:
-        module.fail_json(msg=f"work_dir: {work_dir} cannot be created ({error.strerror}).")
-    result = _guarded(module, body, work_dir / f"{step}-error.txt")
+        module.fail_json(msg=f"work_dir: {work_dir} cannot be created ({error.strerror}).", **_disk_state(work_dir))
+    result = _guarded(module, body, work_dir / f"{step}-error.txt") | _disk_state(run_dir)
     # Journal the result too, in case the controller is killed before it receives it.
     kept = journal.Journal(run_dir / "journal.jsonl")
     kept.write(name, {"event": journal.ENDED, "step": step, "result": result})

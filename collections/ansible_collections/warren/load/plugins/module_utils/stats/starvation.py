@@ -11,6 +11,7 @@ from __future__ import annotations
 NOISE = 0.2  # a wait up to this explains nothing
 # How much more time unfinished work would have needed is unknown, so it takes a wait that at least doubles its time.
 UNFINISHED = 0.5
+OWN_PROCESSES = "the run's own processes"
 
 
 def is_starved(wait: float | None, *, unfinished: bool = False) -> bool:
@@ -18,7 +19,7 @@ def is_starved(wait: float | None, *, unfinished: bool = False) -> bool:
     return wait is not None and (wait >= UNFINISHED if unfinished else wait > NOISE)
 
 
-def describe_wait(name: str, wait: float) -> str:
+def describe_wait(name: str, wait: float, *, by_run: bool = False) -> str:
     """Put a process's wait into words. It is summed over the threads, so it can exceed the time that passed."""
     share = "most" if wait > 0.9 else f"about {100 * wait:.0f} %"
-    return f"other programs kept {name} waiting for a CPU {share} of the time"
+    return f"{OWN_PROCESSES if by_run else 'other programs'} kept {name} waiting for a CPU {share} of the time"

@@ -9,6 +9,7 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
 from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     tree_at,
@@ -38,6 +39,7 @@ class Observations:
     # The workers that must stay ready. Those of a hollow fleet and of excused unreachable hosts are not among them.
     required_workers: Sequence[str] = dataclasses.field(default=(), kw_only=True)
     fixed: Sequence[str] = dataclasses.field(default=(), kw_only=True)  # the known defects that exempt nothing
+    start_crashes: Sequence[Crash] = dataclasses.field(default=(), kw_only=True)
     fault_target: str = ""
     foreign: bool = False  # True if the cluster was not started by these playbooks
     managers: int = 0  # the number of managers in the inventory or the sandbox

@@ -34,6 +34,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     published_targets,
     replies,
     rpcs,
+    start_crashes,
     stops,
     waste,
 )
@@ -82,6 +83,7 @@ def fold(
         measurements["resources"] = observations.resources
     for phase in PHASES.values():
         measurements |= phase.fold(folding)
+    measurements |= start_crashes.counted(measurements, observations.start_crashes)
     if observations.resources:
         measurements["resources"] = peaks.annotate_peaks(tree_at(measurements, "resources"), measurements)
     # Do not blame Warren for unexpected RPC errors if the cluster was disrupted or may be behind the user's proxy.
@@ -153,7 +155,7 @@ def fold(
     audits = {
         "managers": process_figures.disturbance(observations.resources),
         "test_bed": bed_failures.reported_failure(records.values())
-        or bed_failures.find_failure(measurements, [*problems, *broken.values()])
+        or bed_failures.find_failure(measurements, records.values(), observations.generator)
         or next(fault_proof.failures(measurements), {}),
         "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
     }

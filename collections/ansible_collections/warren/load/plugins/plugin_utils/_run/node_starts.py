@@ -57,17 +57,20 @@ def find_unwatched_crashes(run: Run, host: Host, name: str) -> None:
     unseen = {row["name"] for one in run.state.collected[name]["samplers"] for row in rows_at(one, "not_found")}
     for crash in _exited(run, host, name, unseen if run.state.plan else None):
         run.state.start_crashes[crash["node"]] = crash
-    if crashes := [] if run.errors else list(run.state.start_crashes.values()):
-        run.fail("bring-up", f"{start_crashes.title(crashes[0])}.")
+    if found := [] if run.errors else crashes(run):
+        run.fail("bring-up", f"{start_crashes.title(found[0])}.")
 
 
 def measurements(run: Run) -> Result:
     joins = {"failed_joins": len(run.state.failed_joins)} if run.state.failed_joins else {}
-    found = {
-        "manager_starts": run.state.manager_starts | joins,
-        "start_crashes": list(run.state.start_crashes.values()),
-    }
-    return {name: value for name, value in found.items() if value}
+    starts = run.state.manager_starts | joins
+    return {"manager_starts": starts} if starts else {}
+
+
+def crashes(run: Run) -> list[Crash]:
+    """Return the crashes at start-up, each with the host of its node."""
+    hosts = {node["name"]: sampler["host"] for sampler in run.settings["samplers"] for node in sampler["processes"]}
+    return [{**crash, "host": hosts.get(crash["node"], crash["node"])} for crash in run.state.start_crashes.values()]
 
 
 def _was_refused(run: Run, crash: Crash) -> bool:

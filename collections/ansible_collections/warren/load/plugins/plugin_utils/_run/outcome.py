@@ -143,6 +143,7 @@ class Outcome:
             has_hollow_workers="hollow" in run.marks,
             has_both_kinds=run.workers.mixed,
             required_workers=self.required_workers(),
+            start_crashes=node_starts.crashes(run),
             fault_target=run.fault["role"] if run.fault else "",
             fixed=run.settings["judged_fixed"],
             foreign=not run.settings["ours"],

@@ -71,7 +71,17 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
             f"The generator sent less than planned: {'; '.join(less)}",
             objective="calls-answered",
         )
-    if disturbance := lookup(evidence.audit, "managers.disturbance"):
+    disturbance = lookup(evidence.audit, "managers.disturbance")
+    in_doubt = evidence.invalid and not evidence.audit.get("test_bed")
+    if (host := evidence.get("resources.small_host.host")) and (disturbance or in_doubt):
+        yield Finding(
+            "manager-disturbed",
+            "warning",
+            f"The host is too small for this load: when the CPUs of {host} were all busy, the run's own processes "
+            f"used {evidence.value('resources.small_host.own_cpu'):.0f} % of their time",
+            advice="Use a host with more cores, give the managers their own hosts, or run a smaller load.",
+        )
+    elif disturbance:
         stolen, waited = (value_at(evidence.audit, f"managers.{name}") or 0 for name in ("stolen", "disturbed"))
         remedy = "Run again when no other program uses the host."
         if 2 * stolen > waited:

@@ -7,11 +7,14 @@ from __future__ import annotations
 
 import dataclasses
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import WORKER_CAUSES, bracketing_rows
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import COST
+from ansible_collections.warren.load.plugins.module_utils.objectives import cause_evidence
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import AMOUNT
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results import raft_times
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -32,6 +35,7 @@ from .evidence import (
     Evidence,
     Finding,
     about,
+    explaining,
 )
 
 SLOW_SYNC = 10.0  # the longest acceptable disk sync in ms; the limit is from etcd, which also uses Raft and bbolt
@@ -39,9 +43,7 @@ SLOW_APPLY = 30.0  # the longest acceptable time in ms to apply a Raft entry, wh
 # The longest acceptable round trip between managers, in ms; each Raft commit needs one, and commits are serial.
 SLOW_ROUND_TRIP = 10.0
 MIN_FREE_DISK_MB = 64.0  # a disk with fewer free MB than this is reported as nearly full
-MIN_BUSY_CORES = 0.5  # a process must use at least this many CPU cores to be blamed for a failed objective
-OUTLIER_FACTOR = 4  # a wait for the scheduler is an outlier if it is this many times the median
-MAX_CAUSES = 3  # the maximum number of causes to report for each family of related objectives
+MAX_CAUSES = 3  # the maximum number of causes to report for each miss
 MIN_SCORE_FRACTION = 0.4  # omit a possible cause if its score is below this fraction of the best cause's score
 _STATES = {
     "running": "running",
@@ -52,8 +54,6 @@ _STATES = {
     "blocked": "waiting for a channel, timer or socket",
 }
 _ROLES = {"sleeping": CODE, "raft": COMMITS, "disk": COMMITS}
-_WAIT_FOR_COMMITS = ("creates", "containers", "failover", "rollout", "cleanup", "capacity")
-_RPCS = {"reads": "ListServices", "creates": "CreateService", "cleanup": "DeleteService"}
 
 
 def disk(evidence: Evidence) -> Iterator[Finding]:
@@ -80,19 +80,19 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
         if (
             (free := value_at(row, "disk.free")) is not None
             and free < MIN_FREE_DISK_MB
-            and text_at(evidence.audit, "test_bed.kind") != "disk"
+            and name not in texts_at(evidence.audit, "test_bed.nodes")
         ):
             sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
             yield Finding("disk-full", "warning", sentence, advice="Free space in the manager's data directory.")
     if slow:
-        yield Finding(
-            "slow-disk",
-            "warning",
-            max(slow)[1],
-            advice="Put the managers' data on a faster disk.",
-            families=_delayed_by_commits(_WAIT_FOR_COMMITS, evidence),
-            role=HARDWARE,
-        )
+        yield _hardware(evidence, "slow-disk", *max(slow), "Put the managers' data on a faster disk.")
+
+
+def _hardware(evidence: Evidence, name: str, delay_ms: float, sentence: str, advice: str) -> Finding:
+    commits = (raft_times.histogram_mean_ms(row, raft_times.COMMIT) for row in evidence.processes("managers"))
+    seen = {"delay": delay_ms, "commit": max(filter(None, commits), default=None)}
+    finding = Finding(name, "warning", sentence, advice=advice, role=HARDWARE)
+    return explaining(finding, evidence.explained_by(HARDWARE, seen))
 
 
 def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
@@ -125,19 +125,9 @@ def network(evidence: Evidence) -> Iterator[Finding]:
         leader = max(managers, key=lambda one: raft_times.histogram_mean_ms(one, raft_times.COMMIT) or 0.0)
         measured = f"a round trip from {row['name']} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
         sentence = f"The network between the managers is slow: {measured}{_commit_time(leader)}"
-        yield Finding(
-            "slow-network",
-            "warning",
-            sentence,
-            advice="Put the managers closer together, such as in one region.",
-            families=_delayed_by_commits(_WAIT_FOR_COMMITS, evidence),
-            role=HARDWARE,
+        yield _hardware(
+            evidence, "slow-network", ms, sentence, "Put the managers closer together, such as in one region."
         )
-
-
-def _delayed_by_commits(families: Iterable[str], evidence: Evidence) -> list[str]:
-    """Return those of the families that slow commits can explain. Starting a placed container takes no commit."""
-    return [family for family in families if family != "containers" or not evidence.stuck_on_workers()]
 
 
 def _commit_time(manager: Measurements) -> str:
@@ -148,28 +138,18 @@ def _commit_time(manager: Measurements) -> str:
 def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
     """Report the functions in Warren's code that explain a failed objective, strongest evidence first."""
     missed = evidence.missed_families
-    # A scheduler that serves all nodes but some is not slow, so the place where it waits explains nothing.
-    if 0 < evidence.count("await.unscheduled") <= evidence.count("invariants.containers_skipped"):
-        return
-    best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
+    best: dict[tuple[object, ...], tuple[float, Measurements, set[Miss]]] = {}
     for site in evidence.table("sites"):
-        served = [family for family in texts_at(site, "families") if family != COST]  # waste_rules.py reads those
-        if evidence.get("failed_starts.is_cause"):  # the containers were not slow, so no wait explains them
-            served = [family for family in served if family != "containers"]
-        if site["kind"] != "worker" and _ROLES.get(_state(site)) == COMMITS:
-            served = _delayed_by_commits(served, evidence)
-        # What delays the timed lists also delays the reads during writes, which may end too soon to be profiled.
-        served += ["reads"] * ("calls" in served and "reads" in missed and site["kind"] == "calls")
-        weights = {family: _cause_score(site, family, evidence) for family in served}
-        if families := {family for family, weight in weights.items() if weight}:
+        if weights := _weights(site, evidence):
             key = (site["kind"], site["function"], site.get("rpc"))
             known = best.get(key, (0.0, site, set()))
             weight = max(weights.values())
             better = (weight, amount(site)) >= (known[0], amount(known[1]))
-            best[key] = (max(weight, known[0]), site if better else known[1], families | known[2])
+            best[key] = (max(weight, known[0]), site if better else known[1], known[2].union(weights))
     ranked = sorted(best.values(), key=lambda one: -one[0])
-    for place, (weight, site, families) in enumerate(ranked):
-        rivals = [[other[0] for other in ranked[:place] if family in other[2]] for family in families]
+    for place, (weight, site, misses) in enumerate(ranked):
+        families = {miss.family for miss in misses}
+        rivals = [[other[0] for other in ranked[:place] if miss in other[2]] for miss in misses]
         if all(len(better) >= MAX_CAUSES or weight < MIN_SCORE_FRACTION * max(better, default=0) for better in rivals):
             continue
         if site.get("state") == "running" and ("cpu", site["function"], None) in best:
@@ -177,8 +157,8 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
         state = _state(site)
         name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
-        finding = Finding(name, severity, _sentence(site), "", sorted(families), _ROLES.get(state, PROFILE))
-        yield with_profile_view(finding, site)
+        finding = Finding(name, severity, _sentence(site), role=_ROLES.get(state, PROFILE))
+        yield with_profile_view(explaining(finding, misses), site)
     for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed else ():
         yield Finding("capture-failed", "note", error)
 
@@ -189,67 +169,29 @@ def _state(site: Measurements) -> str:
 
 @about("containers")
 def scheduler_stalls(evidence: Evidence) -> Iterator[Finding]:
-    if "scheduler-latency" in evidence.missed and (waits := _scheduling_outlier(evidence)):
+    if "scheduler-latency" in evidence.missed and (waits := cause_evidence.scheduling_outlier(evidence.measurements)):
         median, longest = (quantity(seconds, "s") for seconds in waits)
         measured = f"half of the probe services were placed within {median}, but the slowest took {longest}"
         yield Finding("scheduler-stalls", "warning", f"The scheduler stalls at times: {measured}")
-
-
-def _scheduling_outlier(evidence: Evidence) -> tuple[float, float] | None:
-    """Return the (median, maximum) scheduling latency if the maximum is an outlier, or else None.
-
-    A periodic scheduler alone causes no outlier, because its maximum latency is only about twice the median.
-    """
-    median, longest = (evidence.value(f"latency.probes.scheduling_latency.{name}") for name in ("p50", "max"))
-    return (
-        (median, longest) if median is not None and longest is not None and longest > OUTLIER_FACTOR * median else None
-    )
 
 
 def amount(site: Measurements) -> float:
     return (value_at(site, "share") or 0.0) / 100 * (value_at(site, "total") or 0.0)
 
 
-def _cause_score(site: Measurements, family: str, evidence: Evidence) -> float:
-    """Score, from 0 to about 1, how well a hot spot in a profile explains the failure of a group of objectives."""
-    share, total = (value_at(site, "share") or 0.0) / 100, value_at(site, "total") or 0.0
-    kind, state = site["kind"], site.get("state")
-    if family == "memory" and (manager := evidence.manager_with_mapped_peak()) and manager["name"] == site["process"]:
-        # Raft commits grow the mapped files, not the heap. Blame the heap only if a memory growth objective failed too.
-        if kind != "heap":
-            return share * min(1.0, total) if state == "raft" else 0.0
-        if not {"memory-bounded", "memory-plateau"} & set(evidence.missed):
-            return 0.0
-    if kind in ("heap", "goroutines"):
-        return share
-    if kind == "cpu":
-        return share * min(1.0, total) if total >= MIN_BUSY_CORES else 0.0
-    if kind == "scheduler" and family == "containers":
-        # A mostly idle scheduler is blamed only for high scheduling latency, which its long timer period would cause.
-        idle = 0.3 * share if "scheduler-latency" in evidence.missed and share > 0.8 else 0.0
-        # Do not blame the scheduler's timer for a latency outlier, because a slow timer would delay every probe.
-        if len(texts_at(site, "frames")) == 1 and _scheduling_outlier(evidence):
-            idle = 0.0
-        return idle if state == "blocked" else share * (0.2 if state == "running" else 1.0)
-    if kind == "worker" and family == "containers":
-        return share * min(1.0, total) * (0.1 if state == "running" else 1.0)
-    if kind != "calls":
-        return 0.0
-    timed = evidence.timed_methods()
-    # Blame an RPC for containers that start late only if a call of that RPC is almost always in progress.
-    if family == "containers":
-        constant = total >= 0.8 and site.get("rpc") not in timed and state != "running"
-        return 0.9 * share if constant and _is_scheduling_blocked(evidence) else 0.0
-    if site.get("rpc") not in (timed if family == "calls" else {_RPCS.get(family)}):
-        return 0.0
-    # Give a low score to RPC calls that were running on a CPU, because a CPU profile explains CPU time better.
-    return share * (0.1 if state == "running" else 1.1)
-
-
-def _is_scheduling_blocked(evidence: Evidence) -> bool:
-    """Return whether containers did not start, or the scheduler had to wait for commits or locks."""
-    states = {site.get("state") for site in evidence.table("sites") if site["kind"] == "scheduler"}
-    return "containers-running" in evidence.missed or bool(states & {"raft", "lock"})
+def _weights(site: Measurements, evidence: Evidence) -> dict[Miss, float]:
+    """Return how well a site explains each miss in the families for which its profile was taken."""
+    families = set(texts_at(site, "families")) - {COST}  # waste_rules.py reads those
+    # The reads during writes may end too soon to be profiled, so the profile of the timed lists stands in.
+    if "calls" in families and "reads" in evidence.missed_families and site["kind"] == "calls":
+        families.add("reads")
+    misses = [miss for miss in evidence.misses if miss.family in families and AMOUNT in miss.traits]
+    # A profile is also taken for a value that recovers, or for growth that no objective limits.
+    misses += [Miss("", family, frozenset({AMOUNT})) for family in families - {miss.family for miss in misses}]
+    seen = site | {"mapped_peak": text_at(evidence.manager_with_mapped_peak(), "name") == site["process"]}
+    return {
+        miss: weight for miss in misses if (weight := evidence.causes.weight(f"profile {site['kind']}", miss, seen))
+    }
 
 
 def _sentence(site: Measurements) -> str:
@@ -294,3 +236,8 @@ def _function_regex(function: str) -> str:
     if "[" in function:  # a generic Go function, whose name includes type parameters
         return re.sub(r"\[.*\]", "", function).rpartition(".")[2]
     return re.sub(r"\W", ".", function.rpartition("(*")[2])
+
+
+# Deprecated aliases
+MIN_BUSY_CORES = cause_evidence.MIN_BUSY_CORES
+OUTLIER_FACTOR = cause_evidence.OUTLIER_FACTOR

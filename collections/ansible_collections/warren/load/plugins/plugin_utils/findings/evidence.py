@@ -10,7 +10,12 @@ import dataclasses
 import functools
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
+from ansible_collections.warren.load.plugins.module_utils.objectives import (
+    cause_evidence,
+    cause_table,
+    causes,
+    undeclared,
+)
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     Measurement,
@@ -50,9 +55,9 @@ PROFILE_VIEW = "profile-view"
 REAL_WORKERS = "real-workers"  # the same run with real workers
 
 # The roles of findings. One without a role is a symptom.
-CAUSE = "cause"  # explains the misses of its families
-HARDWARE = "hardware"  # explains those that wait for Raft commits
-PROFILE = "profile"  # explains those that are about time or memory
+CAUSE = cause_table.STATED_ERROR  # a certain cause
+HARDWARE = cause_table.SLOW_HARDWARE
+PROFILE = cause_table.STORED_PROFILE
 COMMITS = "commits"  # a profile of waits that slow hardware can explain
 CODE = "code"  # a profile of a sleep, which a busy host cannot explain
 PREMISE = "premise"  # must be known to understand the cause
@@ -91,6 +96,8 @@ class Finding:
     offer: str = ""
     arguments: t.Mapping[str, str] = dataclasses.field(default_factory=dict, hash=False)
     """The variables for the offered playbook."""
+    explains: t.Sequence[str] | None = None
+    """The objectives whose misses it explains. If it is None, the table of causes is asked about its role."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "because", self.because or ": ".join(filter(None, (self.advice, self.command))))
@@ -103,6 +110,8 @@ class Finding:
     def row(self) -> FindingRow:
         """Return the finding as results.json stores it."""
         kept = {name: value for name, value in vars(self).items() if value or name in ("because", "families")}
+        if self.explains is not None:
+            kept["explains"] = self.explains
         return t.cast(
             "FindingRow", {name: one if isinstance(one, (str, dict)) else list(one) for name, one in kept.items()}
         )
@@ -123,6 +132,12 @@ def about(*families: str, role: str = "") -> t.Callable[[Rule], Rule]:
         return apply
 
     return declare
+
+
+def explaining(finding: Finding, misses: t.Collection[cause_evidence.Miss]) -> Finding:
+    """Return the finding as a cause of these misses, and of no others."""
+    families, names = {miss.family for miss in misses}, {miss.name for miss in misses if miss.name}
+    return dataclasses.replace(finding, families=sorted(families), explains=sorted(names))
 
 
 def is_scheduler_test(phases: t.Iterable[t.Mapping[str, object]]) -> bool:
@@ -147,6 +162,13 @@ class Evidence:
         failing = [entry for entry in rows_at(document, "judgement.objectives") if entry.get("failing")]
         self.missed = list(map(causes.objective, failing))
         self.missed_families = set(map(causes.family, failing))
+        self.causes = causes.Causes(self.measurements, failing)
+        self.misses = [
+            self.causes.miss(entry)
+            for entry in rows_at(document, "judgement.objectives")
+            if entry.get("failing") or entry.get("verdict") in ("fail", "invalid", "inconclusive")
+        ]
+        self.invalid = [entry for entry in failing if entry.get("verdict") == "invalid"]
         self.unjudged = [
             entry for entry in rows_at(document, "judgement.objectives") if entry.get("verdict") == "not judged"
         ]
@@ -205,15 +227,11 @@ class Evidence:
 
     def stuck_on_workers(self) -> bool:
         """Return whether most of the containers that a wait missed were placed early, but not started by its end."""
-        names = ("expected", "running", "duration", "scheduling_latency.max")
-        expected, running, waited, placed = (self.value(f"await.{name}") for name in names)
-        started = self.value("containers.started")
-        if expected is None or running is None or waited is None or placed is None or started is None:
-            return False
-        could_start = (
-            self.count("await.nodes_ready") > 0 and not self.count("await.unscheduled") and placed < waited / 2
-        )
-        return could_start and 0 < expected - running < 2 * (expected - started)
+        return cause_evidence.stuck_on_workers(self.measurements)
+
+    def explained_by(self, cause: str, seen: t.Mapping[str, object] | None = None) -> list[cause_evidence.Miss]:
+        """Return the failed and undecided objectives that a cause in the table explains."""
+        return [miss for miss in self.misses if self.causes.explains(cause, miss, seen)]
 
     def timed_methods(self) -> set[str]:
         """Return the RPCs that the latency and throughput steps timed."""

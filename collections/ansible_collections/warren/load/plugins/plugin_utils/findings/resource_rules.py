@@ -6,19 +6,26 @@
 
 from __future__ import annotations
 
+import typing as t
+from collections import Counter
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines import ANY_MANAGER
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import CONNECTION_ERRORS, FAULT
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, some
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     lookup,
+    rows_at,
     text_at,
     texts_at,
     value_at,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 from .evidence import (
     NOTICE,
@@ -66,23 +73,59 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
             )
 
 
+class _Lines(t.NamedTuple):
+    process: str
+    total: int
+    first: str
+    expected: bool = False
+
+
+def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
+    """Split a process's errors into those that a fault explains, because it hit one end of a connection, and others."""
+    name, groups = text_at(row, "name"), rows_at(row, "log.error_groups")
+    if not groups:
+        yield _Lines(name, count_at(row, "log.error") or 0, text_at(row, "log.first_error"))
+    hit = {
+        "nodes": [fault.get("target") for fault in evidence.table("faults.faults") if fault.get("kind") != "clock_step"]
+    }
+    managers = rows_at(evidence.environment, "managers")
+    for group in groups:
+        peers = [
+            text_at(manager, "name")
+            for manager in managers
+            if group["peer"] in (ANY_MANAGER, manager.get("raft_address"))
+        ]
+        ends = [Miss(CONNECTION_ERRORS, nodes=frozenset({node})) for node in (name, *peers) if group["peer"]]
+        expected = any(evidence.causes.explains(FAULT, end, hit) for end in ends)
+        yield _Lines(name, count_at(group, "count") or 0, text_at(group, "first"), expected)
+
+
+def _logged(kind: str, severity: str, noun: str, found: list[_Lines], because: str = "") -> Iterator[Finding]:
+    totals = sum((Counter({lines.process: lines.total}) for lines in found), Counter[str]())
+    for name, most in totals.most_common(1):
+        amount, first = many(totals.total(), noun), next(lines.first for lines in found if lines.process == name)
+        who = f"{name} logged {amount}; the first was"
+        if len(totals) > 1:
+            who = f"{len(totals)} processes logged {amount}; {name} logged the most ({most}), starting with"
+        yield Finding(f"log-{kind}", severity, f"{who}: {first}", because)
+
+
 @about("crash")
 def logs(evidence: Evidence) -> Iterator[Finding]:
     reason = "The manager tried to write while it was not the leader."
     explained = sum(count_at(row, "count") or 0 for row in evidence.table("failed_starts.reasons") if row["processes"])
-    has_others = sum(count_at(row, "log.error") or 0 for row in evidence.processes()) > explained
-    kinds = (("error", "warning" if has_others else "note", ""), ("warning", "note", ""), ("refused", "note", reason))
-    for level, severity, because in kinds:
-        counts = [(count_at(row, f"log.{level}") or 0, row) for row in evidence.processes()]
-        logged = sorted((each for each in counts if each[0]), key=lambda each: -each[0])
-        if not logged:
-            continue
-        most, row = logged[0]
-        lines = many(sum(count for count, _row in logged), "refused write" if level == "refused" else level)
-        who = f"{row.get('name')} logged {lines}; the first was"
-        if len(logged) > 1:
-            who = f"{len(logged)} processes logged {lines}; {row.get('name')} logged the most ({most}), starting with"
-        yield Finding(f"log-{level}", severity, f"{who}: {lookup(row, f'log.first_{level}')}", because)
+    errors = [lines for row in evidence.processes() for lines in _errors(row, evidence)]
+    unexpected = [lines for lines in errors if not lines.expected]
+    severity = "warning" if sum(lines.total for lines in unexpected) > explained else "note"
+    yield from _logged("error", severity, "error", unexpected)
+    expected = [lines for lines in errors if lines.expected]
+    yield from _logged("fault", "note", "connection error", expected, "That is expected of the fault.")
+    for level, noun, because in (("warning", "warning", ""), ("refused", "refused write", reason)):
+        found = [
+            _Lines(text_at(row, "name"), count_at(row, f"log.{level}") or 0, text_at(row, f"log.first_{level}"))
+            for row in evidence.processes()
+        ]
+        yield from _logged(level, "note", noun, found, because)
     if journaled := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
         first = f"For {journaled[0].get('name')}, see {lookup(journaled[0], 'log.place')}"
         yield Finding(
@@ -184,7 +227,8 @@ def sampler_overhead(evidence: Evidence) -> Iterator[Finding]:
 @about(role=NOTICE)
 def processes_not_found(evidence: Evidence) -> Iterator[Finding]:
     """Report the listed hosts on which Warren's process was not found, and the objectives that this cost."""
-    rows = evidence.table("resources.not_found")
+    crashed = {crash["node"] for crash in start_crashes.recorded(evidence.measurements)}
+    rows = [row for row in evidence.table("resources.not_found") if row["name"] not in crashed]
     if not rows:
         return
     names = [text_at(row, "name") for row in rows]

@@ -37,6 +37,7 @@ def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
             "problem",
             start_crashes.title(crash),
             ", ".join(start_crashes.evidence(crash)),
+            objective="process-stability",
             defects=[START_PANIC.id] * crash["known"],
             details=start_crashes.evidence(crash),
             advice=start_crashes.advice(crash["stack"]) or f"Read the log of {crash['node']}.",

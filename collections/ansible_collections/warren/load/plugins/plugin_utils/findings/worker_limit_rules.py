@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
@@ -23,36 +22,7 @@ from .evidence import (
     REAL_WORKERS,
     Evidence,
     Finding,
-)
-
-
-class _Limit(t.NamedTuple):
-    """A defect, the objectives that it can fail, and their families (objectives/causes.py)."""
-
-    defect: Defect
-    objectives: tuple[str, ...]
-    families: tuple[str, ...]
-
-
-_REPLY_SIZE = _Limit(
-    REPLY_SIZE,
-    (
-        "containers-running",
-        "load-held",
-        "replicas-missing",
-        "replicas-restored",
-        "scale-converged",
-        "update-finished",
-        "start-p99",
-        *(f"capacity-{name}" for name in ("found", "nodes", "services", "containers")),
-    ),
-    ("containers", "workers", "rollout", "capacity"),
-)
-_STOP_REPORTS = _Limit(STOP_REPORTS, ("failed-records", "leaked-records", "leaked-database"), ("leaks",))
-_RECONNECT = _Limit(
-    RECONNECT,
-    ("containers-running", "containers-stable", "load-held", "replicas-missing", "replicas-restored", "workers-back"),
-    ("containers", "workers"),
+    explaining,
 )
 
 
@@ -61,35 +31,34 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
     if rejected := evidence.count("hollow.limits.rejected_replies"):
         yield _finding(
             evidence,
-            _REPLY_SIZE,
+            REPLY_SIZE,
             f"Hollow workers rejected the reply to {many(rejected, 'poll')} as larger than {MAX_REPLY_BYTES >> 20} "
             "MiB, and meanwhile started and stopped no container",
         )
     if forgotten := evidence.count("hollow.limits.forgotten_stops"):
-        # Records that Warren never marked for shutdown fail the leak objectives with any worker.
-        untouched = evidence.count("settle.fates.untouched")
         yield _finding(
             evidence,
-            _STOP_REPORTS._replace(objectives=("failed-records",)) if untouched else _STOP_REPORTS,
+            STOP_REPORTS,
             f"Hollow workers forgot {many(forgotten, 'stopped container')} before a heartbeat reported the stop",
         )
     # The run's own purge takes records away too, so the count alone says nothing about Warren.
     by_warren = any(map(evidence.count, ("retired.not_stopped", "settle.fates.removed", "hold.churn.fates.removed")))
     if by_warren and (kept := evidence.count("hollow.limits.kept_without_record")):
         sentence = f"Hollow workers went on running {many(kept, 'container')} that Warren no longer listed"
-        yield _finding(evidence, _Limit(ORPHANS, (), ()), sentence)
+        yield _finding(evidence, ORPHANS, sentence)
     if slow := evidence.count("hollow.limits.slow_reconnects"):
         waited = evidence.count("hollow.limits.seconds_waited") / slow / evidence.clock_factor
         yield _finding(
             evidence,
-            _RECONNECT,
+            RECONNECT,
             f"Before {many(slow, 'successful reconnect')}, hollow workers backed off for {number(waited)} s on average",
         )
 
 
-def _finding(evidence: Evidence, limit: _Limit, sentence: str) -> Finding:
-    advice = limit.defect.real_worker_advice
-    if set(limit.objectives).isdisjoint(evidence.missed):
-        return Finding(f"worker-limit-{limit.defect.id}", "warning", sentence, advice=advice, offer=REAL_WORKERS)
-    name = f"cause-{'+'.join(limit.families)}-{limit.defect.id}"
-    return Finding(name, "problem", sentence, "", limit.families, CAUSE, advice=advice, offer=REAL_WORKERS)
+def _finding(evidence: Evidence, defect: Defect, sentence: str) -> Finding:
+    advice = defect.real_worker_advice
+    misses = [miss for miss in evidence.explained_by(f"defect {defect.id}") if miss.name in evidence.missed]
+    if not misses:
+        return Finding(f"worker-limit-{defect.id}", "warning", sentence, advice=advice, offer=REAL_WORKERS)
+    name = f"cause-{'+'.join(sorted({miss.family for miss in misses}))}-{defect.id}"
+    return explaining(Finding(name, "problem", sentence, role=CAUSE, advice=advice, offer=REAL_WORKERS), misses)

@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_JOIN
-from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
+from ansible_collections.warren.load.plugins.module_utils.objectives import cause_table, causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import is_failing, miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, some
@@ -21,6 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
     COMMITS,
     HARDWARE,
     PREMISE,
+    PROFILE,
     PROFILES,
     Finding,
 )
@@ -36,8 +37,6 @@ from .wording import sentence
 MAX_EVIDENCE = 3  # the pieces of evidence that every format shows
 MAX_LABELS = 8
 MAX_BRIEF = 100  # the characters of the longest title that the verdict repeats
-_LATE_WORK = ("containers-running", "calls-answered")  # the counts that fall short if Warren is slow
-_TIMED_WRITES = ("write-latency-p50", "write-latency-p99")
 # For each family, the setting that gives it more samples.
 _SAMPLES = {"calls": "latency_calls", "memory": "latency_seconds", "leaks": "rounds"}
 _SAMPLES |= dict.fromkeys(("reads", "creates", "containers", "cleanup"), "services")
@@ -61,21 +60,29 @@ class Group:
         )
 
 
-def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding]) -> list[Finding]:
-    """Return the findings that name a cause of these misses, best first."""
-    if causes.is_root_cause(rows[0]):
+def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding], document: Results) -> list[Finding]:
+    """Return the findings that name a cause of a group's first miss, best first."""
+    table = causes.Causes(document["measurements"], rows)
+
+    def explanations(row: Judgement, *roles: str) -> Iterator[Finding]:
+        for finding in (finding for finding in findings if finding.role in roles):
+            if finding.explains is None:
+                if table.explains(PROFILE if finding.role in PROFILES else finding.role, row, vars(finding)):
+                    yield finding
+            elif causes.objective(row) in finding.explains:
+                yield finding
+
+    if cause_table.SYMPTOM not in table.miss(rows[0]).traits:
         return []
-    families = set(map(causes.family, rows))
-    if certain := [one for one in findings if one.role == CAUSE and families.intersection(one.families)]:
-        return certain
-    slow = {causes.family(row) for row in rows if row["direction"] != "equal" or causes.objective(row) in _LATE_WORK}
-    writes = any(causes.objective(row) in _TIMED_WRITES for row in rows)
-    hardware = [one for one in findings if one.role == HARDWARE and (writes or families.intersection(one.families))]
-    sites = [one for one in findings if one.role in PROFILES and slow.intersection(one.families)]
-    # An overload starts with the containers, even if only its effects are certain enough to fail.
-    first = "containers" if causes.is_overloaded(rows) else causes.family(rows[0])
-    sites.sort(key=lambda one: first not in one.families)
-    return hardware + sites[:1] if all(one.role == COMMITS for one in sites[:1]) else sites[:1] + hardware
+    if certain := [finding for row in rows for finding in explanations(row, CAUSE)]:
+        return [finding for finding in findings if finding in certain]
+    # If a slow manager can explain the first miss, then so can whatever slowed it down in the others.
+    slowed = list(rows if table.explains(cause_table.SLOW_MANAGER, rows[0]) else rows[:1])
+    if table.is_overloaded():  # it starts with the containers, even if only its effects are certain enough to fail
+        slowed.sort(key=lambda row: causes.family(row) != "containers")
+    hardware = list({finding.id: finding for row in slowed for finding in explanations(row, HARDWARE)}.values())
+    site = [finding for row in slowed for finding in explanations(row, *PROFILES)][:1]
+    return site + hardware if site and site[0].role != COMMITS else hardware + site
 
 
 def busy_host(findings: Sequence[Finding]) -> Finding | None:
@@ -132,7 +139,7 @@ def _listed_defect(group: Group, document: Results) -> Problem:
 
 
 def _miss(group: Group, document: Results) -> Problem:
-    lead, named = group.rows[0], named_causes(group.rows, group.findings)
+    lead, named = group.rows[0], named_causes(group.rows, group.findings, document)
     stating = [
         one for one in group.findings if one.objective == causes.objective(lead) and not one.phase and one.role != BUSY
     ]
@@ -147,12 +154,15 @@ def _miss(group: Group, document: Results) -> Problem:
         *(one.sentence for one in named if one not in head),
         *details,
         *(one.sentence for one in symptoms if one not in head),
+        *([] if named or group.is_crash else _causes_of_effects(group, document)),
     ]
     brief = ""
     if group.verdict == "fail":
         brief = title.rstrip(".") if len(title) <= MAX_BRIEF else miss_text(lead)
     elif group.verdict == "inconclusive":
         title = f"{lead['label']} may or may not meet its limit"
+    elif lead.get("failing") and text_at(document, "measurements.resources.small_host.host"):
+        brief = f"The host is too small to judge {many(len(group.rows), 'objective')}"
     elif lead.get("failing") and (
         text_at(document, "audit.managers.disturbance") or shortages_by_phase(document["measurements"])
     ):
@@ -163,6 +173,10 @@ def _miss(group: Group, document: Results) -> Problem:
         group.rows[1:], group.findings, [one for one in symptoms if one.sentence in evidence[:MAX_EVIDENCE]]
     )
     return Problem(group.verdict, title, stack, list(dict.fromkeys(evidence)), effects, *step, brief)
+
+
+def _causes_of_effects(group: Group, document: Results) -> list[str]:
+    return [cause.sentence for row in group.rows[1:] for cause in named_causes([row], group.findings, document)]
 
 
 def _symptoms(group: Group) -> list[Finding]:

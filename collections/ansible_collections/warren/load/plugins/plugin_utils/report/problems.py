@@ -10,12 +10,12 @@ from collections.abc import Callable, Iterator, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import NOT_UNDONE, START_CRASH
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.objectives.validity import NOT_UNDONE
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import BUSY, Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import LAST_PHASES
-from ansible_collections.warren.load.plugins.plugin_utils.findings.start_rules import REASON
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
@@ -25,21 +25,6 @@ from .model import Problem
 from .problem_text import Group, describe, named_causes
 
 _ORDER = ("fail", "error", "invalid", "not judged", "inconclusive")
-# The objectives that a known defect makes a run miss.
-_DEFECT_EFFECTS = {
-    "placement": ("worker-spread",),
-    "orphans": ("leaked-containers",),
-    "records": ("leaked-records", "leaked-database"),
-    "removed-nodes": ("no-leftover",),
-    "stop-reports": ("failed-records",),
-    "reply-size": ("containers-running", "load-held"),
-    "forgotten-containers": ("leaked-containers", "left-on-hosts"),
-    "early-stops": ("containers-stopped",),
-    "rolling-update": ("update-available", "update-one-by-one"),
-    "data-folder": ("containers-running", "containers-stable"),
-    "manager-outage": ("containers-stable",),
-    "failover": ("replicas-missing", "containers-stable", "containers-running"),
-}
 
 
 def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, ...]:
@@ -86,7 +71,7 @@ class _Unsorted:
             # Whatever else went wrong may follow from the broken test bed.
             failure = Finding("test-bed", "problem", text_at(bed, "failure"), advice=text_at(bed, "remedy"))
             return [Group(verdict, self._rows, self._take(lambda one: one.severity == "problem"), failure)]
-        groups = [*self._listed_defects(), *self._start_crashes(), *self._failures()]
+        groups = [*self._listed_defects(), *self._failures(), *self._start_crashes()]
         groups += self._undecided("invalid")
         if doubtful := [group for group in groups if any(row["verdict"] == "invalid" for row in group.rows)]:
             doubtful[-1].in_doubt = True
@@ -108,17 +93,24 @@ class _Unsorted:
         self._rows = [one for one in self._rows if not wanted(one)]
         return taken
 
+    def _named(self, rows: Sequence[Judgement]) -> list[Finding]:
+        return named_causes(rows, self._findings, self._document)
+
+    def _by_cause(self, rows: Sequence[Judgement]) -> list[list[Judgement]]:
+        return causes.group_by_cause(rows, self._leading, self._document["measurements"])
+
+    def _follows(self, rows: Sequence[Judgement], miss: Miss | Judgement) -> bool:
+        table = causes.Causes(self._document["measurements"], rows)
+        return any(table.follows_from(row, miss) for row in rows)
+
     def _group(self, verdict: str, rows: list[Judgement]) -> Group:
-        """Give a group the findings that bear on its objectives. A crash or a lost write explains any failed phase."""
-        families, named = set(map(causes.family, rows)), named_causes(rows, self._findings)
-        blocking = verdict == "fail" and causes.blocks_later_steps(rows[0])
+        """Give a group the findings that bear on its objectives, and the failed phases that it explains."""
+        families, named = set(map(causes.family, rows)), self._named(rows)
         own = set(map(causes.objective, rows))
 
         def belongs(one: Finding) -> bool:
             if one.phase:  # a phase that made the verdict an error is a problem of its own
-                explained = (
-                    blocking or one.objective in own or not causes.affected_families(rows).isdisjoint(one.families)
-                )
+                explained = one.objective in own or self._follows(rows, causes.failed_phase(one.phase, one.families))
                 return explained and self._document["judgement"]["verdict"] != "error"
             return one in named or one.objective in own or (one.role != BUSY and not families.isdisjoint(one.families))
 
@@ -133,15 +125,11 @@ class _Unsorted:
 
     def _with_effects(self, listed: list[Judgement]) -> Group:
         names = {row["defect"] for row in listed}
-        possible = {one for name in names for one in _DEFECT_EFFECTS.get(name, ())}
-        rows = self._take_rows(lambda row: causes.objective(row) in possible)
+        rows = self._take_rows(lambda row: any(causes.defect_explains(name, row, self._document) for name in names))
         findings = self._take(
             lambda one: names.intersection(one.defects) or one.objective in map(causes.objective, rows)
         )
-        if "data-folder" in names:
-            findings = self._take(lambda one: one.id == REASON) + findings
-        if "reply-size" in names:  # a worker's log shows the rejected list
-            findings = self._take(lambda one: one.id.startswith("not-running-")) + findings
+        findings = self._take(lambda one: one.id.startswith(causes.shown_by(names))) + findings
         return Group("fail", [*listed, *rows], self._with_start_phases(findings))
 
     def _start_crashes(self) -> Iterator[Group]:
@@ -150,26 +138,30 @@ class _Unsorted:
 
     def _with_start_phases(self, findings: list[Finding]) -> list[Finding]:
         crashed = any(one.id == start_crashes.FINDING for one in findings)
-        return findings + self._take(lambda one: crashed and one.phase in start_crashes.PHASES)
+        table = causes.Causes(self._document["measurements"])
+        return findings + self._take(
+            lambda one: crashed and table.explains(START_CRASH, causes.failed_phase(one.phase))
+        )
 
     def _failures(self) -> list[Group]:
         """Group the failed objectives. Groups with the same best cause merge, and undecided objectives join them."""
         merged: dict[int, list[Judgement]] = {}
-        for rows in causes.group_by_cause(self._take_rows(lambda row: row["verdict"] == "fail"), self._leading):
-            merged.setdefault(id(next(iter(named_causes(rows, self._findings)), rows)), []).extend(rows)
+        for rows in self._by_cause(self._take_rows(lambda row: row["verdict"] == "fail")):
+            merged.setdefault(id(next(iter(self._named(rows)), rows)), []).extend(rows)
         return [self._with_undecided(rows) for rows in merged.values()]
 
     def _with_undecided(self, rows: list[Judgement]) -> Group:
-        best, families = named_causes(rows, self._findings)[:1], causes.affected_families(rows)
-        shared = (row for row in self._rows if best and named_causes([row], self._findings)[:1] == best)
-        families.update(causes.family(row) for row in shared if row.get("failing"))
-        more = self._take_rows(lambda row: causes.blocks_later_steps(rows[0]) or causes.family(row) in families)
+        best = self._named(rows)[:1]
+        shared = {
+            causes.family(row) for row in self._rows if row.get("failing") and best and self._named([row])[:1] == best
+        }
+        more = self._take_rows(lambda row: causes.family(row) in shared or self._follows(rows, row))
         return self._group("fail", rows + more)
 
     def _undecided(self, verdict: str) -> list[Group]:
         """Group the objectives with this verdict. The invalid ones have one cause, which is not Warren."""
         rows = sorted(self._take_rows(lambda row: row["verdict"] == verdict), key=lambda row: not row.get("failing"))
-        groups = causes.group_by_cause(rows, self._leading)
+        groups = self._by_cause(rows)
         if groups and verdict == "invalid":
             groups = [sorted((row for group in groups for row in group), key=lambda row: not row.get("failing"))]
         return [self._group(verdict, group) for group in groups]

@@ -6,16 +6,17 @@
 
 from __future__ import annotations
 
-import errno
-import os
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
+from ansible_collections.warren.load.plugins.module_utils.node.state_folder import FULL_MB
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import FULL_DISK, OWN_PROCESS
+from ansible_collections.warren.load.plugins.module_utils.objectives.causes import Causes
+from ansible_collections.warren.load.plugins.module_utils.units import some
 
-from .measurement import rows_at, text_at, tree_at, value_at
+from .measurement import lookup, rows_at, text_at, tree_at, value_at
 from .model import Measurements
-
-FULL_MB = 2.0  # a disk with less free space is full
 
 
 def reported_failure(records: Iterable[Mapping[str, object]]) -> Measurements:
@@ -23,21 +24,51 @@ def reported_failure(records: Iterable[Mapping[str, object]]) -> Measurements:
     return next(filter(None, (tree_at(record, "audit.test_bed") for record in records)), {})
 
 
-def find_failure(measurements: Measurements, problems: Sequence[str]) -> Measurements:
-    """Return ``{kind, failure, remedy}`` if the test bed broke, or else {}. ``problems`` are those of the phases."""
-    resources = tree_at(measurements, "resources")
-    disks = [(row, "disk.free") for kind in ("managers", "workers") for row in rows_at(resources, kind)]
-    disks += [(row, "free") for row in rows_at(resources, "sampler")]
-    full = [text_at(row, "host") for row, path in disks if (free := value_at(row, path)) is not None and free < FULL_MB]
-    full += ["the generator"] * any(os.strerror(errno.ENOSPC).lower() in text.lower() for text in problems)
+def find_failure(
+    measurements: Measurements, records: Iterable[Mapping[str, object]], generator: str = ""
+) -> Measurements:
+    """Return ``{kind, failure, remedy}`` if the test bed broke, or else {}. A second failure is under ``also``.
+
+    A full disk also has the ``nodes`` on its hosts, and the ``roles`` of those hosts.
+    """
+    disk, process = _full_disk(measurements, records, generator or "the generator"), _exited_process(measurements)
+    # No objective may be left to fail for a crash at start-up, so an unrelated failure would make its run `invalid`.
+    crashed = frozenset(text_at(crash, "node") for crash in rows_at(measurements, "start_crashes"))
+    if crashed and not Causes(measurements).explains(FULL_DISK, Miss("", "crash", nodes=crashed), disk):
+        return {}
+    return disk | {"also": process} if disk and process else disk or process
+
+
+def _full_disk(measurements: Measurements, records: Iterable[Mapping[str, object]], generator: str) -> Measurements:
+    resources, crashes = tree_at(measurements, "resources"), rows_at(measurements, "start_crashes")
+    processes = [(kind, row) for kind in ("manager", "worker", "other") for row in rows_at(resources, f"{kind}s")]
+    disks = [(row, "disk.free") for _kind, row in processes] + [(row, "free") for row in rows_at(resources, "sampler")]
+    full = {text_at(row, "host") for row, path in disks if (free := value_at(row, path)) is not None and free < FULL_MB}
+    full |= {text_at(crash, "host") or generator for crash in crashes if crash.get("full_disk")}
+    if any(lookup(record, "_full_disk") for record in records):
+        full.add(generator)
     # If Warren filled the disk itself, what follows is its own fault.
-    if full and not any(one["what"] in ("folder_growth", "log") for one in rows_at(measurements, "cost.waste")):
-        remedy = "Free disk space there, or set warren_load_state_dir to a folder on a larger disk."
-        return {"kind": "disk", "failure": f"the disk of {full[0]} was full", "remedy": remedy}
+    if not full or any(cost["what"] in ("folder_growth", "log") for cost in rows_at(measurements, "cost.waste")):
+        return {}
+    roles = {text_at(row, "name"): kind for kind, row in processes if row.get("host") in full}
+    kinds = {text_at(row, "name"): text_at(row, "kind") for row in rows_at(resources, "not_found")}
+    for crash in crashes:
+        if (crash.get("host") or generator) in full:
+            roles.setdefault(text_at(crash, "node"), kinds.get(text_at(crash, "node"), "worker"))
+    return {
+        "kind": FULL_DISK,
+        "failure": f"the disk of {some(sorted(full), 2)} was full",
+        "remedy": "Free disk space there, or set warren_load_state_dir to a folder on a larger disk.",
+        "nodes": sorted(roles),
+        "roles": sorted({*roles.values(), *(["generator"] if generator in full else [])}),
+    }
+
+
+def _exited_process(measurements: Measurements) -> Measurements:
     killed = {one["target"] for one in rows_at(measurements, "faults.faults") if one["kind"] in FATAL}
-    for row in rows_at(resources, "others"):
+    for row in rows_at(measurements, "resources.others"):
         if (row["ended"] or row["restarts"]) and row["name"] not in killed:
             log = text_at(row, "log.place") or "its log"
             failure = f"{row['name']}, a process of the load test and not of Warren, exited during the run"
-            return {"kind": "process", "failure": failure, "remedy": f"See {log}, and run again."}
+            return {"kind": OWN_PROCESS, "failure": failure, "remedy": f"See {log}, and run again."}
     return {}

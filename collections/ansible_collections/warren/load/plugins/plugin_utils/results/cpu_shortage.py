@@ -21,8 +21,27 @@ from .measurement import (
     rows_at,
     text_at,
     tree_at,
+    value_at,
 )
 from .model import Measurements
+
+# If the run had this percentage of the saturated CPUs, an idle host would not help. Ansible has some of the rest.
+MIN_OWN_CPU = 70.0
+
+
+def small_host(resources: Measurements) -> Measurements:
+    """Return ``{host, own_cpu}`` if the run itself used up the CPUs of the manager that waited most, or else {}."""
+    manager = max(
+        rows_at(resources, "managers"),
+        key=lambda row: (value_at(row, "disturbed") or 0.0) + (value_at(row, "stolen") or 0.0),
+        default={},
+    )
+    if (value_at(manager, "stolen") or 0.0) > (value_at(manager, "disturbed") or 0.0):
+        return {}
+    samplers = [row for row in rows_at(resources, "sampler") if row.get("machine")]
+    machines = {row["machine"] for row in samplers if row["host"] == manager.get("host")}
+    share = sum(value_at(row, "own_cpu") or 0.0 for row in samplers if row["machine"] in machines)
+    return {"host": manager["host"], "own_cpu": min(100.0, share)} if share >= MIN_OWN_CPU else {}
 
 
 def mark_cpu_shortages(
@@ -35,7 +54,7 @@ def mark_cpu_shortages(
     waits = cpu_waits.process_waits([*rows_at(resources, "managers"), *rows_at(resources, "others")], uncertainties)
 
     def mark(phase: object, measured_by: object) -> object:
-        shortage = _shortage(tree_at(measured_by), waits)
+        shortage = _shortage(tree_at(measured_by), waits, by_run="small_host" in resources)
         return {**tree_at(phase), "cpu_shortage": shortage} if shortage else phase
 
     def mark_loss(owner: Measurements, recovery: object) -> Measurements:
@@ -82,7 +101,7 @@ def _unfinished_phase_span(phase: Measurements) -> cpu_waits.Span | None:
     return (start, start + duration) if isinstance(start, (int, float)) else None
 
 
-def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
+def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits], *, by_run: bool) -> str:
     window = _unfinished_phase_span(phase)
     if window is None:
         return ""
@@ -99,4 +118,4 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
     name = max(starved, key=starved.__getitem__)
     when = f"for {NODE_DOWN_AFTER:g} s, and in the end no worker was ready" if lost else "during that phase"
     others = f" ({many(len(starved), 'process', 'processes')} starved)" if len(starved) > 1 else ""
-    return f"the hosts had too little CPU{others}: {describe_wait(name, starved[name])} {when}"
+    return f"the hosts had too little CPU{others}: {describe_wait(name, starved[name], by_run=by_run)} {when}"

@@ -203,6 +203,7 @@ class FindingRow(t.TypedDict):
     because: str
     # The class Finding explains these keys. Results of earlier releases lack them.
     families: t.NotRequired[list[str]]
+    explains: t.NotRequired[list[str]]
     role: t.NotRequired[str]
     objective: t.NotRequired[str]
     phase: t.NotRequired[str]

@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling 
 from ansible_collections.warren.load.plugins.module_utils.stats import starvation
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
+from .cpu_shortage import small_host
 from .measurement import (
     lookup,
     read,
@@ -75,6 +76,8 @@ def merge_sampler_results(
     resources: Measurements = {**found, "unavailable": unavailable, "unreadable": unreadable}
     if not_found := [row for result in asked for row in rows_at(result, "not_found")]:
         resources["not_found"] = not_found
+    if small := small_host(resources):
+        resources["small_host"] = small
     own = found["managers"] + found["workers"]
     share = _sampled_fraction(found["sampler"], load, SLACK + uncertainty)
     expected = {
@@ -259,7 +262,7 @@ def disturbance(resources: Measurements) -> Measurements:
     name = max(waits, key=waits.__getitem__, default="")
     if not name or not starvation.is_starved(waits[name] / 1e3):
         return {}
-    sentence = starvation.describe_wait(name, waits[name] / 1e3)
+    sentence = starvation.describe_wait(name, waits[name] / 1e3, by_run="small_host" in resources)
     found = {"disturbed": waits[name] / 1e3}
     if stolen[name] >= 1:
         sentence += ", mostly in other virtual machines (steal time)" * (2 * stolen[name] > waits[name])

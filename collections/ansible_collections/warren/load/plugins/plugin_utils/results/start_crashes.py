@@ -8,25 +8,49 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Sequence
 
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, some
 
-from .measurement import rows_at
+from .measurement import count_at, rows_at, text_at, tree_at
+from .model import Measurements
 
 FINDING = "start-crash"
-# The phases that fail for want of the node.
-PHASES = ("bring-up", "preflight", "round")
 
 
 def recorded(measurements: object) -> list[Crash]:
     return t.cast("list[Crash]", rows_at(measurements, "start_crashes"))
 
 
+def counted(measurements: Measurements, crashes: Sequence[Crash]) -> Measurements:
+    """Return the measurements that record ``crashes``, and that count them among the crashes that the samplers saw."""
+    found: Measurements = {"start_crashes": list(crashes)} if crashes else {}
+    resources = tree_at(measurements, "resources")
+    killed = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
+    rows = rows_at(resources, "managers") + rows_at(resources, "workers")
+    ended = {text_at(row, "name") for row in rows if row.get("ended") or row.get("restarts")} - killed
+    unseen = {crash["node"] for crash in crashes} - ended - killed
+    if ended | unseen and resources:
+        totals = {
+            name: total | {"value": (count_at(total, "value") or 0) + len(unseen)}
+            for name in ("ended", "crashed")
+            if (total := tree_at(resources, name))
+        }
+        found["resources"] = resources | totals | {"crashed_nodes": sorted(ended | unseen)}
+    return found
+
+
 def distinct(measurements: object) -> list[Crash]:
-    """Return one crash for each stack, because a hundred workers may share one."""
-    found: dict[tuple[str, ...], Crash] = {}
+    """Return one crash for each stack, because a hundred workers may share one. Its ``node`` names them."""
+    found: dict[tuple[object, ...], list[Crash]] = {}
     for crash in recorded(measurements):
-        found.setdefault(tuple(crash["stack"]), crash)
-    return list(found.values())
+        found.setdefault(tuple(crash["stack"]) or (crash["code"],), []).append(crash)
+    return [{**same[0], "node": _nodes(same)} for same in found.values()]
+
+
+def _nodes(crashes: Sequence[Crash]) -> str:
+    names = sorted(crash["node"] for crash in crashes)
+    return some(names, 2) if len(names) > 3 else all_of(names)
 
 
 def title(crash: Crash) -> str:

@@ -8,6 +8,7 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 
 from __future__ import annotations
 
+import bisect
 import math
 from typing import TYPE_CHECKING
 
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
 
 
 MAX_WAIT_POINTS = 7200  # a manager's cpu_wait series is downsampled to at most this many points
+SATURATED = 0.8  # with this share of the CPUs in use between two samples, processes often have to wait for one
 
 
 def add_contention(
@@ -57,6 +59,33 @@ def add_contention(
             sleeping = sorted(asleep.get(row["name"], {}))[-MAX_WAIT_POINTS:]
             words = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in kept] + [f"@{now:.2f}" for now in sleeping]
             row["cpu_wait"] = " ".join(words)
+
+
+def own_cpu_share(
+    series: list[Series], path: str, window: tuple[float | None, float | None], cores: int
+) -> float | None:
+    """Return the percentage of the machine's CPU time that the sampled processes and their containers used.
+
+    Only the times count at which the CPUs were saturated: those in ``window`` if there are any. Return None if they
+    never were.
+    """
+    busy, containers = (
+        read_metric(path, name).get(sampling.OWN, {}) for name in (sampling.HOST_CPU_BUSY, sampling.CONTAINERS_CPU)
+    )
+    times, scans = sorted(busy), sorted(containers)
+    spans = [
+        (start, end)
+        for start, end in zip(times, times[1:])
+        if _increase(busy, start, end) >= SATURATED * cores * (end - start)
+    ]
+    spans = [(start, end) for start, end in spans if (window[0] or 0) <= start <= (window[1] or math.inf)] or spans
+    counters = [dict(zip(each.times, each.cpu)) for each in series]
+    own = sum(_increase(counter, *span) for counter in counters for span in spans)
+    for start, end in spans:  # containers are scanned less often, so their mean between two scans stands in
+        if 0 < (index := bisect.bisect_right(scans, start)) < len(scans):
+            before, after = scans[index - 1 : index + 1]
+            own += _increase(containers, before, after) * (end - start) / (after - before)
+    return min(100.0, 100 * own / sum(_increase(busy, *span) for span in spans)) if spans else None
 
 
 def cpu_wait_series(

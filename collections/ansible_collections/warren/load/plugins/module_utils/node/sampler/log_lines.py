@@ -10,6 +10,8 @@ Several loggers share the file: zerolog (console or JSON), the Raft library (`[E
 The scheduler and reconciler run on every manager, and followers refuse their writes. These errors are counted
 separately as ``refused``, because every healthy cluster logs hundreds of them.
 
+Errors are also grouped by the manager that could not be reached, so that the controller can match them with a fault.
+
 Warren passes on all output of an embedded containerd as errors. Those lines are not Warren's, and are left out.
 
 Log rotation may rename, copy, compress or renumber files, so a file is identified by its first bytes.
@@ -84,6 +86,20 @@ HEARTBEAT_SUCCESS = re.compile(
     rb"beats?:? (?:(?!not )[a-z]+ )?(?:ok|sent(?! to)|succeeded|successful|recovered|resumed|restored)\b"
 )
 REFUSED = re.compile(rb"not the leader|no leader elected|leadership lost")
+ANY_MANAGER = "manager"  # the peer of a failed connection whose line names no Raft address
+MAX_PEERS = 16  # more than any cluster has managers; it bounds the results if a log names ever new addresses
+# The messages of hashicorp/raft about a call to a peer, and about a connection that a peer had opened.
+RAFT_CALL = re.compile(
+    rb"failed to (?:make requestVote RPC|heartbeat to|appendEntries to|pipeline appendEntries|send snapshot to"
+    rb"|start pipeline replication to|install snapshot: peer|decode incoming command|flush response)"
+    rb"|peer has newer term"
+)
+RAFT_PEER = re.compile(rb'\b(?:peer|target)(?:=|":)"?(?:\{\w+ \S+ )?([^\s"{}]+:\d+)')
+GRPC_CALL = re.compile(rb"rpc error: code = (?:Unavailable|DeadlineExceeded)\b")
+# A worker also calls containerd through gRPC.
+CONTAINERD_CALL = re.compile(
+    rb"(?i)containerd|dial unix|failed to (?:pull|get container status|(?:create|start|stop|delete) (?:container|task))"
+)
 # Output of an embedded containerd. Unlike Warren's own messages about it, it has a level or a line break of its own.
 RELAYED = re.compile(rb'\blevel=\w+ msg=|\\n"\}$')
 # The suffixes that logrotate, Go loggers and supervision.py give a rotated log: a number, a date or a word.
@@ -137,6 +153,7 @@ class Counts:
     longest: bytes = b""
     crash: CrashParser = field(default_factory=CrashParser)
     start_errors: StartErrors = field(default_factory=StartErrors)
+    errors_by_peer: dict[str, tuple[int, str]] = field(default_factory=dict)  # the count and the first line
 
     def add(self, line: bytes) -> None:
         """Classify a log line by level, and count it."""
@@ -155,6 +172,8 @@ class Counts:
             level = "refused"
         else:
             self.start_errors.add(line + ending)
+        if level == "error":
+            self._group_error(line)
         if level is not None:
             self.counts[level] += 1
         elif UNREADABLE.match(line) or (not line.isascii() and "\ufffd" in line.decode("utf-8", "replace")):
@@ -162,6 +181,13 @@ class Counts:
             self.unreadable += 1
         if level is not None and level not in self.first:
             self.first[level] = format_line(line.decode("utf-8", "replace"))
+
+    def _group_error(self, line: bytes) -> None:
+        peer = peer_of(line)
+        if peer not in self.errors_by_peer and len(self.errors_by_peer) >= MAX_PEERS:
+            peer = ""
+        count, first = self.errors_by_peer.get(peer) or (0, format_line(line.decode("utf-8", "replace")))
+        self.errors_by_peer[peer] = count + 1, first
 
     def row(self) -> dict[str, object]:
         """Return the line count and the first line of each log level, as a dict for the run's results."""
@@ -172,7 +198,20 @@ class Counts:
             "size": measurement(self.size / 1024, "KB", 1, 1),
             "longest": {"bytes": len(self.longest), "text": longest},
         }
-        return {"place": self.place, **self.counts, **first, **crash, **volume}
+        groups = [
+            {"peer": format_line(peer), "count": count, "first": line}
+            for peer, (count, line) in self.errors_by_peer.items()
+        ]
+        grouped = {"error_groups": groups} if any(self.errors_by_peer) else {}
+        return {"place": self.place, **self.counts, **first, **crash, **grouped, **volume}
+
+
+def peer_of(line: bytes) -> str:
+    """Return the Raft address or ANY_MANAGER for a failed connection, and "" for any other error."""
+    if RAFT_CALL.search(line):
+        address = RAFT_PEER.search(line)
+        return address[1].decode("ascii", "replace") if address else ANY_MANAGER
+    return ANY_MANAGER if GRPC_CALL.search(line) and not CONTAINERD_CALL.search(line) else ""
 
 
 def is_heartbeat_error(line: bytes) -> bool:

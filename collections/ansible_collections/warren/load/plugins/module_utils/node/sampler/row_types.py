@@ -112,6 +112,8 @@ class SamplerRow(TypedDict, total=False):
     scrapes_failed: int
     slowness: Measurement | None
     missed: float
+    own_cpu: float | None  # see cpu_contention.own_cpu_share()
+    machine: str  # the same for hosts that share a kernel, such as namespace hosts
 
 
 class StartError(TypedDict):

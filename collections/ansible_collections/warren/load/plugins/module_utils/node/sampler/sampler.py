@@ -34,7 +34,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import captures, data_folder, disk_and_network, fleet_stats, log_lines, sampling, worker_output
-from .cpu_contention import add_contention
+from .cpu_contention import add_contention, own_cpu_share
 from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message, why_not_found
 from .growth_rates import MIN_MEMORY_WINDOW
 from .process_rows import add_counters, add_heartbeat_errors, row_from_metrics, row_from_samples, sampler_row
@@ -250,6 +250,11 @@ def collect(
     result["sampler"] = sampler_row(own, metrics.get(sampling.OWN, {}), settings["interval"])
     if result["sampler"]:
         result["sampler"]["free"] = disk_and_network.free_megabytes(folder)
+        share = own_cpu_share(
+            [own, *series.values()], os.path.join(folder, FILES["metrics"]), window, os.cpu_count() or 1
+        )
+        result["sampler"]["own_cpu"] = None if share is None else round(share, 1)
+        result["sampler"]["machine"] = process_table.boot_id()[:8]
         result["sampler"]["missed"] = 0.0 if ran else round(now - own.times[-1], 1)
     result["files"] = [_compress(folder, name) for name in FILES.values()]
     result["unreadable"] = unreadable.rows()

@@ -70,6 +70,7 @@ PAGE_CPU = "process_cpu_seconds_total"
 COUNTERS = (ALLOCATED, PAGE_CPU)
 HOST_CPU_BUSY = "cpu_busy_s"  # name of the metric for the total CPU time used by all programs on the machine
 HOST_CPU_STOLEN = "cpu_stolen_s"  # name of the metric for the machine's total CPU steal time
+CONTAINERS_CPU = "cpu_containers_s"  # name of the metric for the CPU time of containerd, its shims and their containers
 # The names of the worker metrics that the sampler measures directly instead of scraping.
 CONTAINERS = ("containers", "containers_bytes", "shims_bytes")
 SEARCH_INTERVAL = 5.0  # minimum seconds between scans of the whole process table for a missing process
@@ -193,6 +194,9 @@ class Sampler:
                 seen = {address: containers.measure_containers(address) for address in workers}
                 self._next_container_scan = clock + (time.process_time() - begun) / SCAN_CPU_SHARE
                 lines += [self._container_lines(watch, now, seen[address]) for address, watch in workers.items()]
+                lines.append(
+                    f"{now:.2f},{OWN},{CONTAINERS_CPU},{sum(scan.cpu for scan in seen.values() if scan):.2f}\n"
+                )
             own = {
                 "scrapes": self.scrapes,
                 "scrape_s": round(self.scrape_seconds, 4),
@@ -401,8 +405,6 @@ class Sampler:
         """
         managers = [watch for watch in self.watches if watch.target.kind == "manager"]
         hollow = [watch for watch in self.watches if watch.target.stats_file]
-        if not managers and not hollow:
-            return ""
         host = {HOST_CPU_BUSY: process_table.machine_cpu_seconds(), HOST_CPU_STOLEN: process_table.steal_seconds()}
         lines = [f"{now:.2f},{OWN},{name},{value:.2f}\n" for name, value in host.items() if value is not None]
         lines += [self._cpu_wait_lines(watch, now) for watch in hollow]

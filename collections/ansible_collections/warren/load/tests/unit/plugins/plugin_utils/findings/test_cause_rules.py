@@ -326,3 +326,46 @@ def test_what_delays_the_timed_lists_explains_the_reads_during_creates(small):
     miss(small, "reads-during-create-p50")
     miss(small, "api-latency-p50", "invalid")
     assert "were waiting for a lock in api.slow" in top(report(small, [site(**SLEEP | {"state": "lock"})]))
+
+
+def commits(mean_ms):
+    return {
+        f"{COMMIT}_sum": {"start": 0, "end": mean_ms, "max": mean_ms},
+        f"{COMMIT}_count": {"start": 0, "end": 1000, "max": 1000},
+    }
+
+
+@pytest.mark.parametrize("slow", [{"disk": {"sync_p50": 11.0}}, {"round_trips": {"manager-2": 11.0}}])
+@pytest.mark.parametrize(
+    ("missed", "commit_ms", "late_heartbeats", "blamed"),
+    [
+        (["containers-stable"], 0.3, 0, False),
+        (["containers-stable"], 30, 0, False),
+        (["containers-stable", "scheduler-latency"], 30, 0, False),
+        (["failed-creations"], 30, 0, False),
+        (["no-leftover"], 30, 0, False),
+        (["scheduler-latency"], 0.3, 0, False),
+        (["scheduler-latency"], 30, 0, True),
+        (["containers-stable"], 30, 50, True),
+    ],
+)
+def test_hardware_is_blamed_only_for_what_slow_commits_cause(small, slow, missed, commit_ms, late_heartbeats, blamed):
+    for name in missed:
+        miss(small, name)
+    small["measurements"]["hollow"]["missed_deadlines"] = late_heartbeats
+    found = report(small, metrics=commits(commit_ms), **slow)
+    assert ("Put the managers" in render(summary(found))) == blamed
+
+
+@pytest.mark.parametrize("also", [[], ["scheduler-latency"]])
+@pytest.mark.parametrize(("started", "function"), [(20, "worker.start"), (150, "api.slow")])
+def test_a_manager_s_cpu_does_not_lead_if_the_workers_start_slowly(small, also, started, function):
+    for name in ("containers-running", *also):
+        miss(small, name)
+    waited = {"expected": 150, "running": 20, "settled": False, "duration": 300.0, "nodes_ready": 2}
+    small["measurements"]["await"] |= waited | {"scheduling_latency": {"max": 12.0}}
+    small["measurements"]["containers"] = {"hosts": ["worker-1"], "started": started}
+    starting = site("worker.start", ["containers"], kind="worker", state="blocked", process="worker-1", share=30.0)
+    (problem,) = report(small, [site(kind="cpu", families=["containers"]), starting]).problems
+    assert function in problem.evidence[0]
+    assert problem.command.endswith(function)

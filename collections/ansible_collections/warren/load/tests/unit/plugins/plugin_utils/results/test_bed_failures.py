@@ -43,13 +43,16 @@ def test_the_exit_of_hollow_workers_does_not_excuse_wrong_replies(small):
 
 
 @pytest.mark.parametrize(
-    ("measured", "problems", "kind"),
+    ("measured", "records", "kind"),
     [
         ({"resources": EXITED}, [], "process"),
         ({"resources": EXITED, "faults": {"faults": [{"kind": "kill", "target": "hollow-workers"}]}}, [], None),
-        ({}, ["status.json: No space left on device"], "disk"),
+        ({}, [{"_full_disk": True}], "disk"),
+        ({}, [{"problems": ["No space left on device"]}], None),
+        ({"start_crashes": [{"node": "a", "host": "a", "full_disk": True}]}, [], "disk"),
+        ({"resources": FULL | EXITED, "start_crashes": [{"node": "a", "host": "a"}]}, [], None),
         ({"resources": FULL, "cost": {"waste": [{"what": "folder_growth"}]}}, [], None),
     ],
 )
-def test_what_a_fault_or_warren_itself_did_is_no_failure_of_the_test_bed(measured, problems, kind):
-    assert find_failure(measured, problems).get("kind") == kind
+def test_what_a_fault_or_warren_itself_did_is_no_failure_of_the_test_bed(measured, records, kind):
+    assert find_failure(measured, records).get("kind") == kind

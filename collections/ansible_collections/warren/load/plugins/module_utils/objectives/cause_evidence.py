@@ -1,0 +1,270 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The evidence that the rows of cause_table.py can ask for. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Callable, Mapping, Sequence
+
+from .type_narrowing import Tree, as_dict
+
+MIN_BUSY_CORES = 0.5  # a process that uses less is mostly waiting, so its CPU profile explains nothing
+# A periodic scheduler's longest wait is about twice its median. One of this many times the median has another cause.
+OUTLIER_FACTOR = 4
+_SCHEDULING = ("scheduler-latency", "schedule-p95", "schedule-rate")
+_RPCS = {"reads": "ListServices", "creates": "CreateService", "cleanup": "DeleteService"}
+
+
+class Miss(t.NamedTuple):
+    """Something to explain: a missed objective, a failed phase, or errors in a log."""
+
+    name: str
+    family: str = ""
+    traits: frozenset[str] = frozenset()
+    path: str = ""
+    """The JMESPath of its measurement, which is known only while it is judged."""
+    nodes: frozenset[str] = frozenset()
+    """The nodes on which it happened. It is empty if they are unknown, or if it concerns the whole cluster."""
+
+
+class Case(t.NamedTuple):
+    """A miss, and all that is known about one of its possible causes."""
+
+    miss: Miss
+    seen: Mapping[str, object]
+    """What the run recorded about the cause, such as a judgement, a site in a profile, or a failure of the test bed."""
+    measurements: Tree
+    missed: Sequence[Mapping[str, object]]
+    """The judgements of all misses in question."""
+
+    def number(self, path: str) -> float:
+        return _number(self.measurements, path) or 0.0
+
+    def has_missed(self, *names: str) -> bool:
+        return any(objective(entry) in names for entry in self.missed)
+
+
+Need = Callable[[Case], bool]
+
+
+def objective(entry: Mapping[str, object]) -> str:
+    """Return the id of a judgement's objective, without the step or the RPC for which it was judged."""
+    return str(entry.get("objective") or entry.get("id"))
+
+
+def _at(tree: object, path: str) -> object:
+    for key in path.split("."):
+        tree = as_dict(tree).get(key)
+    return tree
+
+
+def _number(tree: object, path: str) -> float | None:
+    found = _at(tree, path)
+    value = as_dict(found).get("value", found)
+    return value if isinstance(value, (int, float)) else None
+
+
+def _list(tree: object, path: str) -> list[object]:
+    found = _at(tree, path)
+    return list(found) if isinstance(found, (list, tuple)) else []
+
+
+def _rows(tree: object, path: str) -> list[Tree]:
+    return list(map(as_dict, _list(tree, path)))
+
+
+def names(tree: object, path: str) -> frozenset[str]:
+    return frozenset(map(str, _list(tree, path)))
+
+
+def unless(need: Need) -> Need:
+    return lambda case: not need(case)
+
+
+def has(*traits: str) -> Need:
+    return lambda case: not case.miss.traits.isdisjoint(traits)
+
+
+def counted(*paths: str) -> Need:
+    return lambda case: any(map(case.number, paths))
+
+
+def missed(*objectives: str) -> Need:
+    return lambda case: case.has_missed(*objectives)
+
+
+def in_state(*states: str) -> Need:
+    return lambda case: case.seen.get("state") in states
+
+
+def names_the_family(case: Case) -> bool:
+    return case.miss.family in names(case.seen, "families")
+
+
+# Nodes
+
+
+def nodes_of(name: str, measurements: Tree) -> frozenset[str]:
+    """Return the nodes on which an objective was missed, if the measurements name them."""
+    if name == "workers-kept":
+        return names(measurements, "workers.lost_names")
+    if name != "process-stability":
+        return frozenset()
+    if recorded := names(measurements, "resources.crashed_nodes"):
+        return recorded
+    rows = _rows(measurements, "resources.managers") + _rows(measurements, "resources.workers")
+    return frozenset(str(row.get("name")) for row in rows if row.get("ended") or row.get("restarts"))
+
+
+def _workers(measurements: Tree) -> set[object]:
+    absent = [row for row in _rows(measurements, "resources.not_found") if row.get("kind") == "worker"]
+    return {row.get("name") for row in _rows(measurements, "resources.workers") + absent}
+
+
+def hit_a_worker(case: Case) -> bool:
+    return bool(names(case.seen, "nodes") & _workers(case.measurements))
+
+
+def hit_only_workers(case: Case) -> bool:
+    return hit_a_worker(case) and names(case.seen, "nodes") <= _workers(case.measurements)
+
+
+def host_of(*roles: str) -> Need:
+    """Require that the host had one of these roles. Releases up to 0.6 did not record them."""
+    return lambda case: "roles" not in case.seen or not names(case.seen, "roles").isdisjoint(roles)
+
+
+def _profiled_a_worker(case: Case) -> bool:
+    return case.seen.get("process") in _workers(case.measurements)
+
+
+def same_kind_of_node(case: Case) -> bool:
+    return case.miss.name != ("manager-memory" if _profiled_a_worker(case) else "worker-memory")
+
+
+# Calls
+
+
+def unanswered_calls(entry: Mapping[str, object]) -> float:
+    answered = _number(entry, "value")
+    if objective(entry) != "calls-answered" or answered is None:
+        return 0.0
+    return (_number(entry, "limit") or 0) - answered
+
+
+def calls_went_unanswered(case: Case) -> bool:
+    return any(map(unanswered_calls, case.missed))
+
+
+def enough_wrong_replies(case: Case) -> bool:
+    """Releases up to 0.2 also counted each wrong reply as a timeout."""
+    return 2 * (_number(case.seen, "value") or 0) >= sum(map(unanswered_calls, case.missed))
+
+
+def _is_timed(case: Case) -> bool:
+    return any(
+        case.seen.get("rpc") in as_dict(_at(case.measurements, f"{step}.mix")) for step in ("latency", "throughput")
+    )
+
+
+def same_rpc(case: Case) -> bool:
+    return _is_timed(case) if case.miss.family == "calls" else case.seen.get("rpc") == _RPCS.get(case.miss.family)
+
+
+# Containers
+
+
+def stuck_on_workers(measurements: Tree) -> bool:
+    """Return whether most of the containers that a wait missed were placed early, but not started by its end."""
+    keys = ("expected", "running", "duration", "scheduling_latency.max")
+    expected, running, waited, placed = (_number(measurements, f"await.{key}") for key in keys)
+    started = _number(measurements, "containers.started")
+    if expected is None or running is None or waited is None or placed is None or started is None:
+        return False
+    if not _number(measurements, "await.nodes_ready") or _number(measurements, "await.unscheduled"):
+        return False
+    return placed < waited / 2 and 0 < expected - running < 2 * (expected - started)
+
+
+def _workers_took_the_time(case: Case) -> bool:
+    if case.miss.family != "containers" or case.miss.name in _SCHEDULING:
+        return False
+    starting = case.number("containers.create_to_process.p99") - case.number("await.scheduling_latency.max")
+    started_late = case.miss.name == "start-p99" and 2 * starting > case.number("await.create_to_running.p99")
+    return started_late or stuck_on_workers(case.measurements)
+
+
+def time_was_spent_there(case: Case) -> bool:
+    """A worker does not schedule, and a manager does not start the containers that it has placed."""
+    if _profiled_a_worker(case) or case.seen.get("kind") == "worker":
+        return case.miss.name not in _SCHEDULING
+    return not _workers_took_the_time(case)
+
+
+def was_only_late(case: Case) -> bool:
+    """Containers that failed to start, or whose nodes the scheduler skipped, were not waiting for anything."""
+    skipped = 0 < case.number("await.unscheduled") <= case.number("invariants.containers_skipped")
+    return case.miss.family != "containers" or not (skipped or _at(case.measurements, "failed_starts.is_cause"))
+
+
+def overloaded(case: Case) -> bool:
+    """Containers are missing and the scheduler is slow."""
+    behind = case.has_missed("containers-running") and case.has_missed("scheduler-latency")
+    return behind and not stuck_on_workers(case.measurements)
+
+
+def heartbeats_were_late(case: Case) -> bool:
+    rows = _rows(case.measurements, "resources.workers") + _rows(case.measurements, "resources.managers")
+    return bool(case.number("hollow.missed_deadlines")) or any(_number(row, "log.heartbeats_failed") for row in rows)
+
+
+def scheduling_outlier(measurements: Tree) -> tuple[float, float] | None:
+    """Return the (median, maximum) scheduling latency if the maximum is an outlier, or else None."""
+    median, longest = (_number(measurements, f"latency.probes.scheduling_latency.{key}") for key in ("p50", "max"))
+    return None if median is None or longest is None or longest <= OUTLIER_FACTOR * median else (median, longest)
+
+
+def idle_between_passes(case: Case) -> bool:
+    """The scheduler nearly always waited. If that was for its timer, it delays every probe, and causes no outlier."""
+    at_timer = len(_list(case.seen, "frames")) == 1
+    return share(case) > 0.8 and not (at_timer and scheduling_outlier(case.measurements))
+
+
+def holds_up_the_scheduler(case: Case) -> bool:
+    """Such a call was nearly always in progress, while containers were missing or the scheduler had to wait."""
+    states = {site.get("state") for site in _rows(case.measurements, "sites") if site.get("kind") == "scheduler"}
+    blocked = case.has_missed("containers-running") or bool(states & {"raft", "lock"})
+    return blocked and _total(case) >= 0.8 and not _is_timed(case)
+
+
+# Hardware and profiles
+
+
+def commits_were_slow(case: Case) -> bool:
+    """A commit includes a sync and a round trip. If it took under half of that delay, the delay had passed."""
+    commit = _number(case.seen, "commit")
+    return commit is None or 2 * commit >= (_number(case.seen, "delay") or 0)
+
+
+def peak_was_mapped(case: Case) -> bool:
+    return case.miss.name == "manager-memory" and bool(case.seen.get("mapped_peak"))
+
+
+def used_cpu(case: Case) -> bool:
+    return _total(case) >= MIN_BUSY_CORES
+
+
+def _total(case: Case) -> float:
+    return _number(case.seen, "total") or 0.0
+
+
+def share(case: Case) -> float:
+    """Return a site's fraction of its profile."""
+    return (_number(case.seen, "share") or 0.0) / 100
+
+
+def share_of_time(case: Case) -> float:
+    """Return the fraction of the time in which at least one core or goroutine was at a site."""
+    return share(case) * min(1.0, _total(case))

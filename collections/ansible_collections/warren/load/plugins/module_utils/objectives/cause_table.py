@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The one table that says what explains what. causes.py has its queries. PRIVATE to the collection.
+
+A cause explains a miss if one of its rows lists the miss, the run has all the evidence that the row needs, and the miss
+happened where the row says. A failure of the test bed makes the misses that it explains `invalid`. Any other cause
+takes them into its block of the summary.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Callable
+
+from . import cause_evidence as ev
+
+# The traits of misses. A row can list them like an objective or a family.
+SYMPTOM = "symptom"  # anything but a crash, a lost write or a wrong reply
+AMOUNT = "amount"  # a time, a rate or a size, or work that was not finished in time; not a wrong count
+TIMED_OUT = "timed out"
+HOLLOW = "rests on hollow workers"
+UNDECIDED = "undecided"
+PHASE = "failed phase"
+CONNECTION_ERRORS = "connection errors"  # in a log
+
+# The failures of the test bed, as `audit.test_bed.kind` names them. An unproven fault has no row: it explains nothing.
+FULL_DISK, OWN_PROCESS, FOREIGN_SERVICES = "disk", "process", "foreign"
+UNPROVEN, NOT_UNDONE = "unproven-fault", "active-fault"
+FAULT, START_CRASH, SLOW_MANAGER, SLOW_HARDWARE = "fault", "start-crash", "slow manager", "hardware"
+# A finding that names the families on which it bears: an error that Warren gave, or a profile of an earlier release.
+STATED_ERROR, STORED_PROFILE = "cause", "profile"
+
+
+class Cause(t.NamedTuple):
+    name: str
+    explains: tuple[str, ...]
+    """Objectives, families, traits, or parts of a measurement's path, which have a dot."""
+    needs: tuple[ev.Need, ...] = ()
+    same_node: bool = False
+    """Whether every node of the miss must be among the ``nodes`` of the cause."""
+    weight: float = 1.0
+    """Ranks the sites of profiles that explain the same miss, after it is multiplied by ``size``."""
+    size: Callable[[ev.Case], float] | None = None
+    shown_by: str = ""
+    """The beginning of the ids of the findings that show it best."""
+
+
+_NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
+_NEED_WORKERS = (
+    *("containers-running", "containers-stable", "containers-stopped", "containers-died", "containerd-answers"),
+    *("start-p99", "load-held", "replicas-missing", "replicas-restored", "workers-back", "worker-spread"),
+    *("rollout", "capacity", "no-leftover", "left-on-hosts", "leaked-containers", "leaked-records", "failed-records"),
+)
+_WAIT_FOR_COMMITS = (
+    "write-latency-p50",
+    "write-latency-p99",
+    "creates",
+    "containers",
+    "failover",
+    "rollout",
+    "cleanup",
+    "capacity",
+)
+_KEEP_RUNNING = ("containers-running", "load-held", "replicas-missing", "replicas-restored")
+_TIMED_CALLS = ("calls", "reads", "creates", "cleanup")
+_DELAYED = (ev.has(AMOUNT), ev.was_only_late, ev.time_was_spent_there)
+_RUNNING, _WAITING = (*_DELAYED, ev.in_state("running")), (*_DELAYED, ev.unless(ev.in_state("running")))
+_OWN_MEMORY = (ev.same_kind_of_node, ev.unless(ev.peak_was_mapped))
+
+CAUSES = (
+    # The test bed. The generator's disk has the journal, against which replies and writes are checked.
+    Cause(FULL_DISK, ("crash", "workers-kept"), same_node=True),
+    Cause(FULL_DISK, (SYMPTOM, "replies", "writes"), (ev.host_of("manager", "generator"),)),
+    Cause(FULL_DISK, _NEED_WORKERS, (ev.host_of("worker", "other"),)),
+    Cause(OWN_PROCESS, (HOLLOW,), (ev.has(SYMPTOM),)),
+    Cause(FOREIGN_SERVICES, (SYMPTOM,)),
+    Cause(NOT_UNDONE, (SYMPTOM,)),
+    Cause(FAULT, (CONNECTION_ERRORS,), same_node=True),
+    # A lack of CPU in a phase. Calls pile up in a starved manager's memory, and late heartbeats replace containers.
+    Cause("starved await", ("await.", "resources.manager_rss_max", "invariants.containers_changed")),
+    Cause("starved scale", ("scale.unconverged",)),
+    Cause("starved rolling_update", ("rolling_update.unconverged",)),
+    Cause("starved cleanup", ("cleanup.containers_left",)),
+    Cause("starved loss", ("loss.missing",)),
+    Cause("starved probe", ("probe.writes.outages",)),
+    # One miss as the cause of another, by its objective or its family.
+    Cause("missed crash", (PHASE, UNDECIDED)),
+    Cause("missed crash", _NEED_THE_API, (ev.unless(ev.hit_only_workers),)),
+    Cause("missed crash", _NEED_WORKERS, (ev.hit_a_worker,)),
+    Cause("missed crash", ("workers-kept",), same_node=True),
+    Cause(START_CRASH, ("phase bring-up", "phase preflight", "phase round")),
+    Cause("missed writes", (PHASE, UNDECIDED, "replies", "cleanup", "leaked-services")),
+    Cause("missed replies", ("calls", "reads"), (ev.has(TIMED_OUT), ev.enough_wrong_replies)),
+    Cause("missed calls", ("reads",)),
+    Cause("missed calls", _NEED_THE_API, (ev.calls_went_unanswered,)),
+    Cause("missed replicas-missing", ("containers",)),
+    Cause("missed workers-kept", ("containers",)),
+    Cause("missed containers", _NEED_THE_API, (ev.overloaded,)),
+    # Warren's known defects.
+    Cause("defect placement", ("worker-spread",)),
+    Cause("defect orphans", ("leaked-containers",)),
+    Cause("defect records", ("leaked-records", "leaked-database")),
+    Cause("defect removed-nodes", ("no-leftover",)),
+    Cause("defect stop-reports", ("failed-records",)),
+    # Records that Warren never marked for shutdown stay with any worker.
+    Cause(
+        "defect stop-reports", ("leaked-records", "leaked-database"), (ev.unless(ev.counted("settle.fates.untouched")),)
+    ),
+    Cause(
+        "defect reply-size",
+        (*_KEEP_RUNNING, "scale-converged", "update-finished", "start-p99", "capacity"),
+        shown_by="not-running-",
+    ),
+    Cause("defect reconnect", (*_KEEP_RUNNING, "containers-stable", "workers-back")),
+    Cause("defect forgotten-containers", ("leaked-containers", "left-on-hosts")),
+    Cause("defect early-stops", ("containers-stopped",)),
+    Cause("defect rolling-update", ("update-available", "update-one-by-one")),
+    Cause("defect data-folder", ("containers-running", "containers-stable"), shown_by="start-reason"),
+    Cause("defect manager-outage", ("containers-stable",)),
+    Cause("defect failover", ("replicas-missing", "containers-stable", "containers-running")),
+    # Slowness. It makes a count wrong only through a timeout.
+    Cause(SLOW_MANAGER, (AMOUNT,), _DELAYED),
+    Cause(SLOW_HARDWARE, _WAIT_FOR_COMMITS, (ev.commits_were_slow, *_DELAYED)),
+    Cause(SLOW_HARDWARE, ("failed-creations",), (ev.commits_were_slow, ev.counted("create.ambiguous"))),
+    Cause(
+        SLOW_HARDWARE,
+        ("containers-stable", "workers-kept"),
+        (ev.commits_were_slow, ev.heartbeats_were_late, ev.unless(ev.counted("faults.count"))),
+    ),
+    Cause(STATED_ERROR, (SYMPTOM,), (ev.names_the_family,)),
+    Cause(STORED_PROFILE, (AMOUNT,), (ev.names_the_family,)),
+    # The sites in each kind of profile. A CPU profile shows running code better than the goroutines do. A call's own
+    # wait ranks just above it, and a wait that only holds up the scheduler just below.
+    Cause("profile cpu", (AMOUNT,), (*_DELAYED, *_OWN_MEMORY, ev.used_cpu), size=ev.share_of_time),
+    Cause("profile calls", _TIMED_CALLS, (*_WAITING, ev.same_rpc), weight=1.1, size=ev.share),
+    Cause("profile calls", _TIMED_CALLS, (*_RUNNING, ev.same_rpc), weight=0.1, size=ev.share),
+    Cause("profile calls", ("containers",), (*_WAITING, ev.holds_up_the_scheduler), weight=0.9, size=ev.share),
+    Cause("profile scheduler", ("containers",), (*_WAITING, ev.unless(ev.in_state("blocked"))), size=ev.share),
+    Cause("profile scheduler", ("containers",), _RUNNING, weight=0.2, size=ev.share),
+    Cause(
+        "profile scheduler",
+        ("containers",),
+        (*_WAITING, ev.missed("scheduler-latency"), ev.idle_between_passes),
+        weight=0.3,
+        size=ev.share,
+    ),
+    Cause("profile worker", ("containers",), _WAITING, size=ev.share_of_time),
+    Cause("profile worker", ("containers",), _RUNNING, weight=0.1, size=ev.share_of_time),
+    Cause("profile heap", (AMOUNT,), _OWN_MEMORY, size=ev.share),
+    Cause("profile goroutines", (AMOUNT,), _OWN_MEMORY, size=ev.share),
+    # Raft commits grow the mapped files, which no heap profile shows.
+    Cause("profile calls", ("memory",), (ev.peak_was_mapped, ev.in_state("raft")), size=ev.share_of_time),
+    Cause("profile scheduler", ("memory",), (ev.peak_was_mapped, ev.in_state("raft")), size=ev.share_of_time),
+)
