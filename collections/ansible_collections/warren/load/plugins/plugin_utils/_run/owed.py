@@ -22,11 +22,15 @@ def verdicts(run: Run) -> list[Owed]:
     """Return the verdicts that the run owes. Raises ObjectiveError."""
     rows = _applicable(run)
     # The rule for a built-in objective ends where the user has it read another value, or says when it is required.
-    built_in = {(row["id"], row["path"], row.get("promised", "")) for row in run.built_in_objectives}
-    unchanged = {row.id for row in rows if (row.id, row.path, row.promised) in built_in}
-    absent = run.schedule.absent_measurements
-    measured = {row.id for row in rows if not any(map(row.reads, absent))}
-    return owed_verdicts(rows, unchanged & measured, run.schedule, _readable(run))
+    built_in = {(row["id"], row["path"], row.get("promised", "")): row for row in run.built_in_objectives}
+    originals = (built_in.get((row.id, row.path, row.promised)) for row in rows)
+    # An objective whose `scenarios` the user has emptied is listed even if the run lacks its phase.
+    unchanged = {
+        row.id
+        for row, original in zip(rows, originals, strict=True)
+        if original and not ("scenarios" in original and any(map(row.reads, run.schedule.absent_measurements)))
+    }
+    return owed_verdicts(rows, unchanged, run.schedule, _readable(run))
 
 
 def warnings(run: Run) -> Iterator[str]:

@@ -133,6 +133,15 @@ def _processes(plan: _Planned) -> Terms | bool:
     return _sampled(plan, plan.hosts.processes, "managers", "workers")
 
 
+def _needing(terms: Terms | bool, *paths: str) -> Terms | bool:
+    """Add paths to what an owed objective needs. It would otherwise fall back to a value that covers less."""
+    return terms | {"needs": [*terms.get("needs", ()), *paths]} if isinstance(terms, dict) else terms
+
+
+def _crashes(plan: _Planned) -> Terms | bool:
+    return _needing(_processes(plan), "resources.crashed" if plan.has("faults") else "resources.ended")
+
+
 def _sees_every_process(plan: _Planned) -> bool:
     return isinstance(terms := _processes(plan), dict) and not terms["partial"]
 
@@ -163,12 +172,15 @@ def _sees_every_containerd(plan: _Planned) -> bool:
     return isinstance(terms := _containerds(plan), dict) and not terms["partial"]
 
 
-def _containers(plan: _Planned) -> Terms:
+def _containers(plan: _Planned) -> Terms | bool:
     """Where no containerd can be read, Warren's records are judged."""
-    terms = _containerds(plan)
-    if isinstance(terms, dict):
-        return terms | {"needs": [*terms["needs"], *plan.checks("invariants")]}
-    return Terms(partial=plan.hosts.containerds.listed > 0, needs=plan.checks("invariants"))
+    return _needing(_containerds(plan) or Terms(partial=plan.hosts.containerds.listed > 0), *plan.checks("invariants"))
+
+
+def _running(plan: _Planned) -> Terms | bool:
+    if "hollow" in plan.schedule.run["marks"]:
+        return plan.has("await") and _needing(_containers(plan), "invariants.containers_running")
+    return plan.awaits_containers and _needing(_containers(plan), "containers.running")
 
 
 def _retires_containers(plan: _Planned) -> bool:
@@ -200,12 +212,12 @@ def _lists_services(plan: _Planned) -> bool:
     return _constant_rate(plan) and "ListServices" in parse_mix(plan.options(*CALLING)["latency_methods"])
 
 
-def _with_probes(plan: _Planned) -> Terms:
+def _with_probes(overall: str, plan: _Planned) -> Terms:
+    """``overall`` is the path of the value that includes the probe services."""
     steps = (step for step in plan.schedule.steps if step["probes"])
     probing = (step for step in steps if phase_of(step).arguments(plan.schedule.options(step)).get("probes"))
-    return Terms(
-        needs=[f"{_path(step)}{'.planned' if step['phase'] == 'throughput' else ''}.probes" for step in probing]
-    )
+    needs = [_path(step) + (".planned.probes" if step["phase"] == "throughput" else ".probes") for step in probing]
+    return Terms(needs=[*needs, overall] if needs else [])
 
 
 def _reads_during_deletes(plan: _Planned) -> Terms | bool:
@@ -256,19 +268,21 @@ _RULES: dict[str, Callable[[_Planned], Terms | bool]] = {
     "worker-memory": lambda plan: _sampled(plan, plan.hosts.memory, "workers"),
     "manager-cpu": lambda plan: _sampled(plan, plan.hosts.processes, "managers"),
     "worker-cpu": lambda plan: _sampled(plan, plan.hosts.processes, "workers"),
-    "process-stability": _processes,
+    "process-stability": _crashes,
     **dict.fromkeys(("memory-bounded", "memory-plateau", "goroutines-plateau", "files-plateau"), _trend),
     **dict.fromkeys(("api-latency-p50", "write-latency-p50"), _constant_rate),
     **dict.fromkeys(("api-latency-p99", "write-latency-p99"), _tail),
     "list-average": _lists_services,
-    **dict.fromkeys(("service-creation", "failed-creations", "scheduler-latency"), _with_probes),
+    "service-creation": functools.partial(_with_probes, "create.overall_rate"),
+    "failed-creations": functools.partial(_with_probes, "create.probes_failed"),
+    "scheduler-latency": functools.partial(_with_probes, "await.overall_scheduling_latency.p99"),
     **dict.fromkeys(("reads-during-delete-p50", "reads-during-delete-p99"), _reads_during_deletes),
     "delete-p99": lambda plan: plan.cleans_up and plan.ends_with_services,
     "wrong-replies": _replies,
     "calls-refused": lambda plan: plan.has("create", "capacity", *CALLING),
     "writes-applied": lambda plan: plan.has("create", "capacity") and Terms(needs=plan.checks("invariants")),
     "containers-stable": lambda plan: plan.awaits_containers and Terms(needs=plan.checks("invariants")),
-    "containers-running": lambda plan: plan.has("await") and _containers(plan),
+    "containers-running": _running,
     "containers-died": lambda plan: plan.awaits_containers and _containers(plan),
     "containers-stopped": _retires_containers,
     "containerd-answers": _containerds,
