@@ -56,7 +56,7 @@ def assuming(*defects: Defect) -> str:
     return f"This assumes that {symptoms}, as in v1.6.0. If your build is repaired, add {ids} to warren_load_fixed."
 
 
-PLACEMENT = Defect("placement", "all new replicas land on one worker", "placement", "simulator")
+PLACEMENT = Defect("placement", "new replicas land on too few workers", "placement", "simulator")
 HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats")
 CONTAINER_SCANS = Defect("container-scans", "a lookup decodes all container records", "container-scans")
 IMAGE_PULLS = Defect("image-pulls", "a worker pulls the image once per container", "image-pulls", of_worker=True)

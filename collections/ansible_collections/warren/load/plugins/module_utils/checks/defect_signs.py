@@ -18,16 +18,23 @@ from .expected_services import FAULT_PHASES, ExpectedServices
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord, ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import (
+        ContainerRecord,
+        NodeRecord,
+        ServiceRecord,
+    )
 
     Events = Sequence[Mapping[str, t.Any]]
 
 
-def first_placement(events: Events) -> dict[str, int]:
+def first_placement(
+    events: Events, workers: Iterable[NodeRecord], foreign: Mapping[str, int]
+) -> dict[str, dict[str, int]]:
     """Count where the replicas of new services were placed, up to the first fault.
 
     Even v1.6.0 spreads global services, scale-ups and replacements, so those are left out. ``spread`` counts the
     services that did not land wholly on the same node as the service before. The loss of a node adds only one.
+    ``first_replicas`` counts by worker, without the ``unequal`` ones. ``foreign`` counts other containers by node.
     """
     until = min((one.get("t", 0.0) for one in events if one.get("phase") in FAULT_PHASES), default=math.inf)
     nodes, before = Counter[str](), set[str]()
@@ -39,7 +46,30 @@ def first_placement(events: Events) -> dict[str, int]:
             services += 1
             spread += len({*before, *own}) > 1
             before = {own[-1]}
-    return {"services": services, "spread": spread, "containers": nodes.total(), "nodes": len(nodes)}
+    unequal = _unequal_workers(nodes, {worker.id: worker for worker in workers}, foreign)
+    totals = {"services": services, "spread": spread, "containers": nodes.total(), "nodes": len(nodes)}
+    return {
+        "placement": totals | {"unequal": len(unequal)},
+        "first_replicas": {node: count for node, count in nodes.items() if node not in unequal},
+    }
+
+
+def _unequal_workers(placed: Counter[str], workers: Mapping[str, NodeRecord], foreign: Mapping[str, int]) -> set[str]:
+    """Return the workers that a scheduler may rightly use less than the one that got the most replicas.
+
+    They are over a tenth smaller, or their surplus of foreign containers exceeds a quarter of an even share.
+    """
+    fullest = workers.get(max(placed, key=placed.__getitem__, default=""))
+    if fullest is None:
+        return set()
+    busy = foreign.get(fullest.id, 0) + placed.total() / len(workers) / 4
+    return {
+        name
+        for name, worker in workers.items()
+        if worker.resources.cpu_cores < 0.9 * fullest.resources.cpu_cores
+        or worker.resources.memory_bytes < 0.9 * fullest.resources.memory_bytes
+        or foreign.get(name, 0) > busy
+    }
 
 
 def commands(events: Events, services: Iterable[ServiceRecord], records: Iterable[ContainerRecord]) -> dict[str, int]:

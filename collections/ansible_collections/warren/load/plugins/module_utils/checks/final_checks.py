@@ -37,7 +37,11 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord, ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import (
+        ContainerRecord,
+        NodeRecord,
+        ServiceRecord,
+    )
 
     from .reply_checks import ReplySummary
 
@@ -65,11 +69,22 @@ class FinalChecks:
         self._records: list[ContainerRecord] = []
         self._services: list[ServiceRecord] = []
         self._ready: list[str] | None = None
+        self._workers: list[NodeRecord] = []
+        self._foreign: Mapping[str, int] = {}
         self.spread: Spread | None = None
         self.polled_at = 0.0
 
-    async def before_deletes(self, services: Iterable[ServiceRecord], containers: Iterable[ContainerRecord]) -> None:
-        """Record the containers' state in the journal, detect lost writes, and check each read RPC."""
+    async def before_deletes(
+        self,
+        services: Iterable[ServiceRecord],
+        containers: Iterable[ContainerRecord],
+        foreign: Mapping[str, int] | None = None,
+    ) -> None:
+        """Record the containers' state in the journal, detect lost writes, and check each read RPC.
+
+        ``foreign`` has the number of containers on each node that are not the run's.
+        """
+        self._foreign = foreign or {}
         self.polled_at, services = time.time(), list(services)
         listed_at, self._services = self.polled_at, services
         self._records = [
@@ -94,7 +109,9 @@ class FinalChecks:
             kept = [one for one in records if one.service_id in listed]
             self._replies = await read_checks.check(leader, self._reporter, services, kept, self._reads)
             with contextlib.suppress(WarrenError):  # the check of the reads has reported it
-                self._ready = ready_workers(await Observer(self._cluster, time_left=self._reporter.time_left).nodes())
+                nodes = await Observer(self._cluster, time_left=self._reporter.time_left).nodes()
+                self._ready = ready_workers(nodes)
+                self._workers = [node for node in nodes if node.id in self._ready]
 
     async def wait_for_stops(
         self, services: Collection[ServiceRecord], timeout: float, run_id: str | None
@@ -138,7 +155,7 @@ class FinalChecks:
         failing = failing_services.measure(events, self._records, self.polled_at)
         others = {"workers_ready": self._ready, "unreadable": damaged.rows()}
         signs = {
-            "placement": defect_signs.first_placement(events),
+            **defect_signs.first_placement(events, self._workers, self._foreign),
             "commands": defect_signs.commands(events, self._services, self._records),
         }
         checked = {"invariants": {**found, **others}, "replies": self._replies, "defect_signs": signs}

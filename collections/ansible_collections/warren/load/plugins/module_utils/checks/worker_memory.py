@@ -84,8 +84,9 @@ class Forecast:
         if not self.spread:
             return f" {PLACEMENT.assumption}"
         return (
-            f" Despite warren_load_fixed, this assumes that {PLACEMENT.symptom}, because these playbooks did not "
-            "start the cluster, it has services of your own, or the base of a comparison must carry the load too."
+            " Despite warren_load_fixed, this assumes that all new replicas land on one worker, because these "
+            "playbooks did not start the cluster, it has services of your own, or the base of a comparison must carry "
+            "the load too."
         )
 
 

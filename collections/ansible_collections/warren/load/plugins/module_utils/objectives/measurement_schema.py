@@ -485,7 +485,9 @@ _INVARIANTS = Fields(
         "unreadable": _UNREADABLE,
     }
 )
-_DEFECT_SIGNS = Fields({**dict.fromkeys(("placement", "commands", "heartbeats"), _COUNTS), "revived": Leaf("records")})
+_DEFECT_SIGNS = Fields(
+    {**dict.fromkeys(("placement", "first_replicas", "commands", "heartbeats"), _COUNTS), "revived": Leaf("records")}
+)
 _FAILING = Fields(
     {
         "services": Leaf("services"),

@@ -129,7 +129,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     cleanup, checks = await _first_look(cluster, options, reporter), FinalChecks(cluster, reporter)
     if counting:
         await withdrawal.note(cluster, reporter)
-        await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values())
+        await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
         if options.stop_timeout:
             reporter.returned["_retired"] = await checks.wait_for_stops(
                 cleanup.services.values(), options.stop_timeout, options.run_id

@@ -29,12 +29,20 @@ class HasId(t.Protocol):
     id: str
 
 
+class NodeResources(t.Protocol):
+    """The capacity that a node registered with."""
+
+    cpu_cores: int
+    memory_bytes: int
+
+
 class NodeRecord(t.Protocol):
     """A Node message: a registered worker or manager."""
 
     id: str
     role: str
     address: str
+    resources: NodeResources
     status: str
     labels: Mapping[str, str]
     last_heartbeat: Timestamp

@@ -54,7 +54,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     cleanup = Cleanup(cluster, options, reporter, silent=True)
     await cleanup.first_look()
     checks = FinalChecks(cluster, reporter)
-    await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values())
+    await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
     async with cleanup.deletes.measuring():
         while cleanup.services_left - cleanup.undeletable and not (reporter.stopped() or cleanup.retries.gone()):
             refused = cleanup.failures.total()

@@ -164,6 +164,7 @@ class Cleanup:
         self._confirmed_gone: set[str] = set()
         self.claims: set[str] = set()  # ids of the placeholder services that reserve the cluster for a run
         self.containers_left: dict[str, ContainerRecord] = {}
+        self.foreign = Counter[str]()  # the other containers that should run, by node
         self.claim_records = 0  # container records of the reservation placeholder services; should stay 0
         self.orphans = 0
         self.failed_once: set[str] = set()
@@ -241,9 +242,13 @@ class Cleanup:
         self.services.update((service.id, service) for service in services)
         self.services_left = {service.id for service in services}
         ours = self._ids | self.services.keys()
-        records = [
-            one for one in await observer.containers() if one.service_id in ours or self._options.owns(one.service_name)
-        ]
+        records, foreign = [], Counter[str]()
+        for record in await observer.containers():
+            if record.service_id in ours or self._options.owns(record.service_name):
+                records.append(record)
+            elif record.desired_state == "running":
+                foreign[record.node_id] += 1
+        self.foreign = foreign
         # Skip the containers of the reservation placeholder service, because Warren would only replace them.
         self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)

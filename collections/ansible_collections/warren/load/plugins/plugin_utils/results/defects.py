@@ -48,6 +48,8 @@ def _row(defect: Defect, run: Run) -> DefectRow:
     if defect not in RULES:
         return {"state": NOT_TESTED, "note": "no run measures it"}
     found = RULES[defect](run)
+    if found and found.doubt:
+        return {"state": NOT_TESTED, "doubtful": True, "note": f"{found.note}, but {found.doubt}"}
     if found and found.times:
         return {"state": SEEN, "count": found.times, "of": found.chances, "note": found.note}
     if defect.of_worker and not run.real_workers:
@@ -62,7 +64,10 @@ def _row(defect: Defect, run: Run) -> DefectRow:
 
 
 def judge(rows: Mapping[str, DefectRow], fixed: Iterable[str]) -> list[Judgement]:
-    """Return a judgement for each defect that is listed as fixed. It fails if the defect was seen."""
+    """Return a judgement for each defect that is listed as fixed. It fails if the defect was seen.
+
+    A doubtful sighting leaves a required verdict open, or more trouble would turn a failed run green.
+    """
     return [_judgement(DEFECTS[name], rows[name]) for name in dict.fromkeys(fixed) if name in DEFECTS]
 
 
@@ -91,6 +96,7 @@ def _judgement(defect: Defect, row: DefectRow) -> Judgement:
         "at_least": False,
         "level": level,
         "failing": seen,
+        "required": row.get("doubtful", False),
         "verdict": verdict,
         "limit": 0,
         "limits": {"target": 0},

@@ -60,9 +60,13 @@ def while_steady(
     return {}
 
 
-def failed_heartbeats(measurements: Measurements) -> int:
-    real = (count_at(row, "log.heartbeats_failed") or 0 for row in worker_rows(tree_at(measurements, "resources")))
-    return sum(real) + (count_at(measurements, "hollow.heartbeats.failed") or 0)
+def failed_heartbeat_share(measurements: Measurements) -> float:
+    """Return the share of the heartbeats that failed. Real workers log only those, so their total is an estimate."""
+    real = [count_at(row, "log.heartbeats_failed") or 0 for row in worker_rows(tree_at(measurements, "resources"))]
+    seconds = max((value_at(row, "duration") or 0.0 for row in rows_at(measurements, "resources.sampler")), default=0.0)
+    failed = sum(real) + (count_at(measurements, "hollow.heartbeats.failed") or 0)
+    sent = len(real) * seconds / HEARTBEAT + (count_at(measurements, "hollow.heartbeats.sent") or 0)
+    return failed / max(sent, failed, 1)
 
 
 def commits_at(series: Sequence[tuple[float, float]], scraped: float) -> float:

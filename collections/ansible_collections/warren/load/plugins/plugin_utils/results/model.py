@@ -193,6 +193,7 @@ class DefectRow(t.TypedDict):
     state: str  # seen, absent or not tested
     count: t.NotRequired[int]
     of: t.NotRequired[int]
+    doubtful: t.NotRequired[bool]  # its symptom showed, but a crash or failed heartbeats may explain that
     note: str
 
 

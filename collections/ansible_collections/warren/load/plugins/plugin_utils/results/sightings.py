@@ -5,20 +5,24 @@
 
 A rule returns a Sighting with a count if the defect showed, one without if the run would have shown it, and None if
 the measurements cannot tell. docs/known-defects.md states the same rules for users.
+
+What has another explanation is subtracted from the count. It can prevent `absent`, but does not undo the rest.
 """
 
 from __future__ import annotations
 
+import math
 import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_WITHIN, RECONCILER_TICK
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.stats.crowding import chance_of_crowding
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
 from . import fault_episodes
-from .heartbeat_commits import failed_heartbeats
+from .heartbeat_commits import failed_heartbeat_share
 from .measurement import count_at, counts_at, lookup, rows_at, text_at, tree_at, value_at
 from .process_figures import worker_rows
 from .record_fates import Fates, record_fates
@@ -29,7 +33,10 @@ if t.TYPE_CHECKING:
 
     from .model import Measurements
 
-MIN_PLACED = 6  # fewer containers can share a node by chance
+# The chances, under random placement, up to which a spread is the defect, and from which it rules the defect out.
+CROWDED, EVEN = 0.001, 0.01
+# A worker has about nine heartbeats to report a stop, so the loss of one in ten holds up no record.
+MAX_FAILED_HEARTBEATS = 0.1
 MIN_REPORTS = 10
 # v1.6.0 replaces a container that exits at once every 15 to 20 s. Any back-off shows within this many replacements.
 PROMPT_CYCLE, SLOW_CYCLE, MIN_REPLACEMENTS = 25.0, 35.0, 10
@@ -38,11 +45,12 @@ _RELATIVE_PATH = re.compile(r"shim task: mkdir [\w.]")  # containerd's words
 
 
 class Sighting(t.NamedTuple):
-    """The defect showed ``times`` in ``chances``. ``note`` says that in words."""
+    """The defect showed ``times`` in ``chances``. ``note`` says that in words. ``doubt`` names another cause."""
 
     times: int
     chances: int
     note: str
+    doubt: str = ""
 
 
 class Run(t.NamedTuple):
@@ -63,9 +71,22 @@ class Run(t.NamedTuple):
         return "hollow" not in self.marks
 
     @property
+    def trouble(self) -> str:
+        """What kept Warren from its usual pace, or ""."""
+        if self.total("resources.ended"):
+            return "a process of Warren ended"
+        failed = failed_heartbeat_share(self.measurements)
+        return f"{number(100 * failed)} % of the heartbeats failed" if failed > MAX_FAILED_HEARTBEATS else ""
+
+    @property
     def undisturbed(self) -> bool:
-        """Whether Warren could keep its usual pace: no fault was injected, no process ended, no heartbeat failed."""
-        return not (self.total("faults.count", "resources.ended") or failed_heartbeats(self.measurements))
+        return not (self.total("faults.count") or self.trouble)
+
+    def at_usual_pace(self, found: Sighting | None) -> Sighting | None:
+        """Qualify a sighting that a delay could also cause. Our fault voids it; Warren's trouble only casts doubt."""
+        if found is None or self.undisturbed:
+            return found
+        return found._replace(doubt=self.trouble) if found.times and not self.total("faults.count") else None
 
 
 def _share(times: int, chances: int, noun: str, what: str) -> Sighting | None:
@@ -76,19 +97,32 @@ def _only_seen(times: int, noun: str, what: str) -> Sighting | None:
     return Sighting(times, times, f"{many(times, noun)} {what}") if times else None
 
 
+def _placed_by_node(run: Run) -> list[int]:
+    if counts := counts_at(run.measurements, "defect_signs.first_replicas"):
+        return list(counts.values())
+    # A crash or overload can prevent the checks, and a journal of release 0.6 has only their totals.
+    placed, nodes = run.total("defect_signs.placement.containers"), run.total("defect_signs.placement.nodes")
+    awaited = [] if run.total("faults.count") else list(counts_at(run.measurements, "await.placement").values())
+    return awaited if nodes in (0, len(awaited)) else [(placed + at) // nodes for at in range(nodes)]
+
+
 def _placement(run: Run) -> Sighting | None:
-    services, spread, placed, nodes = (
-        run.total(f"defect_signs.placement.{name}") for name in ("services", "spread", "containers", "nodes")
+    services, spread, unequal = (
+        run.total(f"defect_signs.placement.{name}") for name in ("services", "spread", "unequal")
     )
-    awaited = counts_at(run.measurements, "await.placement")
-    if not placed and len(awaited) == 1 and not run.total("faults.count"):  # a crash or overload can prevent the checks
-        services, placed, nodes = 1, sum(awaited.values()), 1
-    ready = count_at(run.environment, "workers_ready") or 0
-    if placed < MIN_PLACED or ready < 2:
+    workers = (count_at(run.environment, "workers_ready") or 0) - unequal
+    # Workers that joined during the run had fewer chances, so as many of the emptiest are left out.
+    counts = sorted(_placed_by_node(run), reverse=True)[:workers]
+    placed = sum(counts)
+    if workers < 2 or not placed or chance_of_crowding([placed], workers) > CROWDED:
         return None
-    if nodes == 1 and value_at(run.measurements, "await.nodes_ready") not in (0, 1):
-        return _share(placed, placed, "container", f"on one of {ready} nodes")
-    return Sighting(0, placed, f"{placed} containers on {nodes} nodes") if 3 * spread >= services else None
+    chance = chance_of_crowding(counts, workers)
+    if chance <= CROWDED:
+        full = [count for count in counts if count > placed / workers]
+        return _share(sum(full), placed, "container", f"on {len(full) if full[1:] else 'one'} of {workers} nodes")
+    # v1.6.0 also fills two nodes evenly, one after the other, if the first goes down.
+    mixed = 0 < services <= 3 * spread
+    return Sighting(0, placed, f"{placed} containers on {len(counts)} nodes") if mixed and chance >= EVEN else None
 
 
 def _heartbeats(run: Run) -> Sighting | None:
@@ -98,8 +132,11 @@ def _heartbeats(run: Run) -> Sighting | None:
     )
     if reports < MIN_REPORTS:
         return None
+    found = _share(min(commits - others, reports), reports, "unchanged report", "made a commit")
     if commits - most >= reports / 4:
-        return _share(min(commits - others, reports), reports, "unchanged report", "made a commit")
+        return found
+    if run.trouble and commits - most >= containers / 2:  # the defect's own overload keeps reports from being committed
+        return run.at_usual_pace(found)
     in_full = run.real_workers or text_at(run.measurements, "hollow.mode") == "full"
     reported = run.total("defect_signs.heartbeats.acknowledged") or (in_full and run.undisturbed)
     # The second limit holds for a worker that reports less often, too.
@@ -117,15 +154,20 @@ def _fates(run: Run) -> Fates:
         recent = min(settle.untouched, run.total("await.expected") // rounds) if rounds > 1 else settle.untouched
         settle = settle._replace(untouched=settle.untouched - recent, undecided=settle.undecided + recent)
     purges = record_fates(run.measurements, "cleanup"), record_fates(run.measurements, "hold.churn")
-    return Fates(*map(sum, zip(settle, *purges, strict=True)))
+    fates = Fates(*map(sum, zip(settle, *purges, strict=True)))
+    # A forgotten stop explains one record of the run, not one of each phase.
+    forgotten = min(fates.forgotten, run.total("hollow.limits.forgotten_stops"))
+    return fates._replace(marked=fates.marked + fates.forgotten - forgotten, forgotten=forgotten)
 
 
 def _records(run: Run) -> Sighting | None:
     fates = _fates(run)
     # A marked record waits for its worker's report, which a fault or an overload can hold up.
-    stayed = fates.untouched + (fates.marked if run.undisturbed else 0)
-    what = "stayed" if fates.untouched or not stayed else "stayed, although marked for shutdown"
-    return _share(stayed, sum(fates), "record", what) if stayed or fates.removed == sum(fates) else None
+    if fates.untouched:
+        return _share(fates.untouched + (fates.marked if run.undisturbed else 0), sum(fates), "record", "stayed")
+    if fates.marked:
+        return run.at_usual_pace(_share(fates.marked, sum(fates), "record", "stayed, although marked for shutdown"))
+    return _share(0, sum(fates), "record", "stayed") if fates.removed == sum(fates) else None
 
 
 def _orphans(run: Run) -> Sighting | None:
@@ -133,15 +175,15 @@ def _orphans(run: Run) -> Sighting | None:
     if fates.untouched:
         return _share(fates.untouched, sum(fates), "container", "had no order to stop")
     running = count_at(run.measurements, "containers.left_running")
-    if running is None or fates.undecided or not run.undisturbed:
+    if running is None:
         return None
     never_ended = count_at(run.measurements, "containers.never_ended")  # without probes; None after a gap in the events
     if 0 in (running, never_ended):
-        return _share(0, sum(fates), "container", "ran on")
+        return None if fates.undecided else run.at_usual_pace(_share(0, sum(fates), "container", "ran on"))
     # A probe service is deleted while its container starts, so if that runs on, it is an early stop.
     ran_on = running - run.total("containers.probes") if never_ended is None else min(running, never_ended)
-    ran_on -= run.total("retired.exempt.early-stops.not_stopped")
-    return _share(min(ran_on, sum(fates)), sum(fates), "container", "ran on") if ran_on > 0 else None
+    ran_on -= run.total("retired.exempt.early-stops.not_stopped") + fates.undecided
+    return run.at_usual_pace(_share(min(ran_on, sum(fates)), sum(fates), "container", "ran on")) if ran_on > 0 else None
 
 
 def _revived_records(run: Run) -> Sighting | None:
@@ -160,22 +202,24 @@ def _back_off(run: Run) -> Sighting | None:
     if scaled <= PROMPT_CYCLE and replaced >= MIN_REPLACEMENTS * replicas:
         return Sighting(replaced, replaced, note)
     # Containers that live long before they exit also make the cycle long, but leave no gaps.
-    held_back = scaled >= SLOW_CYCLE and (value_at(run.measurements, "failing.occupied") or 100.0) < 50
+    occupied = value_at(run.measurements, "failing.occupied")
+    held_back = scaled >= SLOW_CYCLE and occupied is not None and occupied < 50
     return Sighting(0, replaced, note) if held_back and run.undisturbed else None
 
 
 def _stop_reports(run: Run) -> Sighting | None:
-    if not (run.real_workers and run.undisturbed):
+    if not run.real_workers:
         return None
-    stopped = run.total("retired.observed") and not run.total("retired.not_stopped")
-    done = [one for one in rollouts(run.measurements).values() if stopped and not one["unconverged"]]
-    unreported, retired = (sum(count_at(one, name) or 0 for one in done) for name in ("not_stopped", "retired"))
-    return _share(
-        unreported + run.total("failing.unreported"),
-        retired + run.total("failing.leak_rate.n"),
-        "stop",
-        "went unreported",
-    )
+    unreported = retired = 0
+    for rollout in rollouts(run.measurements).values() if run.total("retired.observed") else ():
+        own = run._replace(measurements=rollout)
+        # The stops of an unfinished service may still be on their way.
+        pending = math.ceil(own.total("before") * own.total("unconverged") / max(1, own.total("services")))
+        unreported += max(0, own.total("not_stopped") - pending)
+        retired += max(0, own.total("retired") - pending)
+    # A container that ran on had no stop to report.
+    unreported = max(0, unreported - run.total("retired.not_stopped")) + run.total("failing.unreported")
+    return run.at_usual_pace(_share(unreported, retired + run.total("failing.leak_rate.n"), "stop", "went unreported"))
 
 
 def _reply_size(run: Run) -> Sighting | None:
@@ -189,24 +233,25 @@ def _exempt_stops(run: Run, defect: known.Defect) -> tuple[int, int]:
 
 
 def _forgotten_containers(run: Run) -> Sighting | None:
-    left = chances = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)[0]
+    left = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)[0]
     stopped = count_at(run.measurements, "containers.left_stopped")
     # Our purge can leave a container too, and so can a worker that we killed. Only exits give evidence.
-    if stopped is not None and run.undisturbed and (exits := run.total("containers.exited")):
-        left, chances = left + min(stopped, exits), chances + exits
-    return _share(left, chances, "container", "stayed in containerd")
+    exits = 0 if stopped is None or (left and not run.undisturbed) else run.total("containers.exited")
+    found = _share(left + min(stopped or 0, exits), left + exits, "container", "stayed in containerd")
+    return found if left else run.at_usual_pace(found)
 
 
 def _rolling_update(run: Run) -> Sighting | None:
-    # An update that replaces one replica at a time may take a service's only replica down.
-    updates = [
-        one
-        for one in rollouts(run.measurements).values()
-        if "images" in one and one["retired"] and (count_at(one, "before") or 0) >= 2 * (count_at(one, "services") or 0)
-    ]
-    down, services = (sum(count_at(one, name) or 0 for one in updates) for name in ("services_down", "services"))
-    certain = not any(one["unconverged"] or value_at(one, "services_down.high") for one in updates)
-    return _share(down, services, "service", "lost all replicas at once") if down or certain else None
+    down = tested = 0
+    certain = True
+    for update in rollouts(run.measurements).values():
+        services, replicas, lost = (count_at(update, name) or 0 for name in ("services", "before", "services_down"))
+        if "images" in update and update["retired"] and replicas > services:
+            # Any update may take a service's only replica down. Below two on average, all but one may be such services.
+            single = services - 1 if replicas < 2 * services else 0
+            down, tested = down + max(0, lost - single), tested + services - single
+            certain = certain and not (update["unconverged"] or value_at(update, "services_down.high"))
+    return _share(down, tested, "service", "lost all replicas at once") if down or certain else None
 
 
 def _data_folder(run: Run) -> Sighting | None:
@@ -240,12 +285,8 @@ def _manager_outage(run: Run) -> Sighting | None:
         marked = own.total("loss.down")
         # A worker that is marked down later was slow to return. After a pause, heartbeats race the reconciler.
         promptly = (value_at(own.measurements, "loss.detection.low") or 0.0) <= held + RECONCILER_TICK
-        conclusive = promptly if marked else kind == "cut" and held >= NODE_DOWN_WITHIN
-        if (
-            conclusive
-            and lookup(own.measurements, "failover.imposed")
-            and lookup(own.measurements, "failover.recovered")
-        ):
+        outlasted = kind == "cut" and held >= NODE_DOWN_WITHIN and lookup(own.measurements, "failover.recovered")
+        if (promptly if marked else outlasted) and lookup(own.measurements, "failover.imposed"):
             down, workers = down + marked, workers + own.total("loss.workers")
     return _share(down, workers, "worker", "went down")
 

@@ -36,8 +36,27 @@ def service(number, nodes, replicas=2, mode="replicated"):
     ],
 )
 def test_only_the_first_replicas_show_the_placement(later, counts):
-    found = first_placement([*service(1, "aa"), *later])
+    found = first_placement([*service(1, "aa"), *later], [], {})["placement"]
     assert (found["services"], found["spread"], found["containers"], found["nodes"]) == counts
+
+
+@pytest.mark.parametrize(
+    ("resources", "foreign", "equal"),
+    [
+        ({}, {}, True),
+        ({"cpu_cores": 8}, {"a": 9}, True),
+        ({"cpu_cores": 2}, {}, False),
+        ({"memory_bytes": 4}, {}, False),
+        ({}, {"b": 9}, False),
+    ],
+)
+def test_a_smaller_or_busier_worker_is_left_out(resources, foreign, equal):
+    usual = {"cpu_cores": 4, "memory_bytes": 8}
+    workers = [message("Node")(id="a", resources=usual), message("Node")(id="b", resources=usual | resources)]
+    found = first_placement([*service(1, "aa"), *service(2, "ab")], workers, foreign)
+    assert (found["first_replicas"], found["placement"]["unequal"]) == (
+        ({"a": 3, "b": 1}, 0) if equal else ({"a": 3}, 1)
+    )
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+import random
+from collections import Counter
+
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN
@@ -22,6 +25,22 @@ def state(defect, measurements, marks=(), **environment):
 
 def placed(nodes, spread, containers=150):
     return {"defect_signs": {"placement": {"services": 50, "spread": spread, "containers": containers, "nodes": nodes}}}
+
+
+def spread(counts, **more):
+    found = placed(len(counts), 50, sum(counts))
+    found["defect_signs"]["placement"] |= more
+    found["defect_signs"]["first_replicas"] = {f"worker-{at}": count for at, count in enumerate(counts)}
+    return found
+
+
+def beats(failed, sent=10_000):
+    return {"hollow": {"heartbeats": {"sent": sent, "failed": failed}}}
+
+
+def real_beats(failed):
+    workers = [{"name": "worker-1", "kind": "worker", "log": {"heartbeats_failed": failed}}]
+    return {"resources": {"workers": workers, "sampler": [{"duration": 600}]}}
 
 
 def deleted(left_running=0, **fates):
@@ -43,10 +62,10 @@ def updated(down, possibly, **more):
     return {"rolling_update": counts | others | {"services_down": {"value": down, "high": possibly}} | more}
 
 
-def manager_fault(kind, held, down, ready_end, detected=30.0, leader=None):
+def manager_fault(kind, held, down, ready_end, detected=30.0, leader=None, *, recovered=True):
     return {
         "faults": {"count": 1, "faults": [{"kind": kind, "target": "m1", "start": 100.0, "end": held and 100 + held}]},
-        "failover": {"was": "m1", "leader": leader, "imposed": not leader, "recovered": True},
+        "failover": {"was": "m1", "leader": leader, "imposed": not leader, "recovered": recovered},
         "loss": {"workers": 2, "down": down, "ready_end": ready_end, "detection": {"value": detected, "low": detected}},
         "recovery": {"ended": 160.0, "back": dict.fromkeys(("w1", "w2"), 150.0 if ready_end else None)},
     }
@@ -65,7 +84,34 @@ def test_without_measurements_nothing_is_tested():
         ("placement", placed(2, 50), ABSENT, ABSENT),
         ("placement", placed(2, 1), NOT_TESTED, NOT_TESTED),
         ("placement", placed(1, 0, containers=3), NOT_TESTED, NOT_TESTED),
+        ("placement", {"await": {"placement": {"a": 149, "b": 1}}} | placed(2, 2), SEEN, SEEN),
+        ("placement", {"await": {"nodes_ready": 0}} | placed(1, 0), SEEN, SEEN),
         ("records", deleted(untouched=150), SEEN, SEEN),
+        ("records", deleted(marked=150) | beats(1), SEEN, SEEN),
+        ("records", deleted(marked=150) | real_beats(1), SEEN, SEEN),
+        ("records", deleted(marked=150) | beats(5000), NOT_TESTED, NOT_TESTED),
+        ("records", deleted(marked=150) | real_beats(60), NOT_TESTED, NOT_TESTED),
+        ("orphans", deleted(150, removed=149, undecided=1) | beats(1), SEEN, SEEN),
+        ("orphans", deleted(1, removed=149, undecided=1), NOT_TESTED, NOT_TESTED),
+        ("forgotten-containers", {"containers": {"exited": 4, "left_stopped": 4}} | real_beats(1), SEEN, SEEN),
+        (
+            "stop-reports",
+            updated(0, 0, not_stopped=9) | {"retired": {"observed": 15, "not_stopped": 1}},
+            SEEN,
+            NOT_TESTED,
+        ),
+        ("stop-reports", updated(0, 0, not_stopped=9, unconverged=1) | {"retired": {"observed": 15}}, SEEN, NOT_TESTED),
+        (
+            "stop-reports",
+            updated(0, 0, not_stopped=3, unconverged=1) | {"retired": {"observed": 15}},
+            NOT_TESTED,
+            NOT_TESTED,
+        ),
+        ("rolling-update", updated(5, 5, before=9), SEEN, SEEN),
+        ("rolling-update", updated(4, 4, before=9), NOT_TESTED, NOT_TESTED),
+        ("back-off", failing(50, 300, 0) | beats(1), ABSENT, ABSENT),
+        ("manager-outage", manager_fault("cut", 45, 2, 2, recovered=False), SEEN, SEEN),
+        ("manager-outage", manager_fault("cut", 45, 0, 2, recovered=False), NOT_TESTED, NOT_TESTED),
         ("records", deleted(removed=150), ABSENT, ABSENT),
         ("records", deleted(removed=149, undecided=1), NOT_TESTED, NOT_TESTED),
         ("records", deleted(removed=60, marked=90), SEEN, SEEN),
@@ -125,6 +171,55 @@ def test_the_state_of_a_defect(defect, measurements, with_real, with_hollow):
     assert (state(defect, measurements), state(defect, measurements, ["hollow"])) == (with_real, with_hollow)
 
 
+@pytest.mark.parametrize(
+    ("counts", "workers", "expected"),
+    [
+        ([149, 1], 2, SEEN),
+        ([135, 15], 2, SEEN),
+        ([15], 2, SEEN),
+        ([75, 75], 3, SEEN),
+        ([75, 75], 10, SEEN),
+        ([30] * 5, 10, SEEN),
+        ([78] + [8] * 9, 10, SEEN),
+        ([200] * 500, 2000, SEEN),
+        ([14, 1], 2, NOT_TESTED),
+        ([3, 3], 2, NOT_TESTED),
+        ([15] * 10, 10, ABSENT),
+        ([1] * 15, 100, ABSENT),
+        ([5500, 4500], 2, ABSENT),
+        pytest.param([70, 70] + [1] * 10, 2, ABSENT, id="workers that joined later"),
+    ],
+)
+def test_placement_is_compared_with_random_placement(counts, workers, expected):
+    assert state("placement", spread(counts), workers_ready=workers) == expected
+
+
+def test_a_scheduler_may_avoid_unequal_workers():
+    assert state("placement", spread([75, 75], unequal=8), workers_ready=10) == ABSENT
+
+
+@pytest.mark.parametrize(("containers", "workers"), [(30, 10), (150, 2), (150, 10), (150, 100)])
+def test_random_placement_is_a_repair(containers, workers):
+    chance = random.Random(1)
+    draws = (list(Counter(chance.choices(range(workers), k=containers)).values()) for _run in range(200))
+    states = Counter(state("placement", spread(counts), workers_ready=workers) for counts in draws)
+    assert states[SEEN] == 0
+    assert states[ABSENT] >= 198
+
+
+@pytest.mark.parametrize("workers", [2, 3, 10])
+def test_moving_a_replica_to_a_fuller_worker_never_improves_the_state(workers):
+    chance, counts, states = random.Random(1), [150 // workers] * workers, []
+    while len(counts) > 1:
+        source, target = sorted(chance.sample(range(len(counts)), 2), key=counts.__getitem__)
+        counts[source] -= 1
+        counts[target] += 1
+        counts = [count for count in counts if count]
+        states.append(state("placement", spread(counts), workers_ready=workers))
+    assert (states[0], states[-1]) == (ABSENT, SEEN)
+    assert states == sorted(states, key=[ABSENT, NOT_TESTED, SEEN].index)
+
+
 def test_one_worker_cannot_show_the_placement():
     assert state("placement", placed(1, 0), workers_ready=1) == NOT_TESTED
 
@@ -155,6 +250,7 @@ def heartbeats(per_period, *, nodes=2, writes=0, between=(), leader=1, marks=("h
         (152, {"writes": 1800}, ABSENT),
         (2, {"mode": "changes"}, NOT_TESTED),
         (2, {"heartbeats": {"failed": 1}}, NOT_TESTED),
+        (2, {"heartbeats": {"failed": 1, "sent": 1000}}, ABSENT),
         (2, {"leader": 0}, NOT_TESTED),
         (2, {"between": [("scale", {})]}, NOT_TESTED),
         (2, {"marks": ["hollow", "simulator"]}, NOT_TESTED),
@@ -188,6 +284,20 @@ def test_each_listed_defect_is_a_junit_case_and_fails_the_run_if_seen(small, mea
     document = results(small, measurements, *fixed)
     assert (document["judgement"]["verdict"], document["judgement"]["green"]) == (verdict, verdict == "pass")
     assert [one.state for one in junit.document_cases(document) if one.name.startswith("fixed-")] == cases
+
+
+@pytest.mark.parametrize(("failed", "verdict"), [(0, "fail"), (1, "fail"), (5000, "not judged")])
+@pytest.mark.parametrize(
+    ("defect", "measurements"),
+    [
+        ("records", deleted(marked=150)),
+        ("orphans", deleted(150, removed=150)),
+        ("forgotten-containers", {"containers": {"exited": 4, "left_stopped": 4}}),
+    ],
+)
+def test_failed_heartbeats_never_pass_a_listed_defect(small, defect, measurements, failed, verdict):
+    judgement = results(small, measurements | beats(failed), defect)["judgement"]
+    assert (judgement["verdict"], judgement["green"]) == (verdict, False)
 
 
 @pytest.mark.parametrize("objectives", [0, 1])
