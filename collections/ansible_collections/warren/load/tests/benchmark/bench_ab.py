@@ -135,7 +135,7 @@ def large_rounds(chance):
                 changes = compute_changes(base, new, THRESHOLD, new, sizes.tolerance_factor)
                 if not sizes.is_close_call(changes):
                     break
-            own |= {trial} if sizes.main_loss(changes) else set()
+            own |= {trial} if sizes.main_loss(changes) or any(map(sizes.is_masked, changes)) else set()
             faster |= {trial} if sizes.improvements(changes) else set()
         print(f"  {name}, {len(rounds)} rounds: {len(own) / LARGE_TRIALS:.2%} red")
         red |= own

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Sh
 from .measures import SEND_LAG
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
@@ -51,6 +51,7 @@ class Change:
     more_runs: int | None = None  # extra runs needed per side; None if unknown or too many to recommend
     scale: float | None = None  # the value that counts as 100 %; None if the change is a ratio
     paired: bool = False  # whether ``base`` and ``new`` are paired by round
+    masked_loss: bool = False  # whether it would be `slower` if its worst new values were less bad
 
     @property
     def difference(self) -> float | None:
@@ -76,7 +77,7 @@ class Change:
         Values near zero make any difference look large, so a difference must also exceed that share of the limit.
         """
         small = self.difference is not None and abs(self.difference) < self.measure.limit * self.tolerance / 100
-        return self.verdict == UNKNOWN and self.loss > self.tolerance and not small
+        return self.verdict == UNKNOWN and self.loss > self.tolerance and (self.masked_loss or not small)
 
     @property
     def bound(self) -> float:
@@ -97,7 +98,7 @@ def compute_changes(
     says how many times wider a measure's tolerance is.
     """
     found = [
-        _test_change(
+        _judge(
             one, base.get(one, ()), new.get(one, ()), factor(one) * tolerance_of(one, threshold), paired=one in paired
         )
         for one in sorted({**base, **new}, key=lambda one: one.row)
@@ -127,6 +128,43 @@ def is_ratio_comparable(measure: Measure, *sides: Sequence[float]) -> bool:
     return not measure.signed and all(value > 0 for side in sides for value in side)
 
 
+def _alpha(measure: Measure) -> float:
+    return TAIL_ALPHA if measure.tail else ALPHA
+
+
+def _judge(measure: Measure, base: Sequence[float], new: Sequence[float], tolerance: float, *, paired: bool) -> Change:
+    """Test a change. A very bad run widens the interval, so also test whether a milder one would prove a loss."""
+    change = _test_change(measure, base, new, tolerance, paired=paired)
+    if change.verdict != SLOWER and change.loss > tolerance:
+        milder = (_test_change(measure, base, values, tolerance, paired=paired) for values in _capped(change))
+        if any(found.verdict == SLOWER for found in milder):
+            return dataclasses.replace(change, verdict=UNKNOWN, masked_loss=True)
+    return change
+
+
+def _capped(change: Change) -> Iterator[list[float]]:
+    """Yield the new values with their losses capped, which gives the least variance for any mean.
+
+    The caps are each run's own loss, and the lowest that leaves the mean beyond the tolerance. Capping discards
+    real noise too, so nothing is yielded unless every run is worse, or enough of them for a sign test. Without that,
+    1 % more comparisons of equal programs would be red.
+    """
+    sign = -1 if change.measure.higher_is_better else 1
+    base, new = ([value if change.scale else math.log(value) for value in side] for side in (change.base, change.new))
+    origins = base if change.paired else [statistics.fmean(base)] * len(new)
+    losses = [sign * (value - origin) for origin, value in zip(origins, new, strict=True)]
+    better = sum(loss <= 0 for loss in losses)
+    chance = 2 * sum(math.comb(len(new), count) for count in range(better + 1)) / 2 ** len(new)
+    if better and chance > _alpha(change.measure):
+        return
+    tolerance, ordered = change.tolerance / 100, sorted(losses)
+    needed = 1.001 * len(new) * (tolerance * change.scale if change.scale else sign * math.log1p(sign * tolerance))
+    lowest = max((needed - sum(ordered[:kept])) / (len(new) - kept) for kept in range(len(new)))
+    for cap in (lowest, *ordered[:-1]):
+        values = (origin + sign * min(loss, cap) for origin, loss in zip(origins, losses, strict=True))
+        yield [value if change.scale else math.exp(value) for value in values]
+
+
 def _test_change(
     measure: Measure, base: Sequence[float], new: Sequence[float], tolerance: float, *, paired: bool
 ) -> Change:
@@ -141,7 +179,7 @@ def _test_change(
         shift = mean([two - one for one, two in zip(before, after, strict=True)], math.sqrt(2) * MIN_SPREAD)
     else:
         shift = welch(before, after, MIN_SPREAD)
-    alpha = TAIL_ALPHA if measure.tail else ALPHA
+    alpha = _alpha(measure)
     low, high = shift.interval(alpha)
     estimate, least, most = (100 * one if scale else to_percent(one) for one in (shift.estimate, low, high))
     change = Change(measure, base, new, UNKNOWN, tolerance, estimate, least, most, scale=scale, paired=paired)

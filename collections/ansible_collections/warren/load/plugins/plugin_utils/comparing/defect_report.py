@@ -12,26 +12,28 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case
 
 from .causes import Block, at_size
-from .defects import NOT_FIXED, RARER, RELAPSED, REPAIRED, UNDECIDED, DefectChange
+from .defects import NOT_FIXED, NOT_RULED_OUT, RARER, RELAPSED, REPAIRED, UNDECIDED, DefectChange
 from .set_report import with_blocks
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
 JUNIT_CLASS = "warren.load.defects"
-_PREDICATES = {RELAPSED: "is back", NOT_FIXED: "is listed as fixed, but was seen"}
+_PREDICATES = {RELAPSED: "is back", NOT_FIXED: "is listed as fixed, but was seen", NOT_RULED_OUT: "may be back"}
 
 
 def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]:
-    for one in (one for one in changes if one.fails):
+    for one in (one for one in changes if not one.green):
         defect, predicate = one.defect, _PREDICATES.get(one.verdict, f"is {one.verdict}")
         brief = at_size(size, f"{'the' if size else 'The'} defect {defect.id} {predicate}")
         unlist = f", or remove {defect.id} from warren_load_fixed" * (one.verdict == NOT_FIXED)
         yield Block(
-            "fail",
+            "fail" if one.fails else "invalid",
             f"{brief}: {defect.symptom}.",
             evidence=[f"It was {_counts(one)}.", *[f"In the last such run: {one.note}."] * bool(one.note)],
-            advice=f"Repair it ({defect.reference}){unlist}.",
+            advice=f"Repair it ({defect.reference}){unlist}."
+            if one.fails
+            else "Read the report of a new run to see what disturbed it.",
             brief=brief,
             cause=defect,
             again=at_size(size, f"it was also {one.new.text('new')}."),
@@ -59,7 +61,7 @@ def most_telling(changes: Iterable[DefectChange]) -> list[DefectChange]:
     for one in changes:
         by_defect.setdefault(one.defect.id, []).append(one)
     return [
-        max(own, key=lambda one: (one.fails, bool(one.new.seen), one.differs, one.verdict != UNDECIDED))
+        max(own, key=lambda one: (one.fails, not one.green, bool(one.new.seen), one.differs, one.verdict != UNDECIDED))
         for own in by_defect.values()
     ]
 
@@ -81,7 +83,7 @@ def remarks(changes: Sequence[DefectChange]) -> list[Note]:
 
 def case(change: DefectChange) -> Case:
     decided = change.new.absent or change.differs if change.listed else change.verdict != UNDECIDED
-    state, text = "failure" if change.fails else "passed" if decided else "skipped", _line(change)
+    state, text = "failure" if not change.green else "passed" if decided else "skipped", _line(change)
     found = Case(JUNIT_CLASS, f"{change.defect.id}: no relapse", state, kind=change.verdict, output=text)
     return with_blocks(found, text, list(relapses([change])))
 

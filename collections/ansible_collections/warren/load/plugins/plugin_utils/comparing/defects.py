@@ -36,7 +36,10 @@ if t.TYPE_CHECKING:
 
 RELAPSED, NOT_FIXED, REPAIRED = "relapsed", "not fixed", "repaired"
 MORE_FREQUENT, RARER, UNDECIDED = "more frequent", "rarer", "undecided"
-ALPHA = 0.01  # for all rare defects together
+NOT_RULED_OUT = "not ruled out"
+ALPHA = 0.01  # for all rare defects together, and for each other one
+# Three rounds that all rule a defect out, against one of three, have a p-value of 0.2.
+_LOST_EVIDENCE = 0.2
 
 
 class Tally(t.NamedTuple):
@@ -48,12 +51,16 @@ class Tally(t.NamedTuple):
     unit: str
 
     @property
-    def always_absent(self) -> bool:
-        return 0 < self.absent == self.trials
+    def tested(self) -> int:
+        return self.seen + self.absent
+
+    @property
+    def ruled_out(self) -> bool:
+        return not self.seen and 2 * self.absent > self.trials
 
     @property
     def mostly_seen(self) -> bool:
-        return 2 * self.seen > self.trials
+        return self.seen > self.absent
 
     def text(self, side: str) -> str:
         if not self.trials:
@@ -78,6 +85,10 @@ class DefectChange:
         return self.verdict in (RELAPSED, NOT_FIXED, MORE_FREQUENT)
 
     @property
+    def green(self) -> bool:
+        return not self.fails and self.verdict != NOT_RULED_OUT
+
+    @property
     def differs(self) -> bool:
         return self.verdict not in (NO_CHANGE, UNDECIDED)
 
@@ -97,24 +108,43 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
     found = []
     for defect, (before, after) in tallies.items():
         if not defect.rare:
-            verdict = _verdict(before, after)
+            verdict = _verdict(before, after, sum(map(_records_defects, new.documents)))
         else:
             verdict = _rare_verdict(before, after, ALPHA / len(rare)) if test_rare and defect in rare else UNDECIDED
+        doubtful = [run for run in new.documents if _row(run, defect).get("doubtful")]
         if defect.id in listed and after.seen and verdict != RELAPSED:
             verdict = NOT_FIXED
+        elif defect.id in listed and doubtful and not after.seen:
+            verdict = NOT_RULED_OUT
         if before.trials or after.trials or defect.id in listed:
             seen = (one for one in reversed([*new.broken, *new.documents]) if state_in(one, defect) == SEEN)
-            note = next((text_at(_row(one, defect), "note") for one in seen), "")
+            note = next((text_at(_row(one, defect), "note") for one in (*seen, *doubtful)), "")
             found.append(DefectChange(defect, before, after, verdict, defect.id in listed, note))
     return found
 
 
-def _verdict(base: Tally, new: Tally) -> str:
-    if base.always_absent and new.mostly_seen:
+def _records_defects(document: Results) -> bool:
+    """Releases before 0.6 recorded neither the defects nor the list of fixed ones."""
+    return "defects" in document["measurements"] or "fixed" in document["run"]
+
+
+def _is_relapse(base: Tally, new: Tally) -> bool:
+    """Compare the runs that tested the defect. The first rule serves sets that are too small for Fisher's test."""
+    if base.absent and not base.seen and new.mostly_seen:
+        return True
+    return fisher(base.seen, base.tested, new.seen, new.tested) <= ALPHA
+
+
+def _verdict(base: Tally, new: Tally, new_runs: int) -> str:
+    if _is_relapse(base, new):
         return RELAPSED
-    if base.mostly_seen and new.always_absent:
+    at_worst = new._replace(seen=max(new.seen, new_runs - new.absent))
+    lost = fisher(base.trials - base.absent, base.trials, at_worst.seen, at_worst.tested) <= _LOST_EVIDENCE
+    if lost and _is_relapse(base, at_worst):
+        return NOT_RULED_OUT
+    if base.mostly_seen and new.ruled_out:
         return REPAIRED
-    same = (base.mostly_seen and new.mostly_seen) or (base.always_absent and new.always_absent)
+    same = (base.mostly_seen and new.mostly_seen) or (base.ruled_out and new.ruled_out)
     return NO_CHANGE if same else UNDECIDED
 
 

@@ -20,13 +20,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from . import crashes
 from .causes import Block, at_size
 from .measures import derives_from
-from .outcomes import Excess, failed_objectives
+from .outcomes import CERTAIN_FAILURES, Excess, failed_objectives
 from .sets import RunSet, abort_reason
-from .sizes import CERTAIN_FAILURES
 
 if t.TYPE_CHECKING:
     from collections.abc import Hashable, Iterator, Sequence
 
+    from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 _STABILITY = "process-stability"
@@ -135,6 +135,14 @@ def misses(
             cause=(kind, objective),
             again=at_size(size, f"it also failed in {many(new, 'run')}."),
         )
+
+
+def missing_values(measures: Sequence[Measure], size: str = "") -> list[Block]:
+    if not measures:
+        return []
+    labels = some([measure.label for measure in measures])
+    title = at_size(size, f"{'new' if size else 'New'} runs lack values that the base runs have: {labels}.")
+    return [Block("invalid", title, advice="Read the report of a new run to see what it skipped.")]
 
 
 def all_failures(runs: RunSet, side: str = "", size: str = "") -> list[Block]:

@@ -80,7 +80,11 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
         verdict, green = ERROR, False
     elif excesses or any(one.fails for one in defects):
         verdict, green = BROKEN, False
-    elif (excesses := list(outcomes.doubts(base, new))) or any(outcomes.missing_measures(base, new)):
+    elif (
+        (excesses := list(outcomes.doubts(base, new)))
+        or outcomes.missing_measures(base, new, found)
+        or not all(change.green for change in defects)
+    ):
         verdict, green = INVALID if green else verdict, False
     return Gate(verdict, green, found, undecided, excesses, defects)
 
@@ -109,6 +113,8 @@ def _is_large_loss(change: Change) -> bool:
 
     Outliers can double a noisy value, so every new run must be worse than every base run, or one far worse.
     """
+    if change.masked_loss:
+        return True
     worst = max(change.base)
     beyond = change.measure.higher_is_better or min(change.new) > worst or max(change.new) >= _STALL_FACTOR * worst
     return beyond and round(change.loss) >= max(_LARGE_LOSS, 2 * change.tolerance)

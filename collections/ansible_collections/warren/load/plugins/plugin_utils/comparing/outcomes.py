@@ -16,19 +16,20 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.model impor
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fisher
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
-from .changes import MIN_RUNS
+from .changes import MIN_RUNS, Change
 from .measures import SEND_LAG, compared_objectives, derives_from, target_deviations
+from .sets import RunSet
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from .sets import RunSet
+    from collections.abc import Callable, Iterator, Sequence
 
 # The p-value threshold for failures. With three runs per side, it takes three failed new runs and no failed base run.
 _SIGNIFICANCE = 0.05
 _DOUBT_P_VALUE = 0.1  # a p-value up to this prevents a pass, e.g. if 3 of 8 new runs fail but no base run does
 # Crashes and lost writes fail a comparison even if the base has them too.
 NEVER_ACCEPTED = ("process-stability", "writes-applied", "lost-writes")
+# An overloaded machine cannot explain these, so at a large size one failure is enough. Any other must happen twice.
+CERTAIN_FAILURES = (*NEVER_ACCEPTED, "wrong-replies")
 
 
 class Objective(t.NamedTuple):
@@ -74,7 +75,7 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[Excess]:
         if chance <= _DOUBT_P_VALUE or (one.exact and more_often(before[one], count)):
             yield Excess("fail", before[one], count, one)
     before = _count(base, _lacks_evidence)
-    for one, count in _count(new, _lacks_evidence).items():
+    for one, count in (_count(new, _lacks_evidence) | lost_verdicts(base, new)).items():
         if count == _judged(new) or more_often(before[one], count):
             yield Excess("not judged", before[one], count, one)
     red = [sum(not one["judgement"]["green"] for one in runs.documents) for runs in (base, new)]
@@ -82,14 +83,34 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[Excess]:
         yield Excess("red", red[0], red[1])
 
 
-def missing_measures(base: RunSet, new: RunSet) -> Iterator[Measure]:
-    """Yield the measures that are missing significantly more often from the new runs than from the base runs."""
+def lost_verdicts(base: RunSet, new: RunSet) -> collections.Counter[Objective]:
+    """Count the finished new runs that did not judge an exact objective which every base run had to judge, and did."""
+
+    def is_owed(entry: Judgement) -> bool:
+        return is_judged(entry) and (bool(entry.get("required")) or derives_from(entry["id"], CERTAIN_FAILURES))
+
+    def is_judged(entry: Judgement) -> bool:
+        return entry["direction"] == "equal" and entry["verdict"] != "not judged"
+
+    owed = [
+        objective for objective, runs in _count(RunSet(base.documents), is_owed).items() if runs == len(base.documents)
+    ]
+    judged = ({entry["id"] for entry in compared_objectives(run) if is_judged(entry)} for run in new.documents)
+    return collections.Counter(objective for ids in judged for objective in owed if objective.id not in ids)
+
+
+def missing_measures(base: RunSet, new: RunSet, changes: Sequence[Change]) -> list[Measure]:
+    """Return the measures that new runs lack significantly more often than base runs, or while the rest look worse."""
     after, runs = new.values(), (len(base.documents), len(new.documents))
+    suspect = {change.measure for change in changes if change.looks_worse and not change.measure.part_of}
+    missing = []
     for measure, values in base.values().items() if min(runs) >= MIN_RUNS else ():
         have = len(after.get(measure, ()))
         chance = fisher(runs[0] - len(values), runs[0], runs[1] - have, runs[1])
-        if measure != SEND_LAG and (chance <= _DOUBT_P_VALUE or (have < MIN_RUNS and len(values) == runs[0])):
-            yield measure
+        needed = runs[1] if measure in suspect else MIN_RUNS
+        if measure != SEND_LAG and (chance <= _DOUBT_P_VALUE or (have < needed and len(values) == runs[0])):
+            missing.append(measure)
+    return missing
 
 
 def compared_values(base: RunSet, new: RunSet) -> list[dict[Measure, list[float]]]:

@@ -13,7 +13,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up imp
 from . import change_text, defect_report, failed_runs
 from .causes import Block, named
 from .changes import FASTER, SLOWER
-from .gate import BROKEN
+from .gate import BROKEN, INVALID
+from .outcomes import missing_measures
 from .sizes import SKIPPED, SizeOutcome
 
 if t.TYPE_CHECKING:
@@ -31,6 +32,9 @@ def problems(size: SizeOutcome) -> list[Block]:
         command = follow_up("compare").setting(**sides).text()
         step = "Draw the flame graphs of these rounds", command
     failures = failed_runs.all_failures(rounds.new, "new", rounds.label) if size.verdict == BROKEN else []
+    if size.verdict == INVALID:
+        failures += failed_runs.misses(rounds.new, rounds.unjudged, [], "new", rounds.label)
+        failures += failed_runs.missing_values(missing_measures(rounds.base, rounds.new, size.changes), rounds.label)
     losses = change_text.moved(size.changes, SLOWER, size.gains, rounds.label, step)
     return [*failures, *defect_report.relapses(rounds.defects, rounds.label), *losses]
 

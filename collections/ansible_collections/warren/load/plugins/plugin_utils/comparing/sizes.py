@@ -12,9 +12,9 @@ from .call_traces import trace_gains
 from .changes import FASTER, NO_CHANGE, SLOWER, Change, compute_changes
 from .crashes import crashed_at_start
 from .defects import DefectChange, compare_defects
-from .gate import BROKEN
+from .gate import BROKEN, INVALID
 from .measures import compared_objectives, derives_from
-from .outcomes import NEVER_ACCEPTED
+from .outcomes import CERTAIN_FAILURES, Excess, lost_verdicts, missing_measures
 from .profile_gains import Gain, profile_gains
 from .profile_usage import ALLOCATIONS, CPU, HEAP
 from .sets import paired_values
@@ -34,8 +34,6 @@ TOLERANCE_FACTOR = 4  # a size has few rounds, and its managers are busy
 # A write waits for the disk and for the heartbeats' commits, so its median varies much more than that of a read.
 WRITE_FACTOR = 10
 _WRITES = ("create", "delete", "update-service", "heartbeat", "reads-during-create", "reads-during-delete")
-# An overloaded machine cannot explain these, so one failure is enough. Any other must happen twice.
-CERTAIN_FAILURES = (*NEVER_ACCEPTED, "wrong-replies")
 PROFILE_OF_MEASURE = {"allocated-per-call": ALLOCATIONS, "manager-memory": HEAP}
 
 
@@ -79,6 +77,16 @@ class SizeRounds:
         found = compare_defects(self.base, self.new, test_rare=False)
         return [one for one in found if self.has_all or (one.listed and one.fails)]
 
+    @property
+    def unjudged(self) -> list[Excess]:
+        """The objectives without a verdict in new runs, if the size would fail had they been missed."""
+        lost = lost_verdicts(self.base, self.new)
+        return [
+            Excess("not judged", 0, runs, objective)
+            for objective, runs in lost.items()
+            if lost.total() + _failures(self.new) > 1 or derives_from(objective.id, CERTAIN_FAILURES)
+        ]
+
     def changes(self, threshold: float) -> list[Change]:
         paired = paired_values(self.base, self.new)
         before, after = ({measure: values[at] for measure, values in paired.items()} for at in (0, 1))
@@ -87,7 +95,7 @@ class SizeRounds:
 
 @dataclasses.dataclass(frozen=True)
 class SizeOutcome:
-    """The verdict on one size: `fails`, `slower`, `skipped`, `faster` or `no change`.
+    """The verdict on one size: `fails`, `slower`, `invalid`, `skipped`, `faster` or `no change`.
 
     ``gains`` explain a loss, and ``savings`` an improvement.
     """
@@ -100,7 +108,7 @@ class SizeOutcome:
 
     @property
     def green(self) -> bool:
-        return self.verdict not in (BROKEN, SLOWER)
+        return self.verdict not in (BROKEN, SLOWER, INVALID)
 
 
 def tolerance_factor(measure: Measure) -> float:
@@ -116,9 +124,16 @@ def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
         return SizeOutcome(rounds, SKIPPED)
     if rounds.new_fails:
         return SizeOutcome(rounds, BROKEN)
-    changes = rounds.changes(threshold)
+    # A masked loss has had its extra rounds, and the user cannot add more.
+    changes = [
+        dataclasses.replace(change, verdict=SLOWER) if is_masked(change) else change
+        for change in rounds.changes(threshold)
+    ]
     if first := main_loss(changes):
         return SizeOutcome(rounds, SLOWER, changes, _gains(rounds, first))
+    defects_ruled_out = all(change.green for change in rounds.defects)
+    if rounds.unjudged or missing_measures(rounds.base, rounds.new, changes) or not defects_ruled_out:
+        return SizeOutcome(rounds, INVALID, changes)
     if better := improvements(changes):
         return SizeOutcome(rounds, FASTER, changes, savings=_gains(rounds, better[0]))
     return SizeOutcome(rounds, NO_CHANGE, changes)
@@ -141,11 +156,15 @@ def main_loss(changes: Sequence[Change]) -> Change | None:
 
 
 def is_close_call(changes: Sequence[Change]) -> bool:
-    """Return whether an unproven loss, or gain of a primary measure, exceeds its tolerance in every round."""
+    """Return whether a loss is masked, or an unproven gain of a primary measure exceeds its tolerance every time."""
     medians = [one for one in changes if not (one.measure.tail or one.measure.part_of or one.scale)]
-    loss = any(one.looks_worse and min(_percents(one)) > one.tolerance for one in medians)
+    loss = any(map(is_masked, changes))
     gain = any(one.measure.primary and max(_percents(one)) < -one.tolerance for one in medians)
     return not main_loss(changes) and (loss or (gain and not improvements(changes)))
+
+
+def is_masked(change: Change) -> bool:
+    return change.masked_loss and not change.measure.part_of
 
 
 def _percents(change: Change) -> list[float]:

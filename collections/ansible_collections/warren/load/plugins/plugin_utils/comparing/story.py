@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import sentence
 
 from . import change_text, crashes, defect_report, failed_runs, size_report
-from .causes import Block, at_size, merged, named
+from .causes import at_size, merged, named
 from .changes import FASTER, SLOWER, UNKNOWN
 from .gate import ERROR, Gate
 from .outcomes import failed_objectives, missing_measures
@@ -59,9 +59,8 @@ def tell(
     elif profiles:
         step = "The profiles could not be compared. The report's notes say why.", ""
     problems += change_text.moved(gate.changes, SLOWER, profiles.gains if profiles else [], step=step) + large
-    if not ended and (missing := [one.label for one in missing_measures(base, new)]):
-        title = f"New runs lack values that the base runs have: {some(missing)}."
-        problems.append(Block("invalid", title, advice="Read the report of a new run to see what it skipped."))
+    if not ended:
+        problems += failed_runs.missing_values(missing_measures(base, new, gate.changes))
     doubts = [change_text.undecided(gate.undecided, series)] if gate.verdict == UNKNOWN else []
     problems = merged(problems if gate.green else problems + doubts)
 

@@ -134,7 +134,7 @@ def _objectives(base: Results, new: Results) -> Iterator[Row]:
         verdicts = [entry["verdict"] if entry else _ABSENT_SYMBOL for entry in pair]
         style = ""
         if verdicts[0] != verdicts[1] and "fail" in verdicts:
-            style = "fail" if verdicts[1] == "fail" else "pass"
+            style = verdicts[1] if verdicts[1] in ("fail", "pass") else ""
         old, now = (_value(entry, str(shown["unit"])) for entry in pair)
         signs = " → ".join(SIGNS.get(verdict, _ABSENT_SYMBOL) for verdict in verdicts)
         texts = [

@@ -31,7 +31,7 @@ from .changes import (
     is_speed,
 )
 from .conditions import changed_settings_error, hollow_worker_notes
-from .gate import BROKEN, ERROR, Gate, decide, is_likely_loss
+from .gate import BROKEN, ERROR, INVALID, Gate, decide, is_likely_loss
 from .profile_gains import Gain, Gains, profile_gains
 from .set_report import (
     GATE,
@@ -169,7 +169,7 @@ def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
     if not gate.green:
         return gate
     if red := [one for one in sizes if not one.green]:
-        verdict = BROKEN if any(one.verdict == BROKEN for one in red) else SLOWER
+        verdict = min((size.verdict for size in red), key=(BROKEN, SLOWER, INVALID).index)
         return dataclasses.replace(gate, verdict=verdict, green=False)
     if any(one.verdict == FASTER for one in sizes):
         verdict = FASTER if gate.verdict == NO_CHANGE else gate.verdict
@@ -190,7 +190,7 @@ def _profile_changes(base: RunSet, new: RunSet, changes: Sequence[Change], trace
 
 def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
     """Return a line for each size. Only the page also has their tables."""
-    styles = {BROKEN: "fail", SLOWER: "fail", SKIPPED: "not judged", FASTER: "pass"}
+    styles = {BROKEN: "fail", SLOWER: "fail", INVALID: "invalid", SKIPPED: "not judged", FASTER: "pass"}
     details = [
         Section(
             f"size-{one.rounds.id}",

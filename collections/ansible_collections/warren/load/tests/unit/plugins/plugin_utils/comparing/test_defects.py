@@ -21,6 +21,7 @@ ROWS = {
     "B": {"state": "seen", "count": 90, "of": 90},
     "A": {"state": "absent", "count": 0, "of": 1},
     "0": {"state": "not tested", "count": 0, "of": 1},
+    "D": {"state": "not tested", "doubtful": True},
     "?": {"state": "not tested"},
 }
 
@@ -59,14 +60,23 @@ def text(report):
         ("SSS?", "AAAA", ("no change", "repaired", "passed")),
         ("SSSS", "SSSS", ("no change", "no change", "passed")),
         ("AAAA", "AAAA", ("no change", "no change", "passed")),
-        ("AAAA", "SS??", ("no change", "undecided", "skipped")),
+        ("AAAA", "SS??", ("fails", "relapsed", "failure")),
+        ("A" * 12, "SA" * 6, ("fails", "relapsed", "failure")),
+        ("AAAAAS", "SSSSSS", ("fails", "relapsed", "failure")),
+        ("AAAA", "SAAA", ("no change", "undecided", "skipped")),
+        ("AAAA", "AAA?", ("no change", "no change", "passed")),
+        ("SSSS", "AAA?", ("no change", "repaired", "passed")),
+        ("SSSS", "A???", ("no change", "undecided", "skipped")),
+        ("AAAA", "????", ("invalid", "not ruled out", "failure")),
+        ("A???", "????", ("no change", "undecided", "skipped")),
+        ("AAAA", "----", ("no change", "undecided", "skipped")),
         ("AAAS", "SSSS", ("no change", "undecided", "skipped")),
-        ("AAA?", "SSSS", ("no change", "undecided", "skipped")),
+        ("AAAAA?", "SSSSSS", ("fails", "relapsed", "failure")),
         ("SSSS", "????", ("no change", "undecided", "skipped")),
         ("----", "SSSS", ("no change", "undecided", "skipped")),
     ],
 )
-def test_a_defect_differs_if_one_side_never_has_it_and_the_other_mostly(base, new, expected):
+def test_a_defect_is_compared_by_its_share_of_the_runs_that_tested_it(base, new, expected):
     assert outcome(side(base), side(new)) == expected
 
 
@@ -83,6 +93,7 @@ def test_a_run_that_broke_off_hides_no_relapse():
         ("SSS", ("fails", "not fixed", "failure")),
         ("AAS", ("fails", "not fixed", "failure")),
         ("AAA", ("no change", "repaired", "passed")),
+        ("AAD", ("invalid", "not ruled out", "failure")),
         ("???", ("no change", "undecided", "skipped")),
     ],
 )
