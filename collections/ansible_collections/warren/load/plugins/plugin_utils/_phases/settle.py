@@ -65,7 +65,7 @@ class Settle(Phase):
             figures = [tree_at(spread, statistic) for spread in spreads]
             for spread, figure in zip(spreads, figures, strict=True):
                 spread[statistic] = with_caveats(figure, figures)
-        return phases if all(spreads) else {}
+        return {**phases} if all(spreads) else {}
 
 
 def _seconds_per_round(options: Options) -> float:

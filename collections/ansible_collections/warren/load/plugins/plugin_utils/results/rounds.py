@@ -152,7 +152,7 @@ def _merge_reads(rounds: list[Row]) -> Row:
 
 def _merge_ticks(rounds: list[Row]) -> Row:
     """Return the scheduler's ticks of the round with the lowest rate, and the longest durations of any round."""
-    found = dict(min(rounds, key=lambda ticks: duration_sort_key(ticks.get("rate"))))
+    found = min(rounds, key=lambda ticks: duration_sort_key(ticks.get("rate")))
     durations = found.keys() & {"placing", "duration"}
     return found | {name: worst_figure([tree_at(ticks, name) for ticks in rounds]) for name in durations}
 
