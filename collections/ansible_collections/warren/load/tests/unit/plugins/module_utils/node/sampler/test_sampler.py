@@ -159,3 +159,9 @@ def test_a_listed_process_that_is_not_found_is_reported_with_the_reason(folder):
     told = sampler.collect(folder, "run-1", NONE)
     assert [(row["name"], row["kind"], bool(row["why"])) for row in told["not_found"]] == [("w", "worker", True)]
     assert not any("of w " in note for note in told["unavailable"])
+
+
+def test_the_first_sample_tells_which_processes_cannot_be_read(folder, program):
+    targets = [Target("manager-1", pid_file=program()), Target("manager-2", pid_file="/nowhere")]
+    start(folder, targets, interval=600.0)
+    assert sampler.unreadable_at_start(folder, targets) == {"manager-2": ["process", "memory"]}
