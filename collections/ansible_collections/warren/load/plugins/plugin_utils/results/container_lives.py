@@ -152,6 +152,7 @@ def from_converted(
         for one, start, end, code, out_of_memory in watch["lives"]
         if one in service_of
     ]
+    lives = [_end_after_its_cause(life, known, uncertainties.get(life.host, 0.0)) for life in lives]
     ended = known["records"]["ended"]
     deaths = [
         life
@@ -214,6 +215,16 @@ def from_converted(
     )
     report["unreadable"] = unreadable + lists + journal
     return report
+
+
+def _end_after_its_cause(life: Life, run: RunContainers, within: float) -> Life:
+    """Move a container's end to the delete, rollout or fault that it precedes by less than its clock's uncertainty."""
+    service, end = run["services"][life.service], life.end
+    if end is None:
+        return life
+    rollouts = service.get("rollouts", ()) if life.id in service.get("retired", ()) else ()
+    causes = (service["deleted"] or math.inf, _excused_period(life.id, run)[0], *(rollout[0] for rollout in rollouts))
+    return dataclasses.replace(life, end=min((at for at in causes if end < at <= end + within), default=end))
 
 
 def _count_starts(lives: list[Life], until: float | None) -> int | None:

@@ -202,7 +202,7 @@ class Run:
         shifts = {host_label(host): offset.correction for host, offset in self._clocks.offsets.items()}
         with contextlib.suppress(*MALFORMED_DATA_ERRORS):  # the environment lacks the hosts that were not inspected
             shifts |= {
-                host_label(str(row["host"])): finite_float(row["clock_correction"])
+                host_label(str(row["host"])): finite_float(str(row["clock_correction"]))
                 for kind in ("managers", "workers", "others")
                 for row in rows_at(self.document, f"measurements.resources.{kind}")
                 if "clock_correction" in row

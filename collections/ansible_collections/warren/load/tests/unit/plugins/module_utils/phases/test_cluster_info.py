@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 
 import pytest
 
@@ -79,3 +80,17 @@ def test_a_cluster_that_does_not_answer_yet_is_waited_for(cluster):
     tries.clear()
     with pytest.raises(Unreachable):
         asyncio.run(cluster_info.run(opened, cluster_info.Options(None, timeout=10)))
+
+
+@pytest.mark.parametrize(("ahead", "beats", "age"), [(3600, True, 0), (-3600, True, 0), (-3600, False, 3600)])
+def test_a_heartbeat_is_old_only_by_the_leaders_clock(cluster, monkeypatch, ahead, beats, age):
+    monkeypatch.setattr(cluster_info, "HEARTBEAT", 0.05)
+
+    async def nodes(_observer):
+        cluster.nodes[0].last_heartbeat.seconds += beats
+        return cluster.nodes
+
+    cluster.nodes[0].last_heartbeat.seconds = int(time.time()) + ahead
+    monkeypatch.setattr(cluster_info.Observer, "nodes", nodes)
+    found = look(cluster, cluster_info, cluster_info.Options())
+    assert found["node_list"][0]["heartbeat_age"] == pytest.approx(age, abs=60)

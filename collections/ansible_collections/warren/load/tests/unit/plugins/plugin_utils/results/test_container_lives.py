@@ -221,3 +221,10 @@ def test_an_uncertain_clock_neither_makes_nor_hides_a_gap():
     seen = [host("w1", *living("ab", 21.0), *living("c", 21.0, 23.0), *living("d", 24.0))]
     records = {"came": dict.fromkeys("abc", 15.0) | {"d": 25.0}}
     assert container_metrics(seen, run(*"abcd", records=records), AWAITED, clocks=clocks)["running"] == 2
+
+
+@pytest.mark.parametrize(("end", "died"), [(100.1, 0), (99.5, 1)])
+def test_an_inexact_clock_offset_does_not_turn_a_prompt_stop_into_a_death(end, died):
+    seen = host("w1", ("a", 31.0, 20 + end, 0), ("b", 31.0, None, None), ("c", 31.0, None, None))
+    clocks = [{"name": "w1", "clock_offset": {"value": 20.4, "low": 19.9, "high": 20.9}}]
+    assert container_metrics([seen], run(*"abc"), AWAITED, clocks=clocks)["died"] == died
