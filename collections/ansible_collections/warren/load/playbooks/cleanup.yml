@@ -42,7 +42,7 @@
     # In the sandbox, the generator owns all samplers and faults.
     - name: Skip hosts that take no part in runs
       ansible.builtin.meta: end_host
-      when: inventory_hostname not in lookup('warren.load._run', 'sampler_hosts')
+      when: inventory_hostname not in lookup('warren.load._run', 'sampler_hosts') + lookup('warren.load._run', 'read_only_hosts')
 
     # Undo faults first, because a paused process ignores SIGTERM and a disconnected host does not answer.
     - name: Undo the faults of earlier runs

@@ -52,7 +52,7 @@
     - name: Skip workers that are still needed
       ansible.builtin.meta: end_host
       when: >-
-        take_down_in_use
+        take_down_in_use or worker_cluster.endpoint != ''
         or take_down_run | default(false) and (not (worker_started or lookup('warren.load._run', 'worker_failed_to_start')) or take_down_stays)
         or take_down_left | default(false) and (hostvars[worker_cluster.generator].load_lock.note is not defined or not worker_cluster.ours)
 
@@ -88,7 +88,7 @@
     - name: Skip managers that are still needed
       ansible.builtin.meta: end_host
       when: >-
-        take_down_in_use
+        take_down_in_use or manager_cluster.endpoint != ''
         or take_down_run | default(false) and (not manager_started or take_down_stays)
         or take_down_left | default(false) and (hostvars[manager_cluster.generator].load_lock.note is not defined or not manager_cluster.ours)
 

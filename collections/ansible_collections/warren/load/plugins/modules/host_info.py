@@ -70,6 +70,10 @@ options:
         type: list
         elements: str
         version_added: 0.5.0
+  _membership:
+    description: Private to the collection. Whether to return what tells to which cluster each process belongs.
+    type: bool
+    default: false
   _cluster:
     description: Private to the collection. The managers' API addresses, to find workers that O(processes) lacks.
     type: list
@@ -160,21 +164,32 @@ clock:
   sample: [1763900000.25, 1763900000.5]
 """
 
+import hashlib
 import re
+import socket
 import time
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, host, identity, runtimes, warren_nodes
-from ansible_collections.warren.load.plugins.module_utils.node.host_report import ProcessFacts, ProgramFacts
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    addresses,
+    containerd,
+    host,
+    identity,
+    runtimes,
+    warren_nodes,
+)
+from ansible_collections.warren.load.plugins.module_utils.node.host_report import Membership, ProcessFacts, ProgramFacts
 from ansible_collections.warren.load.plugins.module_utils.node.targets import Target, find_all
 
+HANDSHAKE_TIMEOUT = 5.0  # seconds
 ARGUMENTS: dict[str, dict[str, object]] = {
     "name": {"type": "str", "required": True},
     "kind": {"type": "str", "choices": ["generator", "manager", "worker"], "default": "generator"},
     "path": {"type": "path", "required": True},
     "_cluster": {"type": "list", "elements": "str"},
+    "_membership": {"type": "bool", "default": False},
     "processes": {
         "type": "list",
         "elements": "dict",
@@ -212,6 +227,32 @@ def _describe(target: Target, pid: int, program: ProgramFacts | None) -> Process
     }
 
 
+def _membership(pid: int) -> Membership:
+    command = warren_nodes.command(pid)
+    return {
+        "api_address": command.api_address,
+        "raft_address": command.raft_address,
+        "fingerprint": _fingerprint(addresses.parse(command.api_address)) if command.kind == "manager" else "",
+    }
+
+
+def _fingerprint(address: addresses.Address) -> str:
+    """Return the SHA-256 of the certificate at a local address, or "" if it has none. Nothing is sent over TLS."""
+    if not address.is_local:
+        return ""
+    try:
+        import ssl  # a minimal Python may lack it
+
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        context.set_alpn_protocols(["h2"])
+        place = "localhost" if address.is_wildcard else address.host, address.port
+        with socket.create_connection(place, HANDSHAKE_TIMEOUT) as plain, context.wrap_socket(plain) as tls:
+            return hashlib.sha256(tls.getpeercert(binary_form=True) or b"").hexdigest()
+    except (ImportError, OSError):
+        return ""
+
+
 def main() -> None:
     began = time.time()
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
@@ -227,6 +268,8 @@ def main() -> None:
             if program is None:
                 unavailable.append(f"The program that {target.name} runs cannot be identified: {reason}.")
             processes.append(_describe(target, pid, program))
+            if params["_membership"]:
+                processes[-1]["_membership"] = _membership(pid)
     except re.error as error:
         module.fail_json(msg=f"processes: match is not a regular expression: {error}.")
     has_node = params["_cluster"] and any(one["kind"] != "other" for one in [*params["processes"], *processes])

@@ -138,6 +138,10 @@ options:
     type: dict
     default: {}
     version_added: 0.6.0
+  _read_only:
+    description: Private to the collection. Whether to leave out the test of the disk that holds a manager's data.
+    type: bool
+    default: false
   _retired:
     description: Private to the collection. The containers for which to return when the hollow workers stopped them.
     type: list

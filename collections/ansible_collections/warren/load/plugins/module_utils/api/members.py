@@ -32,7 +32,7 @@ def match(listed: Sequence[Listed], members: Mapping[str, str]) -> dict[str, str
         one._replace(raft_address=None) if one.raft_address == _default_raft_address(one) else one for one in listed
     ]
     evidence: list[Callable[[Listed, str], bool]] = [
-        lambda one, node: _is_issued_to(one.certificate, node),
+        lambda one, node: is_issued_to(one.certificate, node),
         lambda one, node: one.raft_address == members[node],
         lambda one, node: addresses.parse(one.raft_address or "").same_as(addresses.parse(members[node])),
         lambda one, node: on_one_host(one.api_address, members[node]),
@@ -55,7 +55,7 @@ def _default_raft_address(one: Listed) -> str:
     return f"{one.api_address.rpartition(':')[0]}:7946"
 
 
-def _is_issued_to(certificate: bytes, node: str) -> bool:
+def is_issued_to(certificate: bytes, node: str) -> bool:
     """Return whether a certificate has the DNS name that Warren gives a manager: tag 0x82, length, text."""
     name = f"manager-{node}".encode()
     return len(name) < 0x80 and bytes([0x82, len(name)]) + name in certificate

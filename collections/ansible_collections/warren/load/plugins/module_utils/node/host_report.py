@@ -46,7 +46,19 @@ class ProgramFacts(_Replaced):
     version: str
 
 
-class ProcessFacts(TypedDict):
+class Membership(TypedDict):
+    """What tells to which cluster a process belongs. A text is empty if it does not apply."""
+
+    api_address: str  # where a manager listens, or a worker connects
+    raft_address: str
+    fingerprint: str  # the SHA-256 of a manager's certificate
+
+
+class _WithMembership(TypedDict, total=False):
+    _membership: Membership
+
+
+class ProcessFacts(_WithMembership):
     """Facts about a running manager or worker. ``disk_free`` is the free space on its data disk, in MB."""
 
     name: str

@@ -28,6 +28,11 @@ DEFAULTS: dict[tuple[str, ...], tuple[str, str]] = {
     ("manager", "join"): ("manager-2", "warren-data-2"),
     ("worker", "start"): ("worker-1", "warren-worker-data"),
 }
+# The default of --bind-addr.
+RAFT_DEFAULTS: dict[tuple[str, ...], str] = {
+    ("cluster", "init"): "127.0.0.1:7946",
+    ("manager", "join"): "127.0.0.1:7947",
+}
 # The flags whose value may be a word such as "worker".
 TEXT_FLAGS = ("--node-id", "--data-dir", "--token", "--containerd-socket")
 FALSE = ("0", "f", "false")
@@ -49,6 +54,11 @@ class Command:
     def api_address(self) -> str:
         """The address at which a manager listens, or to which a worker connects; "" for any other command."""
         return self.flags.get(*API_FLAGS.get(self.words[:2], ("", "")))
+
+    @property
+    def raft_address(self) -> str:
+        """The address under which a manager is a member of its cluster; "" for any other command."""
+        return self.flags.get("--bind-addr", RAFT_DEFAULTS.get(self.words[:2], ""))
 
     @property
     def node_id(self) -> str:

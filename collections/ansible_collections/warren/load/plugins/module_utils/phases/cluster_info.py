@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import hashlib
 import time
 import typing as t
 from collections import Counter
@@ -19,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     WarrenError,
     is_transient,
 )
+from ansible_collections.warren.load.plugins.module_utils.api.members import is_issued_to
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import claims_among, leaders_time
@@ -107,6 +109,11 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         "managers": managers,
         "voters": sorted(_voters(info)),
         "voter_addresses": _voters(info),
+        "_fingerprints": {
+            node: hashlib.sha256(connection.certificate).hexdigest()
+            for node in _voters(info)
+            if is_issued_to(connection.certificate, node)
+        },
         "dialect": cluster.dialect.value,
         "security": connection.how,
         "workers_ready": ready_workers(nodes),

@@ -55,6 +55,7 @@ class ClusterView(t.TypedDict):
     managers: list[ManagerRow]
     voters: list[str]
     voter_addresses: dict[str, str]
+    _fingerprints: dict[str, str]  # the SHA-256 of the certificate that was presented, by the voter that it names
     dialect: str
     security: str
     workers_ready: list[str]

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
-from . import captures, cluster_lookup, recorded
+from . import captures, cluster_lookup, listed_hosts, recorded
 from .host import Host, StageError, require_success
 from .run import Run, merge_objectives
 from .state import Lifetime
@@ -103,7 +103,7 @@ def _disk_arguments(run: Run) -> dict[str, object]:
         "hold": run.hold_seconds,
         "churn": settings["churn"],
         "churn_interval": settings["churn_interval"],
-        "processes": 1 + sum(len(one["processes"]) for one in settings["samplers"]),
+        "processes": 1 + sum(len(one["processes"]) for one in (*settings["samplers"], *settings["_read_only"])),
         "profiled": sum(len(one["processes"]) for one in settings["profilers"]) if settings["profile"] else 0,
         "managers_here": len(settings["managers"]) if settings["_embedded"] and not settings["simulated"] else 0,
     }
@@ -124,6 +124,10 @@ def begin(run: Run, host: Host) -> None:
         # A sandbox needs no check for other runs, because its lock file already keeps them out.
         if not (run.check_mode or settings["_embedded"]):
             _check_claims(run, host)
+        elif run.read_only_hosts and run.has_libraries:
+            state.members = listed_hosts.members_of(
+                host.call("cluster_info", {**settings["connection"], "pin_file": ""})
+            )
     if settings["allow_foreign"] and not (settings["keep"] or run.check_mode):
         state.to_clean_up = run.id
     state.memory_limits = captures.memory_limits(run)
@@ -159,5 +163,6 @@ def _check_claims(run: Run, host: Host) -> None:
     cluster = host.call("cluster_info", {**connection, **trust, "watch_claims": True})
     if in_use := cluster.get("in_use"):
         raise StageError(advise(in_use, "cleanup", confirm="yes"))
+    run.state.members = listed_hosts.members_of(cluster)
     if "node_list" in cluster:
         run.state.registered = [node["name"] for node in cluster["node_list"]]

@@ -54,17 +54,21 @@ def _unchecked_managers(run: Run) -> Iterator[str]:
     seen = {one["name"]: one for report in run.tested["reports"] for one in report.get("processes", ())}
     labels = {"disk_free": "free disk space", "open_files_limit": "limit on open files"}
     unknown = collections.defaultdict(list)
-    for name in (manager["name"] for manager in run.settings["managers"]):
+    sampled = (row for sampler in run.settings["samplers"] for row in sampler["processes"] if row["kind"] == "manager")
+    for name in [row["name"] for row in sampled] if run.listed else [row["name"] for row in run.settings["managers"]]:
         if missing := [label for key, label in labels.items() if seen.get(name, {}).get(key) is None]:
             unknown[" and the ".join(missing)].append(name)
     for what, names in unknown.items():
-        yield (
-            f"The run cannot check the {what} of {some(names, 3)}: that needs its host in the group managers, "
-            "and root there."
-        )
+        needs = "root on its host" if run.listed else "its host in the group managers, and root there"
+        yield f"The run cannot check the {what} of {some(names, 3)}: that needs {needs}."
 
 
 def _unwatched(run: Run) -> Iterator[str]:
+    if run.listed and (hosts := run.settings["container_hosts"]):
+        yield (
+            f"With warren_load_endpoint, hosts are only read: Warren pulls the images on {some(hosts, 3)}, and any "
+            "containers that it forgets there will stay."
+        )
     if hosts := run.nodes.unwatched:
         yield (
             f"The containers on {some(hosts, 3)} are not watched, and any that Warren forgets will stay: that needs "

@@ -20,6 +20,7 @@ from .cleanup import retired_containers
 from .run import Run
 from .state import Result
 from .variables import overridable
+from .worker_kinds import count_workers
 
 # The key under which the result of unlocking the cluster is stored. The space prevents a clash with a step's key.
 RELEASE = "claim release"
@@ -113,6 +114,13 @@ class Outcome:
             results, len(self._run.settings["managers"]), self.span, uncertainty=uncertainty
         )
 
+    def container_hosts(self) -> list[str]:
+        """Return the watched hosts of containers. Behind an endpoint, add the real workers that they do not cover."""
+        run, watched = self._run, self._run.settings["container_hosts"]
+        ready = self._state.preflight.get("workers_ready", []) if run.listed and watched else []
+        real = (node for node in ready if count_workers(run.settings, [node]).real)
+        return [*watched, *(node for node in real if run.nodes.hosts.get(node) not in watched)]
+
     def required_workers(self) -> list[str]:
         """Return the workers that were ready at the start, except hollow fleets and excused unreachable hosts."""
         settings = self._run.settings
@@ -139,7 +147,7 @@ class Outcome:
             retired=retired_containers(run),
             hosts=run.timed_hosts,
             generator=run.settings["generator"],
-            workers=run.settings["container_hosts"],
+            workers=self.container_hosts(),
             has_hollow_workers="hollow" in run.marks,
             has_both_kinds=run.workers.mixed,
             required_workers=self.required_workers(),
@@ -190,6 +198,7 @@ class Outcome:
     def findings(self) -> list[str]:
         found = [
             *notes.resume_notes(self._run),
+            *(self._run.listed.notes if self._run.listed else ()),
             *self._state.preflight.get("findings", []),
             self.variables.get("load_lock", {}).get("note"),
             *self.folded["problems"],

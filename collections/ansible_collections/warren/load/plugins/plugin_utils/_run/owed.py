@@ -66,7 +66,7 @@ def _readable(run: Run) -> Readable:
     return Readable(
         memory={f"{kind}s": share(kind, "memory") for kind in ("manager", "worker")},
         processes={f"{kind}s": share(kind, "process") for kind in ("manager", "worker")},
-        containerds=Share(answering, len(run.settings["container_hosts"])),
+        containerds=Share(answering, len(Outcome(run).container_hosts())),
         hollow_logs=bool(fleets) and all(fleets),
         required_workers=bool(Outcome(run).required_workers()),
     )

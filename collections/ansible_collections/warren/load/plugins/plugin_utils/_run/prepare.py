@@ -191,6 +191,7 @@ def _notes(run: Run) -> list[str]:
         *notes.foreign_service_notes(run),
         *notes.resume_notes(run),
         *notes.slow_disk_notes(run),
+        *(run.listed.notes if run.listed else ()),
         *guards.warnings(run),
         *owed.warnings(run),
         *preflight.get("findings", []),

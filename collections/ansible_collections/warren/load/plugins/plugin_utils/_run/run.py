@@ -31,6 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import cluster_lookup, node_map
 from .host import StageError
+from .listed_hosts import ListedHosts
 from .state import Error, Result, State
 from .variables import Variables, overridable
 from .worker_kinds import WorkerCounts, count_workers, for_real_workers
@@ -87,13 +88,33 @@ class Run:
 
     @property
     def looks_for_nodes(self) -> bool:
-        """Whether the hosts may run other nodes than the inventory says. An endpoint alone names no host."""
+        """Whether the hosts may run other nodes than the inventory says. With an endpoint, ``listed`` decides."""
         given = self._given_settings
         return not (given["_embedded"] or given["simulated"] or given["endpoint"])
+
+    @property
+    def read_only_hosts(self) -> list[str]:
+        """The hosts that are listed beside an endpoint."""
+        return [sampler["host"] for sampler in self._given_settings["_read_only"]]
+
+    @cached
+    def listed(self) -> ListedHosts | None:
+        """What was found on those hosts, or None if there are none."""
+        if not self.read_only_hosts:
+            return None
+        inspected = t.cast(dict[str, HostReport], dict(self.state.inspected))
+        return ListedHosts(self._given_settings, inspected, self.state.members)
 
     @cached
     def nodes(self) -> node_map.NodeMap:
         """Which node runs on which host. Until the hosts have been inspected, this is what the inventory says."""
+        if self.listed:
+            # The generator's report only tells which hosts are its machine. An endpoint alone names no containerd.
+            bare: dict[str, HostReport] = {
+                name: {"host": report["host"], "processes": []} for name, report in self.listed.reports.items()
+            }
+            found = bare | self.listed.member_reports
+            return node_map.build(self.listed.samplers, found, self._given_settings["generator"], self.state.registered)
         samplers = [one for one in self._given_settings["samplers"] if one["host"] not in self.absent_hosts]
         reports = t.cast(dict[str, HostReport], dict(self.state.inspected)) if self.looks_for_nodes else {}
         return node_map.build(samplers, reports, self._given_settings["generator"], self.state.registered)
@@ -432,6 +453,7 @@ class Run:
         )
         if not (self.settings["ours"] or self.settings["endpoint"]):
             nodes = [*nodes, *self.settings["fleet_hosts"], *self.settings["generators"]]
+        nodes = [*nodes, *self.read_only_hosts]
         return [name for name in dict.fromkeys([self.settings["generator"], *nodes]) if name not in self.absent_hosts]
 
     @overridable("load_samplers_on")
@@ -442,6 +464,9 @@ class Run:
     def host_kind(self) -> str:
         if self.host == self.settings["generator"]:
             return "generator"
+        for sampler in self.settings["_read_only"]:
+            if sampler["host"] == self.host:
+                return sampler["processes"][-1]["kind"]
         groups = {
             "worker": self.settings["worker_hosts"],
             "manager": self.settings["manager_hosts"],
@@ -452,7 +477,8 @@ class Run:
     @overridable("load_tested")
     def tested(self) -> Result:
         """The information that the hosts under test reported about themselves and their Warren binaries."""
-        return dict(tested_hosts({host: self.state.inspected.get(host, {}) for host in self.hosts_to_inspect}))
+        reports = self.listed.reports if self.listed else self.state.inspected
+        return dict(tested_hosts({host: reports.get(host, {}) for host in self.hosts_to_inspect}))
 
     @property
     def timed_hosts(self) -> list[Result]:

@@ -205,6 +205,7 @@ class State:
     resumed = StoredValue[dict[str, Result]](Lifetime.RUN, {})
     to_clean_up = StoredValue(Lifetime.RUN, "")  # the run's id, for as long as Ctrl-C must be followed by a cleanup
     registered = StoredValue[list[str] | None](Lifetime.RUN, None)  # the ids of the nodes, before any is started
+    members = StoredValue[Result](Lifetime.RUN, {})  # see listed_hosts.members_of()
     hosts_to_watch = StoredValue[list[str]](Lifetime.RUN, [])
     # Computed once, so that the task of each host need not read the objectives.
     memory_limits = StoredValue[dict[str, float] | None](Lifetime.RUN, None)

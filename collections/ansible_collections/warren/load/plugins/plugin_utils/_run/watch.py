@@ -47,14 +47,17 @@ def stop_watching(run: Run, host: Host) -> Result:
         host.warn(
             f"The containers on {run.host} cannot be removed: that needs root, ctr and a containerd that answers."
         )
-    folders = [one["dir"] for one in run.settings["samplers"] if one["host"] == run.host]
+    samplers = (*run.settings["samplers"], *run.settings["_read_only"])
+    folders = dict.fromkeys(sampler["dir"] for sampler in samplers if sampler["host"] == run.host)
     # Look beside every sampler: the list of profilers depends on settings, such as the binary, that a cleanup may lack.
     calls = [
         Call(module, {"state": "stopped", "dir": path}, check_mode=run.check_mode)
         for folder in folders
         for module, path in (("sampler", folder), ("profile", f"{posixpath.dirname(folder)}/profiles"))
     ]
-    replies = [require_success(one) for one in host.call_all(calls) if not one.get("unreachable")]
+    replies = [reply for reply in host.call_all(calls) if not reply.get("unreachable")]
+    if run.host not in run.read_only_hosts:  # such a host refuses nothing, and its sampler ends by itself
+        replies = [require_success(reply) for reply in replies]
     return {"changed": any(one.get("changed") for one in replies)}
 
 
@@ -77,6 +80,14 @@ def host_info(run: Run, host: Host, others: Sequence[Process] = (), *, everythin
     """Inspect the expected processes and ``others``. With ``everything``, also the cluster's unexpected workers."""
     cluster = [one["api_address"] for one in run.settings["managers"]] if everything else None
     arguments = {"_cluster": cluster, "name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
+    for sampler in (one for one in run.settings["_read_only"] if one["host"] == run.host):
+        rows = [{key: row.get(key) for key in ("name", "kind", "api_addresses")} for row in sampler["processes"]]
+        own = run.settings["node_processes"] if run.host == run.settings["generator"] else []
+        listed = (row for other in run.settings["_read_only"] for row in other["processes"] if row["kind"] == "manager")
+        cluster = [run.settings["endpoint"], *(row["api_addresses"][0] for row in listed)]
+        return host.call(
+            "host_info", {**arguments, "_cluster": cluster, "_membership": True, "processes": [*own, *rows]}
+        )
     return host.call("host_info", {**arguments, "processes": [*run.settings["node_processes"], *others]})
 
 
@@ -84,7 +95,7 @@ def watch(run: Run, host: Host, name: str) -> None:
     """Pull the images on host ``name``, and start its sampler and profiler, which run until the run's lock expires."""
     settings = run.settings
     images = settings["images"] if name in settings["container_hosts"] else []
-    pulls = images if settings["pull_before"] else []
+    pulls = images if settings["pull_before"] and not settings["endpoint"] else []
     samplers = [one for one in settings["samplers"] if one["host"] == name]
     profilers = [one for one in settings["profilers"] if one["host"] == name and settings["profile"]]
     patience = run.variables.get("load_pull_patience")
@@ -128,6 +139,7 @@ def _sampler_arguments(run: Run, sampler: Sampler, images: list[str]) -> dict[st
         "scrape": 5 * float(run.sample_interval),
         "images": images,
         "_sockets": runtime["sockets"] if (runtime := run.nodes.runtimes.get(sampler["host"])) else None,
+        "_read_only": bool(run.read_only_hosts) or None,
         "processes": processes,
     }
 
@@ -198,6 +210,7 @@ def _container_removal(run: Run, name: str) -> Call | None:
     # Remove nothing while a service still exists, because Warren would replace its containers.
     if (
         name not in run.settings["container_hosts"]
+        or run.settings["endpoint"]
         or "containers" not in cleanup
         or cleanup["measurements"]["services_left"]
     ):

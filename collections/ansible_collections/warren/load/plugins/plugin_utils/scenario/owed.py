@@ -286,7 +286,7 @@ _RULES: dict[str, Callable[[_Planned], Terms | bool]] = {
     "containers-died": lambda plan: plan.awaits_containers and _containers(plan),
     "containers-stopped": _retires_containers,
     "containerd-answers": _containerds,
-    "left-on-hosts": lambda plan: plan.cleans_up and _containerds(plan),
+    "left-on-hosts": lambda plan: plan.cleans_up and not plan.schedule.run.get("endpoint") and _containerds(plan),
     "failed-records": lambda plan: bool(plan.schedule.run["failing"]) and plan.has("hold"),
     "workers-kept": lambda plan: plan.hosts.required_workers and not plan.has("faults", "capacity"),
     "churn-failures": _churns,

@@ -22,7 +22,7 @@ MANAGER_ADDRESS_SETTINGS = ("api_address", "raft_address", "http_address")
 
 
 def read_endpoint(public: Public) -> str:
-    """Return warren_load_endpoint, the API address of a cluster without an inventory, or "" if it is not set."""
+    """Return warren_load_endpoint, the address to which all calls go, or "" if it is not set."""
     endpoint = public.get("endpoint")
     if endpoint and not _is_address(endpoint):
         public.record_invalid("endpoint", endpoint, f"give the API address of one manager, {ADDRESS_FORM}")

@@ -267,6 +267,7 @@ def _processes(cluster: Cluster) -> MonitoringSettings:
         ],
         "profilers": [] if cluster.simulated else processes.profilers(samplers),
         "profile_note": SIMULATED if cluster.simulated else "",
+        "_read_only": processes.read_only_samplers(cluster),
         "node_processes": processes.node_processes(cluster, cluster.around.host),
     }
 

@@ -79,7 +79,7 @@ def fault_plan(
     if endpoint:
         public.errors.append(
             "A fault needs access to the target hosts, but warren_load_endpoint is only an address: give an inventory "
-            "with the managers and workers."
+            "with the managers and workers, and leave out the endpoint."
         )
     elif kind in UNRESPONSIVE_KINDS and not anyway:
         public.errors.extend(_refusals(role, kind, node_count, count, why_one_manager))

@@ -230,6 +230,7 @@ class MonitoringSettings(t.TypedDict):
     profilers: list[Profiler]
     profile_note: str
     node_processes: list[Process]
+    _read_only: list[Sampler]  # with an endpoint, each listed host and the processes to look for there
 
 
 class WorkloadSettings(t.TypedDict):

@@ -72,6 +72,37 @@ def samplers(cluster: Cluster) -> list[Sampler]:
     return list(machines.values())
 
 
+def read_only_samplers(cluster: Cluster) -> list[Sampler]:
+    """Return a sampler for each host that is listed beside an endpoint.
+
+    The search is wide, because _run/listed_hosts.py then checks whose each process is. Behind a tunnel, for example, a
+    manager may listen only on loopback.
+    """
+    found: dict[str, Sampler] = {}
+    apis = [row["api_address"] for row in cluster.read_managers]
+    usual_ports = [cluster.endpoint.rpartition(":")[2], "8080"]
+
+    def add(host: str, name: str, kind: str, addresses: list[str], locators: Locators) -> None:
+        if name == host and (log := cluster.around.variables_of(host).get("warren_load_log_file")):
+            locators["log_file"] = str(log)
+        locators["api_addresses"] = list(dict.fromkeys(addresses))
+        sampler = found.setdefault(host, {"host": host, "dir": f"{cluster.dir_on(host)}/runs/sampler", "processes": []})
+        sampler["processes"].append({"name": name, "kind": kind, **locators})
+
+    for manager in cluster.read_managers:
+        host, addresses = manager["name"], [manager["api_address"]]
+        if not cluster.around.variables_of(host).get("warren_load_api_address"):
+            addresses += [
+                f"{ip}:{port}" for ip in (addresses[0].rpartition(":")[0], "127.0.0.1") for port in usual_ports
+            ]
+        add(host, host, "manager", addresses, {"metrics_url": f"http://{manager['http_address']}/metrics"})
+    ports = [*usual_ports, *(address.rpartition(":")[2] for address in apis)]
+    anywhere = [*apis, cluster.endpoint, *(f"{ip}:{port}" for ip in (ANY_HOST, "127.0.0.1") for port in ports)]
+    for host in cluster.read_workers:
+        add(host, f"{host}-worker" if host in found else host, "worker", anywhere, {"pprof_url": WORKER_PPROF})
+    return list(found.values())
+
+
 def profilers(samplers: list[Sampler]) -> list[Profiler]:
     """Return the processes that may serve profiles, grouped by machine, for the `profile` module."""
     found: list[Profiler] = []

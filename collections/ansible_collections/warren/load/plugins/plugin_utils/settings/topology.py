@@ -58,6 +58,12 @@ class Cluster:
         # Whether these playbooks start and stop the cluster.
         self.ours = self.embedded or bool(public.get("binary") and not self.endpoint)
         self.workers = [] if self.endpoint or self.sandbox else list(around.groups.get("workers", []))
+        # With an endpoint, the listed hosts are only read. They are in no other list, so nothing acts on them.
+        listed = around.groups if self.endpoint and not public.get("sandbox") else {}
+        self.read_managers = [
+            addresses.manager_addresses(public, around, host, None, True) for host in listed.get("managers", [])
+        ]
+        self.read_workers = list(listed.get("workers", []))
         self.name = self._name()
         self.dir = folders.cluster_dir(public, around, self.name)
         self.running = self._running_nodes()

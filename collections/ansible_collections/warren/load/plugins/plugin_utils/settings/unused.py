@@ -96,7 +96,12 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
     hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
     if cluster["endpoint"]:
         yield (
-            ("binary", "binary_sha256", "sandbox", *MANAGER_ADDRESS_SETTINGS),
+            (
+                "binary",
+                "binary_sha256",
+                "sandbox",
+                *(["raft_address"] if cluster["_read_only"] else MANAGER_ADDRESS_SETTINGS),
+            ),
             f"{PREFIX}endpoint names a running cluster.",
         )
     if not cluster["ours"]:
@@ -130,7 +135,7 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         real = ("install_runtime", "image_archive", "image_pull", "container_memory", "left_containers")
         yield real, "no host of the inventory runs a real worker."
     if cluster["endpoint"]:
-        yield ("image_pull", "left_containers"), "no host of the inventory runs a real worker."
+        yield ("image_pull", "left_containers"), f"with {PREFIX}endpoint, hosts are only read."
     if cluster["tls"] == "plaintext":
         yield ("ca_file", "tls_name", "client_cert_file", "client_key_file"), "the API does not use TLS."
     if playbook == "run" and not cluster["profile"]:

@@ -25,8 +25,8 @@ argument_specs:
         type: bool
       warren_load_endpoint:
         description: >-
-          API address, C(host:port), of one manager of a running cluster. The run does not start or stop any process of
-          that cluster.
+          API address, C(host:port), of a running cluster, such as that of a manager or a load balancer. All calls go
+          there, and the inventory's managers and workers are only read.
         type: str
       warren_load_binary:
         description: >-

@@ -48,6 +48,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "fetch_to": {"type": "path"},
     "label": {"type": "str", "default": "host"},
     "_sockets": {"type": "dict", "default": {}},
+    "_read_only": {"type": "bool", "default": False},
     "_retired": {"type": "list", "elements": "str", "default": []},
 }
 REQUIRED_IF = [("state", "started", ["run_id", "processes"])]
@@ -85,6 +86,7 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
         memory_limits=params["memory_limits"],
         peers=peers,
         sockets=sockets,
+        time_syncs=not params.get("_read_only"),
         **timing,
     )
     syncs = sampler.sync_times(params["dir"])

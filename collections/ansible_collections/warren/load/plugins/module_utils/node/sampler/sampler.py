@@ -69,6 +69,7 @@ def start(
     memory_limits: Mapping[str, float] | None = None,
     peers: Mapping[str, str] | None = None,
     sockets: Mapping[str, str] | None = None,
+    time_syncs: bool = True,
 ) -> tuple[int, str]:
     """Start a sampler that runs for at most ``seconds``, replacing the sampler of any earlier run.
 
@@ -96,7 +97,9 @@ def start(
         "sockets": dict(sockets or {}),
         "run_id": run_id,
         "memory_limits": dict(memory_limits or {}),
-        "syncs": {name: disk_and_network.measure_sync_times(pid) for name, pid in managers.items() if pid},
+        "syncs": {
+            name: disk_and_network.measure_sync_times(pid) for name, pid in managers.items() if pid and time_syncs
+        },
         "round_trips": {name: ms for name, ms in round_trips.items() if ms is not None},
         "targets": [asdict(target) for target in targets],
         "interval": interval,

@@ -1,0 +1,186 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which processes on the listed hosts belong to the cluster behind an endpoint. PRIVATE to the collection.
+
+The endpoint may be a load balancer or a tunnel, and the inventory may be that of another cluster. So a process is
+measured only if it matches a member that the endpoint reports.
+"""
+
+from __future__ import annotations
+
+import collections
+import copy
+import typing as t
+from collections.abc import Iterator, Mapping
+
+from ansible_collections.warren.load.plugins.module_utils.api.members import is_host_only, on_one_host
+from ansible_collections.warren.load.plugins.module_utils.node import addresses, warren_command
+from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostReport, ProcessFacts
+from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Sampler, Settings
+
+from .state import Result
+
+_DEFAULT_MANAGER = warren_command.parse(["cluster", "init"])
+_FOREIGN = "the {} there belongs to another cluster than warren_load_endpoint"
+_UNPROVEN = "nothing shows that the {} there belongs to the cluster at warren_load_endpoint"
+
+
+class _Node(t.NamedTuple):
+    """A manager or worker that was found on a host. ``place`` is the same for all logins that see the process."""
+
+    host: str
+    place: tuple[str, int]
+    facts: ProcessFacts
+
+
+def members_of(cluster: Result) -> Result:
+    """Return what identifies a cluster's nodes in the result of module cluster_info, or {} if that failed."""
+    if "voter_addresses" not in cluster:
+        return {}
+    nodes = [node["name"] for node in cluster["node_list"]]
+    return {"voters": cluster["voter_addresses"], "fingerprints": cluster["_fingerprints"], "nodes": nodes}
+
+
+class ListedHosts:
+    """The hosts that are listed beside an endpoint. ``inspected`` has the results of module host_info, by host."""
+
+    def __init__(self, settings: Settings, inspected: Mapping[str, HostReport], members: Result) -> None:
+        self._settings, self._inspected, self._members = settings, inspected, members
+        self._endpoint = settings["endpoint"]
+        self._listed = {sampler["host"]: sampler for sampler in settings["_read_only"]}
+        own = self._nodes_on(settings["generator"], "manager") if is_host_only(self._endpoint) else ()
+        self._at_endpoint = next((node.place for node in own if node.facts["name"] == self._endpoint), None)
+        self._accepted: dict[tuple[str, int], _Node] = {}
+        self._rejected: list[tuple[_Node, str]] = []
+        self._member_hosts: set[str] = set()
+        for kind, objection in (("manager", self._manager_objection), ("worker", self._worker_objection)):
+            for node in (node for host in self._listed for node in self._nodes_on(host, kind)):
+                if kind == "manager" and node.facts["name"] != node.host:
+                    continue
+                if reason := objection(node):
+                    self._rejected.append((node, reason))
+                else:
+                    self._accepted.setdefault(node.place, node)
+                    self._member_hosts.add(node.host)
+
+    def _nodes_on(self, host: str, kind: str) -> Iterator[_Node]:
+        report = self._inspected.get(host, {})
+        for process in report.get("processes", ()):
+            if process["kind"] == kind:
+                yield _Node(host, (report["host"].get("process_space", host), process["pid"]), process)
+
+    @property
+    def _managers(self) -> list[_Node]:
+        return [node for node in self._accepted.values() if node.facts["kind"] == "manager"]
+
+    def _serves(self, manager: _Node, address: str) -> bool:
+        """Return whether an address that other hosts can reach is the manager's own."""
+        own, wanted = manager.facts["_membership"], addresses.parse(address)
+        listed = self._listed[manager.host]["processes"][0]["api_addresses"][0]
+        return (
+            not is_host_only(address)
+            and wanted.port == addresses.parse(own["api_address"]).port
+            and any(on_one_host(address, other) for other in (listed, own["api_address"], own["raft_address"]))
+        )
+
+    def _manager_objection(self, node: _Node) -> str:
+        """Return why a manager does not count, or "". The best evidence decides."""
+        own, name = node.facts["_membership"], node.facts["node_id"]
+        if own["fingerprint"] and (presented := self._members.get("fingerprints", {}).get(name)):
+            return "" if presented == own["fingerprint"] else _FOREIGN
+        if node.place == self._at_endpoint or self._serves(node, self._endpoint):
+            return ""
+        if not self._members:
+            return _UNPROVEN
+        if not addresses.parse(self._members["voters"].get(name, "")).same_as(addresses.parse(own["raft_address"])):
+            return _FOREIGN
+        # Any cluster may have a member with Warren's defaults.
+        is_default = (name, own["raft_address"]) == (_DEFAULT_MANAGER.node_id, _DEFAULT_MANAGER.raft_address)
+        return _UNPROVEN if is_default else ""
+
+    def _worker_objection(self, node: _Node) -> str:
+        """Return why a worker does not count, or "". Its id is not enough, because most clusters have a worker-1."""
+        dials = node.facts["_membership"]["api_address"]
+
+        def connects_to(manager: _Node) -> bool:
+            if not is_host_only(dials):
+                return self._serves(manager, dials)
+            port = addresses.parse(manager.facts["_membership"]["api_address"]).port
+            return manager.place[0] == node.place[0] and addresses.parse(dials).port == port
+
+        if self._members and node.facts["node_id"] not in self._members["nodes"]:
+            return _FOREIGN
+        if any(map(connects_to, self._managers)):
+            return ""
+        for other, reason in self._rejected:
+            if other.facts["kind"] == "manager" and connects_to(other):
+                return reason
+        to_endpoint = addresses.parse(dials).same_as(addresses.parse(self._endpoint))
+        if is_host_only(dials):
+            generator = self._inspected.get(self._settings["generator"], {}).get("host", {})
+            return "" if to_endpoint and generator.get("process_space") == node.place[0] else _UNPROVEN
+        to_voter = any(on_one_host(dials, raft) for raft in self._members.get("voters", {}).values())
+        return "" if to_endpoint or to_voter else _UNPROVEN
+
+    @property
+    def _replaces_endpoint(self) -> bool:
+        """Whether listed managers are measured instead of the one that the generator would look for at the endpoint."""
+        return self._at_endpoint in self._accepted if self._at_endpoint else bool(self._managers)
+
+    @property
+    def member_reports(self) -> dict[str, HostReport]:
+        """The reports of the hosts that run a node of the cluster, with only those nodes."""
+        reports: dict[str, HostReport] = {}
+        for node in self._accepted.values():
+            report = reports.setdefault(node.host, {**self._inspected[node.host], "processes": [], "absent": {}})
+            report["processes"].append(node.facts)
+        return reports
+
+    @property
+    def reports(self) -> dict[str, HostReport]:
+        """The same, with the generator's report."""
+        generator, reports = self._settings["generator"], self.member_reports
+        if "host" not in (own := self._inspected.get(generator, {})):
+            return reports
+        kept = [
+            process
+            for process in own["processes"]
+            if process["kind"] == "other" or (process["name"] == self._endpoint and not self._replaces_endpoint)
+        ]
+        return reports | {generator: {**own, "processes": kept + reports.get(generator, {}).get("processes", [])}}
+
+    @property
+    def samplers(self) -> list[Sampler]:
+        """The samplers of the settings, and those for the cluster's nodes on the listed hosts."""
+        samplers = copy.deepcopy(self._settings["samplers"])
+        for sampler in samplers if self._replaces_endpoint else ():
+            sampler["processes"] = [process for process in sampler["processes"] if process["name"] != self._endpoint]
+        for host, report in self.member_reports.items():
+            names = {process["name"] for process in report["processes"]}
+            listed = self._listed[host]
+            samplers.append({**listed, "processes": [row for row in listed["processes"] if row["name"] in names]})
+        return samplers
+
+    @property
+    def notes(self) -> list[str]:
+        """A sentence for each reason why listed hosts are not measured."""
+        hosts = collections.defaultdict(list)
+        for node, reason in self._rejected:
+            hosts[reason.format(node.facts["kind"])].append(node.facts["name"])
+        explained = self._member_hosts | {node.host for node, _reason in self._rejected}
+        for host in (host for host in self._listed if host not in explained):
+            hosts[_why_empty(self._inspected.get(host, {}))].append(host)
+        return [
+            f"{some(names, 3)} {'is' if len(names) == 1 else 'are'} listed, but not measured: {reason}."
+            for reason, names in hosts.items()
+        ]
+
+
+def _why_empty(report: HostReport) -> str:
+    if report.get("unreachable"):
+        return "Ansible cannot log in there"
+    if "host" in report:
+        return "no node of the cluster was found there. If a manager has another port, set its warren_load_api_address"
+    return " ".join(report.get("msg", "the play left it out").split())[:200].rstrip(".")

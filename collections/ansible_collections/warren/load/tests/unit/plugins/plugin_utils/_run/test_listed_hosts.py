@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hosts that are listed beside an endpoint are only read, and measured if they run a node of that cluster."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
+from ansible_collections.warren.load.tests.support.runs import Tasks
+
+MANAGER, WORKER, BALANCER = "192.0.2.1", "192.0.2.2", "192.0.2.9:443"
+RAFT, DEFAULT_RAFT = f"{MANAGER}:7946", "127.0.0.1:7946"
+
+
+def process(name, kind, node, api, raft="", fingerprint=""):
+    return {
+        "name": name,
+        "kind": kind,
+        "node_id": node,
+        "pid": len(kind),
+        "program": {"sha256": "ab"},
+        "containerd": "/socket" if kind == "worker" else "",
+        "api_addresses": [api],
+        "_membership": {"api_address": api, "raft_address": raft, "fingerprint": fingerprint},
+    }
+
+
+def manager(raft=RAFT, fingerprint="", name=MANAGER):
+    return process(name, "manager", "manager-1", "0.0.0.0:8080", raft, fingerprint)
+
+
+def worker(dials=f"{MANAGER}:8080", node="worker-1"):
+    return process(WORKER, "worker", node, dials)
+
+
+def report(name, *processes, machine=None):
+    host = {
+        "name": name,
+        "machine": name,
+        "process_space": machine or name,
+        "disk_path": "/state",
+        "memory_available": 9000,
+    }
+    return {
+        "host": host,
+        "processes": list(processes),
+        "_runtimes": {"foreign": [], "default": "/socket", "usable": True},
+    }
+
+
+@pytest.fixture
+def planned(run):
+    def make(reports, raft=RAFT, fingerprint="", endpoint=BALANCER, sandbox=False):
+        hosts = {"localhost": {"ansible_connection": "local"}, MANAGER: {}, WORKER: {}}
+        groups = {"all": list(hosts), "managers": [MANAGER], "workers": [WORKER], "generators": ["localhost"]}
+        tasks = Tasks(
+            run("steps: [{phase: create}]", {"groups": groups, "hostvars": hosts}, sandbox=sandbox, endpoint=endpoint)
+        )
+        usual = {
+            "localhost": report("localhost"),
+            MANAGER: report(MANAGER, manager()),
+            WORKER: report(WORKER, worker()),
+        }
+        tasks.host.answers["host_info"] = lambda given: (usual | reports)[given["name"]]
+        tasks.host.answers["cluster_info"] = {
+            "voter_addresses": {"manager-1": raft},
+            "_fingerprints": {"manager-1": fingerprint} if fingerprint else {},
+            "node_list": [{"name": "worker-1"}],
+        }
+        tasks.host.answers["sampler"]["image_at_hand"] = True
+        tasks("check")
+        tasks("begin")
+        for name in tasks.run().state.hosts_to_watch:
+            tasks("inspect", inventory_hostname=name)
+        for name in tasks.run().state.hosts_to_watch:
+            tasks("watch", name)
+        tasks("prepare")
+        assert not tasks.run().errors
+        return tasks
+
+    return make
+
+
+def sampled(tasks):
+    return [row["name"] for call in tasks.host.called("sampler") for row in call["processes"] if row["kind"] != "other"]
+
+
+def notes(tasks):
+    return " ".join(tasks.run().state.plan["notes"])
+
+
+def test_calls_go_to_the_endpoint_and_the_hosts_are_only_sampled(planned):
+    tasks = planned({})
+    assert sampled(tasks) == [MANAGER, WORKER]
+    assert all(call["_read_only"] for call in tasks.host.called("sampler"))
+    assert [row["api_address"] for row in tasks.host.called("preflight")[0]["managers"]] == [BALANCER]
+    owed = {row["id"] for row in tasks.run().state.plan["owed"]}
+    assert owed & {"manager-memory", "worker-memory", "left-on-hosts"} == {"manager-memory", "worker-memory"}
+    assert "not measured:" not in notes(tasks)
+    tasks.run().state.cleanup = {"containers": {"services": [{"ids": ["c"]}]}, "measurements": {"services_left": 0}}
+    tasks("collect", WORKER)
+    assert not {"containers", "process", "fault"} & {module for module, _arguments, _time in tasks.host.calls}
+
+
+@pytest.mark.parametrize(
+    ("found", "cluster", "reason"),
+    [
+        (manager(DEFAULT_RAFT, "aa"), {"raft": DEFAULT_RAFT, "fingerprint": "aa"}, ""),
+        (manager(DEFAULT_RAFT), {"raft": DEFAULT_RAFT, "endpoint": f"{MANAGER}:8080"}, ""),
+        (manager(fingerprint="aa"), {}, ""),  # the load balancer has a certificate of its own
+        (manager(fingerprint="bb"), {"fingerprint": "aa"}, "belongs to another cluster"),
+        (manager(), {"raft": "192.0.2.7:7946"}, "belongs to another cluster"),
+        (manager(DEFAULT_RAFT), {"raft": DEFAULT_RAFT}, "nothing shows"),
+    ],
+)
+def test_a_manager_and_its_workers_count_only_in_their_own_cluster(planned, found, cluster, reason):
+    tasks = planned({MANAGER: report(MANAGER, found)}, **cluster)
+    assert sampled(tasks) == ([BALANCER] if reason else [MANAGER, WORKER])
+    assert [reason in note for note in tasks.run().listed.notes] == ([True, True] if reason else [])
+    assert bool(tasks.run().tested["program"]) == (not reason)
+
+
+@pytest.mark.parametrize(
+    ("answer", "reason"),
+    [
+        ({"unreachable": True, "msg": "timed out"}, "Ansible cannot log in"),
+        ({"failed": True, "msg": "Missing sudo password"}, "Missing sudo password"),
+        (report(WORKER), "no node of the cluster"),
+        (report(WORKER, worker(node="stranger")), "the worker there belongs to another cluster"),
+        (report(WORKER, worker("192.0.2.7:8080")), "nothing shows"),
+    ],
+)
+def test_a_host_that_is_not_measured_is_named_and_refuses_nothing(planned, answer, reason):
+    tasks = planned({WORKER: answer})
+    sentence = f"{WORKER} is listed, but not measured: {reason}"
+    assert sentence in notes(tasks)
+    assert sentence in " ".join(Outcome(tasks.run()).findings)
+    assert sampled(tasks) == [MANAGER]
+    (preflight,) = tasks.host.called("preflight")
+    assert (preflight["worker_names"], [host["name"] for host in preflight["hosts"]]) == ([], ["localhost", MANAGER])
+
+
+def test_a_listed_manager_that_the_generator_sees_too_is_sampled_once(planned):
+    endpoint = "127.0.0.1:8080"
+    tasks = planned({"localhost": report("localhost", manager(name=endpoint), machine=MANAGER)}, endpoint=endpoint)
+    assert sampled(tasks) == [MANAGER, WORKER]
+    assert len(tasks.host.called("sampler")) == 2
+
+
+def test_the_hosts_of_the_sandbox_are_ignored(planned):
+    tasks = planned({}, sandbox=True)
+    assert [call["name"] for call in tasks.host.called("host_info")] == ["localhost"]
+    assert "is listed" not in notes(tasks)
