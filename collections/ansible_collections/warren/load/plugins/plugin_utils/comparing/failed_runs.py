@@ -63,10 +63,11 @@ def endings(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
 
 
 def _crash(document: Results) -> crashes.Crash | None:
-    if tree_at(document, "audit.test_bed"):
+    failed = any(entry.id == _STABILITY for entry in failed_objectives(RunSet([document])))
+    if tree_at(document, "audit.test_bed") and not failed:
         return None
     found = next(crashes.of_run(document), None)
-    if not found and any(one.id == _STABILITY for one in failed_objectives(RunSet([document]))):
+    if not found and failed:
         return crashes.Crash("Warren crashed or restarted", [], "", [_own_problem([document], _STABILITY).title])
     return found
 
