@@ -268,3 +268,10 @@ def share(case: Case) -> float:
 def share_of_time(case: Case) -> float:
     """Return the fraction of the time in which at least one core or goroutine was at a site."""
     return share(case) * min(1.0, _total(case))
+
+
+def share_of_largest_heap(case: Case) -> float:
+    """Return a site's size as a fraction of its process's largest heap. A profile after the peak says little."""
+    own = (site for site in _rows(case.measurements, "sites") if site.get("process") == case.seen.get("process"))
+    largest = max((_number(site, "total") or 0.0 for site in own if site.get("kind") == "heap"), default=0.0)
+    return share(case) * _total(case) / largest if largest else share(case)

@@ -147,7 +147,7 @@ CAUSES = (
     ),
     Cause("profile worker", ("containers",), _WAITING, size=ev.share_of_time),
     Cause("profile worker", ("containers",), _RUNNING, weight=0.1, size=ev.share_of_time),
-    Cause("profile heap", (AMOUNT,), _OWN_MEMORY, size=ev.share),
+    Cause("profile heap", (AMOUNT,), _OWN_MEMORY, size=ev.share_of_largest_heap),
     Cause("profile goroutines", (AMOUNT,), _OWN_MEMORY, size=ev.share),
     # Raft commits grow the mapped files, which no heap profile shows.
     Cause("profile calls", ("memory",), (ev.peak_was_mapped, ev.in_state("raft")), size=ev.share_of_time),

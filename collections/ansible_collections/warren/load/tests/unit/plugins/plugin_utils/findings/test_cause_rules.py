@@ -369,3 +369,10 @@ def test_a_manager_s_cpu_does_not_lead_if_the_workers_start_slowly(small, also, 
     (problem,) = report(small, [site(kind="cpu", families=["containers"]), starting]).problems
     assert function in problem.evidence[0]
     assert problem.command.endswith(function)
+
+
+def test_the_heap_at_the_peak_leads_over_a_small_one(small):
+    miss(small, "manager-memory")
+    peak = site("api.List", ["memory"], kind="heap", total=570.0, share=40.0)
+    (problem,) = report(small, [peak, site("fsm.Persist", ["memory"], kind="heap", total=20.0, share=60.0)]).problems
+    assert "api.List" in problem.evidence[0]
