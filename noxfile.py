@@ -1,13 +1,14 @@
 """The checks and tests of this repository.
 
 `make test` runs those with the tag `test` in the order of this file, and `make test-rest` those with the tag `rest`
-(scripts/run_sessions.py). Sessions whose tests keep every core busy run alone, because clusters miss deadlines if they
-wait long for a CPU. The others run side by side.
+(scripts/run_sessions.py). CI runs both, and leaves the tag `long` to `make test-long`. Sessions whose tests keep every
+core busy run alone, because clusters miss deadlines if they wait long for a CPU. The others run side by side.
 """
 
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 import time
@@ -30,6 +31,10 @@ TIMEOUT, LONG_TIMEOUT = 600, 1800
 # These integration tests start first. One that started last would run on while the other cores are idle.
 SLOW_FILES = ("test_containers", "test_scenarios", "test_ssh_journey")
 UNIT = ("scripts", f"{TESTS}/unit")
+# Unit tests that can fail on the oldest Python alone. These folders test code that builds on ansible-core or asyncio,
+VERSION_DEPENDENT_FOLDERS = {"action", "actions", "api", "callback", "engine", "inventory", "lookup", "_common", "_run"}
+# and these imports show that a file elsewhere does, or that it inspects Python's own objects.
+VERSION_DEPENDENT_CODE = re.compile(r"^(from|import) (ansible\b|\S+\.support\.runs |\.interface )|version_info", re.M)
 JOURNEY = f"{TESTS}/integration/test_standalone.py"
 # The parts of `make test-long`. Integration tests that no part names belong to long-runs.
 LONG_INTEGRATION = {
@@ -117,10 +122,35 @@ def collect(session: nox.Session) -> None:
     session.run("python", "-m", "pytest", "--collect-only", "-qq", *UNIT, silent=True)
 
 
-@nox.session(python=False, tags=["test", "check"], allow_parallel=False)
+def unit_tests(session: nox.Session, *selection: str) -> None:
+    pytest(session, "-n3", "--dist=worksteal", "-q", *selection)
+
+
+@nox.session(python=False, tags=["check"], allow_parallel=False)
 def unit(session: nox.Session) -> None:
-    """Unit tests; with `-- --cov` their coverage."""
-    pytest(session, "-n3", "--dist=worksteal", "-q", *UNIT)
+    """All unit tests; with `-- --cov` their coverage."""
+    unit_tests(session, *UNIT)
+
+
+@nox.session(name="unit-quick", python=False, tags=["test"], allow_parallel=False)
+def unit_quick(session: nox.Session) -> None:
+    unit_tests(session, *UNIT, "-m=not slow")
+
+
+@nox.session(name="unit-slow", python=False, tags=["rest"], allow_parallel=False)
+def unit_slow(session: nox.Session) -> None:
+    unit_tests(session, *UNIT, "-m=slow")
+
+
+@nox.session(name="unit-versions", python=False, allow_parallel=False)
+def unit_versions(session: nox.Session) -> None:
+    """The unit tests whose result can depend on the version of Python or ansible-core."""
+    files = [
+        str(file.relative_to(ROOT))
+        for file in sorted((ROOT / TESTS).glob("unit/**/test_*.py"))
+        if file.parent.name in VERSION_DEPENDENT_FOLDERS or VERSION_DEPENDENT_CODE.search(file.read_text("utf-8"))
+    ]
+    unit_tests(session, *files)
 
 
 @nox.session(python=False, tags=["rest"], allow_parallel=False)
@@ -174,14 +204,31 @@ for file in sorted(ROOT.glob("molecule/*/molecule.yml"), reverse=True):
     molecule(file.parent.name)
 
 
-@nox.session(name="second-leg", python=False, tags=["rest"], allow_parallel=False)
-def second_leg(session: nox.Session) -> None:
-    """Unit tests and one load test on the oldest Python at hand, and thus with an older ansible-core."""
+def on_oldest_python(session: nox.Session, *selection: str) -> None:
+    """Runs nox with ``selection`` on the oldest Python at hand, and thus with an older ansible-core."""
     python = "scripts/second-leg"
     if subprocess.call([python, "-c", ""]) == NOT_AT_HAND:
         session.skip("there is no older Python at hand")
-    sessions = ["unit", "molecule-load-small"]
-    session.run(python, "-m", "nox", "-s", *sessions, "--", *session.posargs, env={"JUNIT_NAME": session.name})
+    command = [python, "scripts/clean_environment.py", "nox", *selection, *session.posargs]
+    session.run(*command, env={"JUNIT_NAME": session.name})
+
+
+@nox.session(name="oldest-sanity", python=False, tags=["rest"])
+def oldest_sanity(session: nox.Session) -> None:
+    """On the oldest Python, every file compiles, every plugin imports, and ansible-doc shows every page."""
+    on_oldest_python(session, "-s", "sanity", "--", "--test=compile", "--test=import", "--test=ansible-doc")
+
+
+@nox.session(name="oldest-tests", python=False, tags=["rest"], allow_parallel=False)
+def oldest_tests(session: nox.Session) -> None:
+    """On the oldest Python, the unit tests that depend on versions, and one load test."""
+    on_oldest_python(session, "-s", "unit-versions", "molecule-load-small", "--")
+
+
+@nox.session(name="second-leg", python=False, tags=["long", "long-pythons"], allow_parallel=False)
+def second_leg(session: nox.Session) -> None:
+    """On the oldest Python, all unit tests and one load test."""
+    on_oldest_python(session, "-s", "unit", "molecule-load-small", "--")
 
 
 def on_other_python(version: str, part: str, *selection: str) -> None:
@@ -190,9 +237,10 @@ def on_other_python(version: str, part: str, *selection: str) -> None:
     Results can differ: each Python gets the newest ansible-core that supports it, with that release's sanity checks,
     and pylint infers types from the source of the standard library.
     """
+    tags = ["long", "long-pythons", "other-pythons"]
 
     # ansible-lint runs alone: it uses all cores, and shares its virtual environment with sanity on the same Python.
-    @nox.session(name=f"{part}-{version}", python=False, tags=["rest", "other-pythons"], allow_parallel=part != "lint")
+    @nox.session(name=f"{part}-{version}", python=False, tags=tags, allow_parallel=part != "lint")
     def session_on_python(session: nox.Session) -> None:
         python = ["scripts/with-python", version]
         if subprocess.call([*python, "-c", ""]) == NOT_AT_HAND:

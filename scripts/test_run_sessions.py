@@ -119,22 +119,24 @@ def test_every_part_that_make_names_exists() -> None:
 def test_the_two_targets_of_ci_run_every_part_once() -> None:
     known = run_sessions.known_sessions()
     first, rest = (run_sessions.chosen([name], known) for name in ("test", "rest"))
-    parts = ["lint", "sanity", "unit", "contract", "integration", "survival", "molecule", "other-pythons"]
-    assert sorted(first + rest) == sorted(run_sessions.chosen([*parts, "second-leg"], known))
-    assert (first[0], first[-2:]) == ("journey", ["collect", "unit"])
+    parts = ["lint", "sanity", "unit-quick", "unit-slow", "contract", "integration", "survival", "molecule"]
+    assert sorted(first + rest) == sorted(run_sessions.chosen([*parts, "oldest-sanity", "oldest-tests"], known))
+    assert (first[0], first[-2:]) == ("journey", ["collect", "unit-quick"])
 
 
-def test_ci_checks_every_supported_python() -> None:
+def test_ci_lints_once_and_the_long_tests_check_every_other_python() -> None:
     root = Path(run_sessions.__file__).parents[1]
     supported = set(re.findall(r"python(3\.\d+)", (root / "scripts/find-python").read_text(encoding="utf-8")))
     script = (root / ".ci/run").read_text(encoding="utf-8")
-    assert supported <= set(re.findall(r"for version in (.*); do", script)[0].split())
+    assert {min(supported), max(supported)} <= set(re.findall(r"for version in (.*); do", script)[0].split())
     parts = [name.removeprefix("test-") for name in re.findall(r"exec make --keep-going (.*)", script)[0].split()]
     sessions = run_sessions.chosen(parts, run_sessions.known_sessions())
     others = supported - {f"{sys.version_info.major}.{sys.version_info.minor}"}
     ends = others & {min(supported), max(supported)}
-    expected = {"sanity", *(f"sanity-{version}" for version in others), *(f"lint-{version}" for version in ends)}
-    assert {name for name in sessions if name.startswith(("sanity", "lint"))} == expected
+    expected = {"second-leg", *(f"sanity-{version}" for version in others), *(f"lint-{version}" for version in ends)}
+    assert {name for name in sessions if name.startswith(("sanity", "lint"))} == {"sanity"}
+    assert set(run_sessions.chosen(["long-pythons"], run_sessions.known_sessions())) == expected
+    assert set(run_sessions.chosen(["long"], run_sessions.known_sessions())) > expected
 
 
 def test_what_each_session_printed_is_known(logs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
