@@ -34,7 +34,9 @@ UNIT = ("scripts", f"{TESTS}/unit")
 # Unit tests that can fail on the oldest Python alone. These folders test code that builds on ansible-core or asyncio,
 VERSION_DEPENDENT_FOLDERS = {"action", "actions", "api", "callback", "engine", "inventory", "lookup", "_common", "_run"}
 # and these imports show that a file elsewhere does, or that it inspects Python's own objects.
-VERSION_DEPENDENT_CODE = re.compile(r"^(from|import) (ansible\b|\S+\.support\.runs |\.interface )|version_info", re.M)
+VERSION_DEPENDENT_CODE = re.compile(
+    r"^(from|import) (ansible\b|\S+\.support\.runs |\.interface )|version_info", re.MULTILINE
+)
 JOURNEY = f"{TESTS}/integration/test_standalone.py"
 # The parts of `make test-long`. Integration tests that no part names belong to long-runs.
 LONG_INTEGRATION = {

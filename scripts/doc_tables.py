@@ -7,6 +7,7 @@ A table lies between `<!-- begin NAME -->` and `<!-- end -->`. test_doc_tables.p
 
 from __future__ import annotations
 
+import functools
 import re
 import sys
 import typing as t
@@ -56,6 +57,7 @@ def meaning(text: str) -> str:
     return text
 
 
+@functools.cache
 def settings() -> str:
     """A row for each public variable, in the order of the role's argument_specs.yml."""
     specs = yaml.safe_load((ROLES / "cluster/meta/argument_specs.yml").read_text(encoding="utf-8"))

@@ -6,19 +6,13 @@
 from __future__ import annotations
 
 import copy
-import functools
 from pathlib import Path
 
-import yaml
+from .yaml_files import read_yaml
 
 FILE = Path(__file__).parents[2] / "roles/load/files/objectives.yml"
 
 
-@functools.cache
-def _parsed():
-    return yaml.safe_load(FILE.read_text(encoding="utf-8"))
-
-
 def built_in_objectives():
     """Return a copy that the caller may change."""
-    return copy.deepcopy(_parsed())
+    return copy.deepcopy(read_yaml(FILE))

@@ -18,6 +18,7 @@ import yaml
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
 from ansible_collections.warren.load.tests.confusion.__main__ import PAGE, summary, with_summary
 from ansible_collections.warren.load.tests.support import documented
+from ansible_collections.warren.load.tests.support.yaml_files import read_yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
 PREFIX = "warren.load."
@@ -121,7 +122,7 @@ def test_every_module_says_what_it_does_in_check_and_diff_mode_and_where_it_runs
 
 
 def test_every_module_and_lookup_has_examples_that_use_it(shown):
-    routes = yaml.safe_load((COLLECTION / "meta/runtime.yml").read_text())["plugin_routing"]["modules"]
+    routes = read_yaml(COLLECTION / "meta/runtime.yml")["plugin_routing"]["modules"]
     for kind in ("module", "lookup", "filter"):
         for name, page in shown[kind].items():
             tasks = yaml.safe_load(page["examples"])
@@ -143,7 +144,7 @@ def test_every_task_file_that_playbooks_name_is_an_entry_point(shown):
     """Or else it is in a subfolder of the role's tasks, which marks it as private."""
     described = {name: set(page["entry_points"]) for name, page in shown["role"].items()}
     for playbook in sorted((COLLECTION / "playbooks").glob("*.yml")):
-        for play in yaml.safe_load(playbook.read_text(encoding="utf-8")):
+        for play in read_yaml(playbook):
             for role, entry in imported(play):
                 roles = [name for name in described if re.fullmatch(re.sub(r"{{.*}}", r"\\w+", role), name)]
                 assert roles or "{{" in role, f"{playbook.name}: {role}"

@@ -11,9 +11,9 @@ from typing import Any
 
 import jinja2
 import pytest
-import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.tests.support.yaml_files import read_yaml
 
 PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
 LOAD_TASKS = PLAYBOOKS.parent / "roles/load/tasks"
@@ -21,7 +21,7 @@ LOAD_TASKS = PLAYBOOKS.parent / "roles/load/tasks"
 
 def test_no_play_hangs_on_the_callers_strategy() -> None:
     """ANSIBLE_STRATEGY=free has each host go on alone, and a task that is to run once run on all."""
-    plays = [play for path in PLAYBOOKS.glob("*.yml") for play in yaml.safe_load(path.read_text(encoding="utf-8"))]
+    plays = [play for path in PLAYBOOKS.glob("*.yml") for play in read_yaml(path)]
     assert len(plays) > 50
     assert [play["name"] for play in plays if "hosts" in play and "strategy" not in play] == []
 
@@ -38,7 +38,7 @@ def test_a_name_says_what_a_task_does() -> None:
     """It is read by itself, while the task waits or when it has failed."""
     riddle = re.compile(r"(It|They|There|Others|Nothing|Nobody|What|Its|Their|Each)\b")
     paths = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.parent.glob("roles/*/tasks/**/*.yml")]
-    names = [(path.name, name) for path in paths for name in named(yaml.safe_load(path.read_text(encoding="utf-8")))]
+    names = [(path.name, name) for path in paths for name in named(read_yaml(path))]
     names = [one for one in names if "load_step.title" not in one[1]] + [("", one.title) for one in PHASES.values()]
     assert len(names) > 400
     assert [
@@ -52,7 +52,7 @@ def test_a_name_says_what_a_task_does() -> None:
 )
 def test_cleanup_stops_managers_outside_the_sandbox_only_after_its_last_call(sandbox: bool, order: list[str]) -> None:
     ran = []
-    for play in yaml.safe_load((PLAYBOOKS / "cleanup.yml").read_text(encoding="utf-8")):
+    for play in read_yaml(PLAYBOOKS / "cleanup.yml"):
         condition = jinja2.Environment(autoescape=True).compile_expression(play.get("when", "true"))
         if condition(lookup={"warren.load.cluster": {"sandbox": sandbox}}.get):
             ran += re.findall(r"\b(take_down(?=\.yml)|remove_services|find_owners)\b", str(play))
@@ -74,7 +74,7 @@ def stages(entries):
 
 
 def stages_of(path):
-    return list(stages(yaml.safe_load(path.read_text(encoding="utf-8"))))
+    return list(stages(read_yaml(path)))
 
 
 @pytest.mark.parametrize("other", [PLAYBOOKS / "fault_run.yml", LOAD_TASKS / "main.yml"], ids=lambda path: path.name)
@@ -85,7 +85,7 @@ def test_every_entry_point_runs_the_stages_in_the_order_of_load_yml(other):
 
 
 def test_only_released_entry_points_read_the_released_defaults():
-    names = yaml.safe_load((LOAD_TASKS.parent / "defaults/main/released.yml").read_text(encoding="utf-8"))
+    names = read_yaml(LOAD_TASKS.parent / "defaults/main/released.yml")
     paths = [*PLAYBOOKS.glob("*.yml"), *LOAD_TASKS.glob("*/*.yml"), LOAD_TASKS.parent / "defaults/main/run.yml"]
     words = {word for path in paths for word in re.findall(r"\w+", path.read_text(encoding="utf-8"))}
     assert "load_stop_time" in words

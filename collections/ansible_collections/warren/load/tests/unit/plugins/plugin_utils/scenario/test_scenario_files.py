@@ -23,9 +23,16 @@ DOCUMENTED = re.findall(
 CREATE = "steps:\n- phase: create\n"
 
 
+@pytest.fixture(scope="module")
+def validator():
+    draft = jsonschema.validators.validator_for(SCHEMA)
+    draft.check_schema(SCHEMA)
+    return draft(SCHEMA)
+
+
 @pytest.mark.parametrize("name", files.built_in_names())
-def test_a_built_in_scenario_fits_the_schema_and_has_its_own_objectives(run, name):
-    jsonschema.validate(yaml.safe_load((files.BUILT_IN / f"{name}.yml").read_text()), SCHEMA)
+def test_a_built_in_scenario_fits_the_schema_and_has_its_own_objectives(run, validator, name):
+    validator.validate(yaml.safe_load((files.BUILT_IN / f"{name}.yml").read_text()))
     state = run(name)
     assert state.settings["errors"] == []
     # These have no objectives beyond those of the load test and of their phases.
@@ -35,7 +42,7 @@ def test_a_built_in_scenario_fits_the_schema_and_has_its_own_objectives(run, nam
     assert separate == (["up", "down"] if name == "scale" else [])
 
 
-def test_the_documented_scenarios_are_valid_and_the_example_is_short(run, tmp_path):
+def test_the_documented_scenarios_are_valid_and_the_example_is_short(run, validator, tmp_path):
     example = (REPOSITORY / "examples/growth.yml").read_text()
     tasks = (REPOSITORY / "examples/tasks/disk-usage.yml").read_text()
     (tmp_path / "tasks").mkdir()
@@ -43,7 +50,7 @@ def test_the_documented_scenarios_are_valid_and_the_example_is_short(run, tmp_pa
     assert len(example.splitlines()) <= 25
     assert len(DOCUMENTED) >= 3
     for text in (example, *DOCUMENTED):
-        jsonschema.validate(yaml.safe_load(text), SCHEMA)
+        validator.validate(yaml.safe_load(text))
         assert run(text).settings["errors"] == []
         assert run(text).scenario["steps"]
 

@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.history.folder import 
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.series import record
+from ansible_collections.warren.load.plugins.plugin_utils.series import rounds as rounds_module
 from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import SIZES
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import has_pending_rounds
 from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed
@@ -29,6 +30,20 @@ def _quick_rounds(monkeypatch):
     monkeypatch.setattr(reports, "files", lambda *_arguments, **_options: {})
     monkeypatch.setattr(record, "MIN_ROUNDS", SMALL)
     monkeypatch.setattr(record, "MAX_ROUNDS", SMALL)
+
+
+@pytest.fixture(autouse=True)
+def _sides_templated_once(monkeypatch):
+    """Templating the nodes' commands takes half of a replayed round, and equal settings give equal commands."""
+    template, known = rounds_module.side_spec, {}
+
+    def side_spec(name, run_id, settings, program, context):
+        key = repr((name, settings, program))
+        if key not in known:
+            known[key] = template(name, run_id, settings, program, context)
+        return known[key] | {"id": run_id}
+
+    monkeypatch.setattr(rounds_module, "side_spec", side_spec)
 
 
 def size_of(spec):
