@@ -67,6 +67,7 @@ def test_constraints_fit_what_is_asked_for() -> None:
             assert all(wanted.specifier.contains(version) for version in versions)
 
 
+@pytest.mark.slow
 def test_an_index_gives_what_constraints_name_or_lacks_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """What it lacks it may give in another version; other files of the same version are refused."""
     project = tmp_path / "index/pure"
@@ -112,6 +113,7 @@ def test_no_program_of_the_environment_repeats_a_known_warning(tmp_path: Path, m
     assert "RSA is deprecated" in warned("RSA is deprecated")
 
 
+@pytest.mark.slow
 def test_all_that_is_compiled_ahead_exists() -> None:
     """The installation ignores a failure of this step."""
     command = [sys.executable, "-I", "-c", packages.COMPILE]

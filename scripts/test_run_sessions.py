@@ -139,6 +139,7 @@ def test_ci_lints_once_and_the_long_tests_check_every_other_python() -> None:
     assert set(run_sessions.chosen(["long"], run_sessions.known_sessions())) > expected
 
 
+@pytest.mark.slow
 def test_what_each_session_printed_is_known(logs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """By the lines that nox puts between them, which may change with nox."""
     (logs / "noxfile.py").write_text(
@@ -206,12 +207,14 @@ def start_runner(folder, tests, *sessions):
     )
 
 
+@pytest.mark.slow
 def test_a_flaky_test_fails(tmp_path):
     runner = start_runner(tmp_path, FLAKY, "tests")
     assert runner.communicate()[0].splitlines()[-1] == "0 passed, 1 failed, 0 skipped"
     assert runner.returncode == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("number", "sessions"), [(signal.SIGINT, ["tests", "other"]), (signal.SIGTERM, ["tests"]), (None, ["tests"])]
 )

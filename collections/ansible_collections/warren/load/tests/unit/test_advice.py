@@ -10,6 +10,8 @@ import ast
 import re
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 COLLECTION = Path(__file__).parents[2]
@@ -36,6 +38,7 @@ def texts(path):
     return [str(node.value) for node in nodes if isinstance(node, ast.Constant) and node not in docstrings]
 
 
+@pytest.mark.slow
 def test_findings_reports_and_errors_recite_no_defect():
     paths = [path for name in SPEAKERS for path in COLLECTION.glob(f"plugins/*_utils/{name}/**/*.py")]
     assert len(paths) > 100

@@ -13,6 +13,7 @@ from ansible_collections.warren.load.tests.confusion.cases import CASES, wrong
 from ansible_collections.warren.load.tests.confusion.worlds import run
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_verdicts_are_right(case):
     for scale in case.scales:

@@ -32,6 +32,7 @@ def read(path: Path) -> Any:
     return yaml.safe_load(path.read_text(encoding="utf-8"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("schema", "files"), [("workflows", WORKFLOWS), ("actions", [ROOT / ACTION / "action.yml"])])
 def test_the_workflows_and_the_action_match_their_schemas(schema: str, files: list[Path]) -> None:
     command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", f"vendor.github-{schema}"]
@@ -137,6 +138,7 @@ def test_the_documented_step_repeats_an_invalid_run_alone(
     assert bool(done.returncode) == bool(code)
 
 
+@pytest.mark.slow
 def test_an_execution_environment_can_be_made_of_its_definition(tmp_path: Path) -> None:
     pytest.importorskip("ansible_builder", reason="ansible-builder is not installed")
     context = tmp_path / "context"

@@ -19,6 +19,8 @@ import pytest
 from ansible_collections.warren.load.tests.support.documented import REPOSITORY
 from ansible_collections.warren.load.tests.support.github_job import Job
 
+pytestmark = pytest.mark.slow
+
 # Records each call. Tests tell it what to do through FAKE, a JSON object with an entry for each playbook.
 FAKE_ANSIBLE = """
 import json, os, pathlib, sys, time

@@ -12,6 +12,7 @@ from hypothesis import HealthCheck, Phase, given, settings
 from ansible_collections.warren.load.tests.fuzz.parsers import PARSERS, examine
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("parser", PARSERS, ids=lambda parser: parser.name)
 def test_what_is_given_is_read_or_refused_with_a_sentence(parser):
     @settings(

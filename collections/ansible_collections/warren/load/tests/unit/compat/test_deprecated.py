@@ -100,6 +100,7 @@ def test_the_simulator_goes_into_a_users_folder_with_the_given_mode(run, tmp_pat
     assert "contains files that warren.load did not create" in refused["msg"]
 
 
+@pytest.mark.slow
 def test_the_callback_has_its_former_name(tmp_path):
     tasks = [{"name": "Hidden task", "ansible.builtin.debug": {"msg": "said"}}]
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))

@@ -61,6 +61,7 @@ def estimates(size):
     return {one["id"]: (one["base"], one["new"], one["percent"]) for one in size["changes"]}
 
 
+@pytest.mark.slow
 def test_resuming_it_starts_no_round_and_reports_every_size_the_same(series, tmp_path, monkeypatch):
     monkeypatch.setattr(Rounds, "prepare", Mock(side_effect=AssertionError("a round was started")))
     assert resume(series, tmp_path)["green"]

@@ -68,6 +68,7 @@ def assert_whole(folder, stored):
     assert [note for note in summary["notes"] if "damaged" in note or "missing" in note] == []
 
 
+@pytest.mark.slow
 def test_its_two_sides_are_compared_with_the_same_result(series, stored, runs):
     result = act(compare, results_dir=str(series), base="base", new="new")
     assert (result["verdict"], result["green"], result["comparable"]) == ("not enough runs", False, True)
@@ -110,6 +111,7 @@ def test_its_accepted_run_stays_accepted(series):
     assert read_runs(series).accepted is None
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and network namespaces")
 @pytest.mark.skipif((os.cpu_count() or 1) < 2, reason="needs two CPUs")
 def test_resuming_it_starts_no_run_and_reports_the_same(series, stored, tmp_path):

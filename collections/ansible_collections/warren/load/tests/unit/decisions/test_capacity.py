@@ -13,6 +13,8 @@ import random
 import statistics
 import time
 
+import pytest
+
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.capacity import trial, vitals
@@ -30,6 +32,7 @@ def test_a_search_that_stops_below_its_target_is_not_green():
     assert not decisions.judge(measured, "capacity")["green"]
 
 
+@pytest.mark.slow
 def test_wrong_replies_on_a_busy_host_are_warrens(tmp_path, monkeypatch):
     class Emptying(Warren):
         rate, calls = 0, itertools.count(1)
@@ -71,6 +74,7 @@ def test_a_doubled_container_fails_the_size_and_the_invariants(tmp_path, monkeyp
     assert cleaned["measurements"]["invariants"]["containers_extra"] == 1
 
 
+@pytest.mark.slow
 def test_a_prediction_covers_a_linear_plus_a_quadratic_cost():
     chance, sizes = random.Random(1), [50, 71, 100, 140, 200, 280, 400]
 

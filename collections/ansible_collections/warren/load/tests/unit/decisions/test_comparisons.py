@@ -51,6 +51,7 @@ def test_an_unchanged_program_is_green(compare):
     assert {one["verdict"] for one in report.summary["changes"]} <= {"no change", "not enough runs"}
 
 
+@pytest.mark.slow
 def test_crashes_in_3_of_8_runs(compare, tmp_path, monkeypatch):
     class Crashing(Warren):
         def answer(self, method):
@@ -68,6 +69,7 @@ def test_crashes_in_3_of_8_runs(compare, tmp_path, monkeypatch):
     assert not compare(base, new).green
 
 
+@pytest.mark.slow
 def test_a_delete_that_deletes_nothing(compare, tmp_path):
     class Keeping(Warren):
         async def delete(self, service_id):
@@ -125,12 +127,14 @@ def test_a_count_that_rises_from_zero(compare):
     assert not compare(base, new).green
 
 
+@pytest.mark.slow
 def test_a_slowdown_of_10_percent_with_five_runs():
     verdicts = list(random_splits({"api-latency-p50": 1.1, "allocated-per-call": 0.98}, runs=5))
     assert "faster" not in dict(verdicts)
     assert sum(green for _verdict, green in verdicts) <= 0.1 * SPLITS
 
 
+@pytest.mark.slow
 def test_a_slowdown_that_also_delays_the_generator():
     verdicts = random_splits({"api-latency-p50": 1.1, "manager-cpu": 1.1, "send-lag-p50": 1.08}, runs=8)
     assert sum(green for _verdict, green in verdicts) <= 0.1 * SPLITS

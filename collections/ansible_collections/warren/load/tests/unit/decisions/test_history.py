@@ -10,6 +10,8 @@ import dataclasses
 import math
 import random
 
+import pytest
+
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import record
 from ansible_collections.warren.load.plugins.plugin_utils.history.content import short_report
@@ -38,6 +40,7 @@ def test_three_failed_nights_that_are_100_times_as_slow(tmp_path):
     assert found[0].changes or "fail" in text
 
 
+@pytest.mark.slow
 def test_weakly_correlated_noise_is_no_change_point():
     chance, template, alarms = random.Random(1), record(stored_runs.run(0)), 0
     fresh = math.sqrt(1 - CORRELATION**2)

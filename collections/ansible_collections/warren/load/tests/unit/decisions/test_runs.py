@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ansible_collections.warren.load.tests.support.decisions import judge
 from ansible_collections.warren.load.tests.support.memory_warren import Warren, load_test
 
@@ -19,6 +21,7 @@ def failed_counts(warren, folder):
     return failed(row for row in objectives if row["statistic"] == "count")
 
 
+@pytest.mark.slow
 def test_a_healthy_warren_fails_no_count(tmp_path):
     results = load_test(Warren(), "load", tmp_path)
     counts = {row["id"]: row["verdict"] for row in results["judgement"]["objectives"] if row["statistic"] == "count"}
@@ -26,6 +29,7 @@ def test_a_healthy_warren_fails_no_count(tmp_path):
     assert "fail" not in counts.values()
 
 
+@pytest.mark.slow
 def test_containers_that_fail_during_the_calls_fail_the_run(tmp_path):
     class Failing(Warren):
         def begin(self, phase):
@@ -36,6 +40,7 @@ def test_containers_that_fail_during_the_calls_fail_the_run(tmp_path):
     assert failed_counts(Failing(), tmp_path)
 
 
+@pytest.mark.slow
 def test_excess_containers_fail_the_run(tmp_path):
     class Excessive(Warren):
         def begin(self, phase):

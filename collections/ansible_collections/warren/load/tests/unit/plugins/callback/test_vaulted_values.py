@@ -30,6 +30,7 @@ ROW = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stdout", ["warren.load.quiet", "default"])
 def test_vaulted_words_change_neither_a_path_nor_the_verdict(tmp_path, stdout):
     results = tmp_path / "deploy" / "results"

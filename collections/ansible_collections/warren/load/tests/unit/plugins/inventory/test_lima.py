@@ -27,6 +27,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_records imp
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import machine_id
 from ansible_collections.warren.load.tests.support.forking_cli import InventoryCli
 
+pytestmark = pytest.mark.slow
+
 COLLECTION = Path(__file__).resolve().parents[4]
 RECORDED = COLLECTION / "tests/unit/fixtures/limactl"
 VERSIONS = ("v1.0.7", "v1.2.2", "v2.0.3", "v2.2.0")

@@ -16,6 +16,8 @@ from ansible_collections.warren.load.plugins.inventory.netns import InventoryMod
 from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts
 from ansible_collections.warren.load.plugins.module_utils.node.netns import resources
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[8]
 
 

@@ -9,6 +9,8 @@ import os
 import subprocess
 import sys
 
+import pytest
+
 from ansible_collections.warren.load.tests.support.worlds import COLLECTION
 
 # In its own process, because Ansible's collection loader cannot be undone.
@@ -37,6 +39,7 @@ for hosts in sys.argv[2:]:
 """
 
 
+@pytest.mark.slow
 def test_only_the_inventory_cannot_give_an_argument(tmp_path):
     for number, line in enumerate(["", "base=debian", 'base="{{ stage }}-image"']):
         (tmp_path / f"hosts{number}").write_text(f"[all]\nm1\n[all:vars]\n{line}\n")

@@ -121,6 +121,7 @@ def test_no_known_value_is_ever_left(text, value):
     assert value not in found or value in REMOVED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "part",
     ["x-", "http://", "a:", "curl ", "token=", '\\"', "token (", "name: key", "key: a ", "://a:b", "Aa1", "0f", "-"],

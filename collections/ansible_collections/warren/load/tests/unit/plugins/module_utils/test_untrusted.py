@@ -86,6 +86,7 @@ def _field(number: int, content: bytes) -> bytes:
     return bytes((number << 3 | 2, len(content))) + content
 
 
+@pytest.mark.slow
 def test_a_bomb_for_a_profile_is_refused_at_once():
     """97 KB that unpack to 100 MB of samples, each of which would take a hundred bytes more."""
     head = _field(6, b"") + _field(6, b"a") + _field(1, b"\x08\x01\x10\x01") + _field(4, b"\x08\x01\x18\x01")

@@ -124,6 +124,7 @@ def of_diagnose(folder: Path, text: str) -> dict[str, str]:
     return {"diagnosis.txt": (folder / "diagnosis/diagnosis.txt").read_text(), "diagnose": json.dumps(result)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("which", ["run", "older run", "samples", "host", "diagnose"])
 def test_no_form_of_a_secret_survives_in_any_output(small, tmp_path, which, capsys):
     makers: dict[str, Callable[[str], dict[str, Any]]] = {

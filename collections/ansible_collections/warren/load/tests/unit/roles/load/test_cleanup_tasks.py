@@ -11,6 +11,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.warren.load.tests.support.worlds import COLLECTION
 
 STUB = f"""#!{sys.executable}
@@ -32,6 +34,7 @@ VARIABLES = {
 }
 
 
+@pytest.mark.slow
 def test_a_container_that_came_during_the_cleanup_is_no_orphan(tmp_path):
     collection = tmp_path / "collections/ansible_collections/warren/load"
     (collection / "plugins/modules").mkdir(parents=True)

@@ -21,6 +21,8 @@ from ansible_collections.warren.load.tests.support.worlds import World, simulato
 from warren_simulator.service import Service
 from warren_simulator.store import Store
 
+pytestmark = pytest.mark.slow
+
 
 def world(*flags):
     return World(simulator(Dialect.TASKS, 10.0, *flags), managers=1)

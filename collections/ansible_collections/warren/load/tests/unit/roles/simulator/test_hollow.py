@@ -454,6 +454,7 @@ def test_a_fleet_that_cannot_register_gives_warrens_answer(accepted, monkeypatch
         asyncio.run(scenario())
 
 
+@pytest.mark.slow
 def test_slow_but_steady_registrations_outlast_the_patience(monkeypatch):
     monkeypatch.setattr(fleet_module, "REGISTER_PATIENCE", 2.0)
     monkeypatch.setattr(fleet_module, "REGISTER_PAUSE", 0.1)
@@ -546,6 +547,7 @@ def test_the_back_off_of_grpc_go():
     assert len(set(waits[-3:])) == 3  # jitter, also at the maximum
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("repairs", "slow"), [((), 1), (("reconnect",), 0)])
 def test_a_worker_backs_off_while_its_manager_is_away(repairs, slow):
     """30 failed calls take 56 s on the worker's clock. The waits of up to 5 s add up to 11 s."""

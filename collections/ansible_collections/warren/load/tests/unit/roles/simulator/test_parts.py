@@ -193,6 +193,7 @@ def test_a_profile_is_a_protobuf_with_its_strings():
     assert sum(number == 4 for number, _value in fields) == 2
 
 
+@pytest.mark.slow
 def test_the_heap_profile_finds_what_is_held():
     gc.collect()  # the buffers that earlier tests left would be in the profile too
     held = [bytearray(1000) for _number in range(2000)]
@@ -217,6 +218,7 @@ def test_the_heap_profile_finds_what_is_held():
     assert count >= len(held)
 
 
+@pytest.mark.slow
 def test_the_heap_profile_asks_no_module_what_it_holds(monkeypatch):
     """What asyncio's module of Python 3.12.0 to 3.12.5 would name are freed objects: the process dies of them later."""
     asked = set()

@@ -151,6 +151,7 @@ class Simulation:
         return states == {tuple(self.history)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(40))
 def test_nothing_committed_is_lost_or_differs(seed, monkeypatch):
     if seed % 2:

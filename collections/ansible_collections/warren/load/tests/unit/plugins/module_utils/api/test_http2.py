@@ -146,6 +146,7 @@ def test_the_same_wherever_the_stream_is_cut(source: t.Callable[[], bytes]) -> N
     asyncio.run(scenario())
 
 
+@pytest.mark.slow
 @settings(deadline=None, max_examples=300)
 @given(st.lists(st.sampled_from([1, 3, 5, 7, 9]), max_size=4), st.integers(0, 400), st.integers(0, 255), st.booleans())
 def test_the_shortcut_for_usual_replies_changes_nothing(streams: list[int], at: int, bits: int, begun: bool) -> None:
@@ -191,6 +192,7 @@ _FRAMES = st.builds(
 )
 
 
+@pytest.mark.slow
 @settings(deadline=None, max_examples=300)
 @given(st.lists(st.one_of(_FRAMES, st.binary(max_size=60)), max_size=12))
 @example([frame(1, 5, 1, b"\x00\x0bgrpc-status\x02\xc2\xb2")])  # a digit to isdigit(), none to int()

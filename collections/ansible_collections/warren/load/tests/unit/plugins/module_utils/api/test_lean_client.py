@@ -185,6 +185,7 @@ def test_a_server_that_takes_three_has_three_under_way() -> None:
     asyncio.run(scenario())
 
 
+@pytest.mark.slow
 def test_a_reply_that_is_too_large() -> None:
     async def scenario() -> None:
         manager = _echo()

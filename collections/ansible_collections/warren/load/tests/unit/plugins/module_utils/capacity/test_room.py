@@ -129,6 +129,7 @@ def test_a_repaired_build_passes_1000_services_within_seven_sizes(search, machin
     assert bracketing_rows(rows[:7])[0]["size"] > 1000
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("slowness", [1 / 3, 1, 3])
 @pytest.mark.parametrize(
     ("cluster", "options"),

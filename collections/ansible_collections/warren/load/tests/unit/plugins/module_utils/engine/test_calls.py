@@ -54,6 +54,7 @@ def slow(recording):
     return sum(time > FREEZE * 1e3 / 2 for time in recording.response_time())
 
 
+@pytest.mark.slow
 def test_an_open_loop_sees_the_stalls_that_a_closed_loop_hides():
     async def main(_stop):
         server = FreezingServer()

@@ -26,6 +26,7 @@ EVENTS = st.lists(
 )
 
 
+@pytest.mark.slow
 @given(EVENTS)
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
 def test_what_was_written_is_read_in_order(tmp_path, events):

@@ -21,7 +21,10 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
 from ansible_collections.warren.load.tests.support import netns
 from ansible_collections.warren.load.tests.support.plays import eventually
 
-pytestmark = pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and network namespaces")
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and network namespaces"),
+]
 
 NETWORKD = "/lib/systemd/systemd-networkd"
 RUN = "20261124-000000-aaaa"

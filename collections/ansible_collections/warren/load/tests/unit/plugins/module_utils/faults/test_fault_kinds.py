@@ -136,6 +136,7 @@ def asked(run, host, address, port):
     return run(host, PYTHON, "-c", CLIENT, address, str(port))
 
 
+@pytest.mark.slow
 def test_a_host_is_cut_off_on_warrens_ports_alone_and_reached_again(two_hosts):
     assert asked(two_hosts, 1, "10.99.0.1", 7946) == "ping"
     assert two_hosts(0, PYTHON, "-c", CUT, "apply") == ""
@@ -149,6 +150,7 @@ def test_a_host_is_cut_off_on_warrens_ports_alone_and_reached_again(two_hosts):
     assert str(network_faults.RULE_PRIORITY) not in two_hosts(0, "ip", "rule", "show")
 
 
+@pytest.mark.slow
 def test_the_only_manager_is_cut_off_from_its_own_host_too(two_hosts, tmp_path):
     pid = int(commands.output(["ip", "netns", "pids", f"wlf{os.getpid()}a"]))
     record = {"name": "m", "pid": pid, "start_time": process_table.start_time(pid), "argv_sha256": "", "labels": {}}
@@ -582,6 +584,7 @@ def test_every_kind_supplies_evidence(name):
     assert (kind.lapse is Kind.lapse, kind.miss is Kind.miss) == (False, False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("host", "port", "meanwhile", "interface", "evidence"),
     [

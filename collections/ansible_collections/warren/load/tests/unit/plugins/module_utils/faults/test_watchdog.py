@@ -207,6 +207,7 @@ def test_it_is_undone_at_its_deadline_with_nobody_there(folder, sleeper):
     assert state.ended - state.began >= 0.5
 
 
+@pytest.mark.slow
 def test_it_is_undone_when_nobody_renews_it(folder, sleeper):
     arm(folder, ask(sleeper), lease=1.0)
     for _turn in range(6):  # longer than the lease

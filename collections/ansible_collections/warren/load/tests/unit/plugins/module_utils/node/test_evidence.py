@@ -33,6 +33,7 @@ def test_logs_are_packed_without_their_tokens(tmp_path: Path) -> None:
     assert TOKEN not in packed
 
 
+@pytest.mark.slow
 def test_of_a_log_that_is_too_long_its_end_is_packed(tmp_path: Path) -> None:
     """The 8 MB that docs/security.md names."""
     log = tmp_path / "log"

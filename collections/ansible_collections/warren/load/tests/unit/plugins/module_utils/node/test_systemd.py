@@ -116,6 +116,7 @@ def test_secrets_stand_in_no_unit(tmp_path: Path, answers: Answers) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_real_units(tmp_path: Path) -> None:
     """The tests of real_units.py, on a host that systemd runs."""
     file = Path(__file__).with_name("real_units.py")

@@ -170,6 +170,7 @@ WAYS = [
 ]
 
 
+@pytest.mark.slow
 @linux
 @pytest.mark.parametrize("hidden", [False, True])
 @pytest.mark.parametrize("way", WAYS)
@@ -214,6 +215,7 @@ def test_clients_and_editors_are_not_nodes(start, port, monkeypatch, hidden):
     assert warren_nodes.find("worker", [address]) == (None, warren_nodes.NOT_RUNNING)
 
 
+@pytest.mark.slow
 @linux
 @pytest.mark.parametrize("hidden", [False, True])
 def test_two_clusters_on_one_host_are_told_apart(start, port, monkeypatch, hidden):

@@ -120,6 +120,7 @@ def set_back(path: Path, seconds: float) -> None:
     os.utime(path, (old, old))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("clock", [-3600.0, 3600.0])
 def test_a_clock_that_is_set_takes_no_lock_from_an_owner_that_lives(path: str, tmp_path: Path, clock: float) -> None:
     """Its lease looks an hour old, or one ahead. It is renewed all the same, which is what counts."""

@@ -21,6 +21,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.sides import Ro
 from ansible_collections.warren.load.tests.support import panics
 from ansible_collections.warren.load.tests.support.rounds import QUICK, Comparison, on_loopback
 
+pytestmark = pytest.mark.slow
+
 
 def compare(folder, say=lambda phase, sides: None, variables=(), **settings):
     return Comparison(folder, lambda spec: {"sides": on_loopback(spec, say)}, variables, **QUICK | settings)

@@ -40,6 +40,7 @@ def opener(address, file):
     return lambda: Cluster.connect([Manager("manager-1", address)], security, "containers")
 
 
+@pytest.mark.slow
 def test_a_certificate_is_requested_once_and_is_private(manager, tmp_path):
     (address, tokens), file = manager, tmp_path / ISSUED_CERTIFICATE
     connect = opener(address, str(file))
@@ -61,6 +62,7 @@ def test_a_refusal_names_the_settings(manager):
     assert "set warren_load_client_cert_file and warren_load_client_key_file" in error_message(caught.value)
 
 
+@pytest.mark.slow
 def test_a_printed_token_is_chosen_by_its_role(manager, tmp_path, monkeypatch):
     (address, tokens), file, call = manager, str(tmp_path / ISSUED_CERTIFICATE), Client.call
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 import asyncio
 import itertools
 
+import pytest
+
 from ansible_collections.warren.load.plugins.module_utils.api.channel import Security
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
@@ -26,6 +28,7 @@ def absent(method, reply, options):
     return asyncio.run(scenario())["absent"]
 
 
+@pytest.mark.slow
 def test_a_worker_needs_a_new_registration_or_heartbeat_by_any_clock():
     beats = itertools.count(5)
 

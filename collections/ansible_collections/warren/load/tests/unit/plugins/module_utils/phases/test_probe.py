@@ -143,6 +143,7 @@ def probed(tmp_path, story, **more):
     return loop.run(main)
 
 
+@pytest.mark.slow
 def test_a_leader_that_dies_and_comes_back(tmp_path):
     async def story(trio):
         trio.leader = ""
@@ -186,6 +187,7 @@ def test_a_leader_that_dies_and_comes_back(tmp_path):
     )
 
 
+@pytest.mark.slow
 def test_followers_that_forward_writes_neither_lead_nor_lose_their_connection(tmp_path):
     async def story(trio):
         trio.forwards = True

@@ -129,6 +129,7 @@ PHASES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", PHASES)
 def test_connections_that_are_dropped_end_no_phase(name: str, tmp_path: Path) -> None:
     """Dropped when the phase connects, and once more while its first question is being answered."""

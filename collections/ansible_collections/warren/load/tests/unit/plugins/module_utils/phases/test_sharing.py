@@ -118,6 +118,7 @@ def test_there_may_be_fewer_calls_than_generators(share):
     )
 
 
+@pytest.mark.slow
 def test_they_share_the_planned_calls_of_a_throughput_test(share, tmp_path):
     given = throughput.Options(RUN_ID, calls=20, calls_each=2, planned_calls=90, clock_factor=1000.0, generators=NAMES)
     planned = share(throughput, given)[0]["planned"]

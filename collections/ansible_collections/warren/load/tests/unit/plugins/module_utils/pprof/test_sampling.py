@@ -174,6 +174,7 @@ def test_few_large_objects_are_growth_but_not_one():
     assert one([], [sample("f", 2 << 20, 5)]).significant
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", [600 * KIB, 1 << 20, 3 << 20])
 def test_the_chance_of_large_objects_is_never_understated(size):
     """All of a few are replaced, again and again."""
@@ -201,6 +202,7 @@ def test_more_places_take_more_evidence():
     assert still["leak"].significant
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("period", [COARSE, FINE])
 def test_constant_caches_raise_no_alarm(period):
     source = random.Random(period)
@@ -224,6 +226,7 @@ def found_leaks(leak, period, runs=RUNS, *, kept=0, size=1000, rounds=4):
     return found / runs
 
 
+@pytest.mark.slow
 def test_the_smallest_leak_is_found_as_often_as_is_said():
     assert found_leaks(math.ceil(smallest_detectable_leak(FINE)), FINE) >= 0.92
     assert found_leaks(int(smallest_detectable_leak(FINE) / 4), FINE) < 0.5
@@ -236,6 +239,7 @@ def test_a_leak_hides_where_the_same_function_replaces_what_it_holds():
 
 
 # Three rounds of 50 services, each of which leaves one object: what docs/soak.md says of it.
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("size", "period", "least", "most"),
     [(64, FINE, 0, 0.05), (256, FINE, 0, 0.5), (512, FINE, 0.8, 1), (1024, FINE, 1, 1), (4096, COARSE, 0, 0.02)],

@@ -47,6 +47,7 @@ def test_the_chance_of_a_single_split_is_students(t):
     assert split_p_value(t * t / (t * t + 4), 2 * MIN_SIDE_LENGTH) == pytest.approx(2 * stats.t.sf(t, 4), rel=1e-3)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("n", [12, 40])
 def test_the_chance_of_the_best_split_is_a_close_upper_bound(n):
     values = np.random.default_rng(1).normal(size=(20_000, n))

@@ -22,6 +22,7 @@ def correlated(seed: int, n: int, memory: float) -> list[float]:
     return values
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("memory", [0.0, 0.8])
 def test_the_interval_covers_as_often_as_it_says(memory):
     covered = 0
@@ -31,6 +32,7 @@ def test_the_interval_covers_as_often_as_it_says(memory):
     assert covered / 200 >= 0.93
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("memory", [0.0, 0.9])
 def test_the_mean_of_positive_times_has_a_positive_interval_that_covers(memory):
     """Log-normal, as latencies are: a few large ones make the mean."""

@@ -111,6 +111,7 @@ BURSTY = {q: bursty_quantile(q) for q in (0.5, 0.99)}
 NORMAL = {q: statistics.NormalDist().inv_cdf(q) for q in (0.5, 0.95, 0.99)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("series", "truths", "least"),
     [

@@ -61,6 +61,7 @@ def test_when_a_cycle_stalled_first():
     assert found.first == pytest.approx(4.01)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("timers", [(), periods()])
 @pytest.mark.parametrize("noise", [0.0, 0.002, 0.02, 0.1])
 def test_stalls_by_chance_are_no_timer(noise, timers):

@@ -75,6 +75,7 @@ def violations(source):
     return sorted(found)
 
 
+@pytest.mark.slow
 def test_no_other_file_uses_private_names():
     files = [*COLLECTION.glob("plugins/**/*.py"), *COLLECTION.parents[3].glob("plugins/**/*.py")]
     found = {str(file): violations(file.read_text(encoding="utf-8")) for file in files}
@@ -141,6 +142,7 @@ PLAY = """
 """
 
 
+@pytest.mark.slow
 def test_the_private_api_works_on_this_ansible_core(tmp_path):
     python = tmp_path / "my python"
     python.write_text(f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')

@@ -38,6 +38,7 @@ PLAY = """
 """
 
 
+@pytest.mark.slow
 def test_only_modules_that_run_elsewhere_are_packed(tmp_path):
     installed = tmp_path / "my collections/ansible_collections/warren/load"
     for part in ("plugins", "meta", "roles"):

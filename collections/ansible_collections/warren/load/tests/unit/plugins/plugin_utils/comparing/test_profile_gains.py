@@ -250,6 +250,7 @@ def test_one_run_a_side_gives_only_graphs(runs):
     assert "fewer than two runs per side" in found.notes[0]
 
 
+@pytest.mark.slow
 def test_equal_programs_rarely_have_a_gain(runs, monkeypatch):
     program = {**PROGRAM, **{(f"{W}pkg/jobs.job{index}",): 3.0 for index in range(15)}}
     usage = {folder: read_usage(folder) for folder in runs("same", program, count=40)}

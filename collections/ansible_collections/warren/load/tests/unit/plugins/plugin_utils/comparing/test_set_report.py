@@ -92,6 +92,7 @@ def test_nothing_to_compare_is_no_pass():
     assert conclude([])[:2] == ("not enough runs", False)
 
 
+@pytest.mark.slow
 def test_many_measurements_raise_no_more_false_alarms():
     chance = random.Random(1)
     measures = [LATENCY, *(Measure(str(number), "", "s") for number in range(9))]

@@ -11,6 +11,8 @@ import shutil
 import subprocess
 import sys
 
+import pytest
+
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive import (
     API,
     COLLECTION,
@@ -42,6 +44,7 @@ def test_only_sources_are_in_it():
     assert {"__main__.py", f"{PACKAGE}/cli.py", f"{PACKAGE}/hollow.py", f"{API}/schema.py"} <= names.keys()
 
 
+@pytest.mark.slow
 def test_it_runs_from_anywhere(tmp_path):
     archive = tmp_path / "warren-simulator.pyz"
     archive.write_bytes(build())

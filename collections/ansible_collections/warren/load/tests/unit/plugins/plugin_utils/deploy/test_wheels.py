@@ -65,6 +65,7 @@ def without_pip(monkeypatch: pytest.MonkeyPatch, *missing: str) -> None:
     monkeypatch.setattr(importlib.util, "find_spec", lambda name: None if name in missing else there(name))
 
 
+@pytest.mark.slow
 def test_hosts_of_a_kind_share_an_archive(tmp_path: Path, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Ten hosts that ask at once, of two Pythons and two architectures, have four archives made."""
     fetched = []
@@ -89,6 +90,7 @@ def test_hosts_of_a_kind_share_an_archive(tmp_path: Path, folder: Path, monkeypa
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("missing", [(), ("pip",)], ids=["pip", "uv"])
 def test_a_host_without_a_wheel(
     tmp_path: Path, folder: Path, monkeypatch: pytest.MonkeyPatch, missing: tuple[str, ...]
@@ -106,6 +108,7 @@ def test_a_host_without_a_wheel(
     assert len(list((tmp_path / "packed").glob("*.zip"))) == 1
 
 
+@pytest.mark.slow
 def test_the_archive_depends_on_the_wheels_alone(tmp_path: Path, folder: Path) -> None:
     """And other wheels, or other requirements, make hosts take it again."""
     first, second = (Source(["pure"], tmp_path / name, folder) for name in "ab")
@@ -125,6 +128,7 @@ def test_nothing_to_fetch_with(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("missing", [(), ("pip",)], ids=["pip", "uv"])
 def test_an_index_gives_the_tested_libraries_or_none(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, missing: tuple[str, ...]

@@ -326,6 +326,7 @@ def test_prices_of_hetzner_are_those_of_the_place_with_an_address() -> None:
     assert hetzner.prices({}, "fsn1") == {}
 
 
+@pytest.mark.slow
 @given(st.text())
 def test_a_label_is_taken_by_every_cloud(text: str) -> None:
     made = cloud_hosts.to_tag_value(text)

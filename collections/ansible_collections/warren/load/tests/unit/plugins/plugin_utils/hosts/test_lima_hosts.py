@@ -31,6 +31,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts impor
 )
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import Limactl, LimactlError
 
+pytestmark = pytest.mark.slow
+
 STUB = Path(__file__).resolve().parents[4] / "support/stub_limactl.py"
 DEFINITION = {"images": [{"location": "/srv/x.img"}], "cpus": 1, "memory": "1GiB", "disk": "8GiB", "plain": True}
 WRITES = ("create", "start", "stop", "delete", "clone")

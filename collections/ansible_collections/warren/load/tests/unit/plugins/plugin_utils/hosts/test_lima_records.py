@@ -228,6 +228,7 @@ ODD = st.fixed_dictionaries(
 )
 
 
+@pytest.mark.slow
 @given(ODD)
 def test_whatever_a_record_holds_its_host_can_be_written_down(record: dict[str, Any]) -> None:
     found = records.normalise(record, "/home/me/.lima")
@@ -241,6 +242,7 @@ def test_whatever_a_record_holds_its_host_can_be_written_down(record: dict[str, 
     assert records.address_of(found, "x", {"192.168.104.1": "52:55:55:00:00:00"}) in ("", "192.168.104.1")
 
 
+@pytest.mark.slow
 @given(st.lists(ODD), st.lists(st.text(alphabet=st.characters(exclude_characters="\n"), max_size=20)))
 def test_lines_that_cannot_be_read_cost_no_other(good: list[dict[str, Any]], bad: list[str]) -> None:
     bad = ["{" + each for each in bad if not each.startswith('"')]

@@ -10,6 +10,7 @@ import json
 import xml.etree.ElementTree as ET
 
 import jsonschema
+import pytest
 from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
@@ -30,6 +31,8 @@ from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.conftest im
     environment,
     measurements,
 )
+
+pytestmark = pytest.mark.slow
 
 # Documents are too large to be made smaller in reasonable time.
 PLAIN = (Phase.explicit, Phase.generate)

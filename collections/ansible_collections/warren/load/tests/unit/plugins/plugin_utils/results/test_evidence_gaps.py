@@ -99,6 +99,7 @@ def test_records_of_no_interest_are_no_gap(node):
     assert resources(node) == ([True] * 4, [])
 
 
+@pytest.mark.slow
 @linux
 @pytest.mark.parametrize(
     ("page", "example"),
@@ -124,6 +125,7 @@ def test_goroutines_that_a_page_drops_are_not_assumed_constant(node):
     assert node.collect()["resources"]["goroutines_growth"] is None
 
 
+@pytest.mark.slow
 @linux
 @pytest.mark.parametrize(
     ("file", "line", "complete"),
@@ -141,6 +143,7 @@ def test_a_damaged_line_in_the_samplers_files(node, file, line, complete):
     assert resources(node) == (complete, [f"1 record of {file} could not be parsed (node-1); the first: {line}."])
 
 
+@pytest.mark.slow
 @linux
 @pytest.mark.parametrize("row", ["S 1.2g 0:01.00 Fri Dec 25 18:00:00 2026", "S 1200", "S 1200 long Fri Dec 25"])
 def test_unreadable_output_of_ps_is_no_crash(node, monkeypatch, row):

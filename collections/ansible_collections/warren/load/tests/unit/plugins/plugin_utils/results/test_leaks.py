@@ -177,6 +177,7 @@ def filling(size):
     return of
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rounds_run", [2, 3, 6])
 def test_neither_noise_nor_a_cache_that_fills_is_a_leak(rounds_run):
     source = random.Random(11)
@@ -186,6 +187,7 @@ def test_neither_noise_nor_a_cache_that_fills_is_a_leak(rounds_run):
     assert named(source, rounds_run, filling(10 * NOISE)) <= 0.15
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rounds_run", [3, 6, 10])
 def test_a_heap_that_goes_its_own_way_is_no_leak(rounds_run):
     """A random walk: each round leaves it where it is, and a line through such points has a slope by chance."""
@@ -207,6 +209,7 @@ def test_a_cache_that_fills_slowly_fills_up():
     assert (row["grew"], row["fills"]) == (True, False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("rounds_run", "leak"), [(3, 30), (6, 7)])
 def test_a_leak_is_found(rounds_run, leak):
     assert named(random.Random(12), rounds_run, lambda _source: lambda at: 50 * leak * NOISE / 50 * at) >= 0.9

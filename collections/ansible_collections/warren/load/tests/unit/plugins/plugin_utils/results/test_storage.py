@@ -189,6 +189,7 @@ def test_plain_is_strict_json():
     json.dumps(found, allow_nan=False)
 
 
+@pytest.mark.slow
 def test_large_results_are_cut_and_say_so(small):
     small["measurements"]["await"]["placement"] = {f"worker-{i:06}": i for i in range(60000)}
     small["measurements"]["create"]["causes"] = {f"cause {i}": 1 for i in range(20000)}
@@ -204,6 +205,7 @@ def test_large_results_are_cut_and_say_so(small):
     VALIDATOR.validate(document)
 
 
+@pytest.mark.slow
 def test_the_environment_is_cut_last_and_never_silently(small):
     small["environment"]["hosts"] = [{"name": f"host-{i}", "os": "x" * 100} for i in range(20000)]
     small["measurements"]["await"]["placement"] = {f"worker-{i:06}": i for i in range(1000)}

@@ -61,6 +61,7 @@ def test_links_and_other_files_of_root_stay_as_they_are(home, tmp_path):
     assert owners(outside + others) == {0}
 
 
+@pytest.mark.slow
 def test_a_playbook_with_a_kept_home_leaves_nothing_to_root(home):
     installed = home / "collections/ansible_collections/warren/load"
     shutil.copytree(COLLECTION, installed, ignore=shutil.ignore_patterns("__pycache__", "tests", "docs"))

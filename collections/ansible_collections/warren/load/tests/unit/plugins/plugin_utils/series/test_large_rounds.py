@@ -20,6 +20,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds im
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import has_pending_rounds
 from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed
 
+pytestmark = pytest.mark.slow
+
 SMALL = 2
 
 

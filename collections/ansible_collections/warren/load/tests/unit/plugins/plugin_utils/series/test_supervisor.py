@@ -36,6 +36,7 @@ def temporary():
         yield Path(name)
 
 
+@pytest.mark.slow
 def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, temporary, monkeypatch):
     log = tmp_path / "run.log"
     monkeypatch.setenv("TMPDIR", str(temporary))
@@ -78,6 +79,7 @@ def test_only_the_run_that_was_killed_is_cleaned_up(tmp_path, monkeypatch):
     assert [path.name for path in tmp_path.iterdir()] == ["run.log"]
 
 
+@pytest.mark.slow
 def test_a_run_is_killed_when_the_controller_closes_stdin(tmp_path):
     (tmp_path / "play.yml").write_text("- {hosts: localhost, gather_facts: false, tasks: [pause: {seconds: 10}]}")
     arguments = ["--inventory=localhost,", "--connection=local"]

@@ -91,6 +91,7 @@ def test_what_is_wrong_is_one_sentence(text, says):
     assert "\n" not in str(error.value)
 
 
+@pytest.mark.slow
 @given(
     st.recursive(st.text() | st.integers() | st.none(), lambda each: st.lists(each) | st.dictionaries(st.text(), each))
 )

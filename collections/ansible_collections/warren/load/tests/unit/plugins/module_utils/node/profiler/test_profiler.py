@@ -145,6 +145,7 @@ def test_a_port_of_another_process_is_not_profiled(monkeypatch, listener, folder
     assert not [asked for asked in listener.asked if "pprof" in asked]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answer", "words"),
     [
@@ -273,6 +274,7 @@ def test_names_of_hosts_are_no_paths(listener, folder):
     }
 
 
+@pytest.mark.slow
 def test_the_program_profiles_the_load_and_ends_after_its_profile(listener, folder):
     listener.slow = 1.0
     pid, replaced = profiler.start(folder, "run-1", [target(listener)], cpu_seconds=1.0, interval=0.0, seconds=60.0)
@@ -289,6 +291,7 @@ def test_the_program_profiles_the_load_and_ends_after_its_profile(listener, fold
     assert Path(told["archive"]).is_file()
 
 
+@pytest.mark.slow
 def test_memory_is_looked_at_beside_the_cpu_profile_and_of_workers_too(monkeypatch, listener, tmp_path):
     """A load that is gone before the CPU profile is whole."""
     listener.slow = 2.0
@@ -325,6 +328,7 @@ def test_the_first_looks_come_early_and_later_ones_ever_further_apart():
     assert profiling.next_capture_delay(0, 0.0) == float("inf")
 
 
+@pytest.mark.slow
 def test_a_program_that_is_killed_is_told_of(listener, folder):
     workers = [target(listener, "worker")]
     for targets in ([target(listener), *workers], workers):
@@ -357,6 +361,7 @@ def test_a_load_that_never_began_is_told_of(listener, folder):
     assert sentence.endswith(", the profiler was not notified that the load had started.")
 
 
+@pytest.mark.slow
 def test_the_program_looks_every_so_often(listener, folder):
     profiler.start(folder, "run-1", [target(listener, "worker")], cpu_seconds=1.0, interval=0.3, seconds=60.0)
     until(lambda: sum(row["moment"] == "during" for row in profiling.read_rows(folder)) >= 4)

@@ -53,6 +53,7 @@ def test_a_window_too_short_says_how_long_it_takes():
     assert growth_rates.memory_growth(made([1] * 200), (1000.0, 1050.0))["rate"] is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("cycle", "size"), [(120, 12.0), (60, 24.0), (120, 24.0)])
 def test_the_saw_tooth_of_a_collector_is_no_growth(cycle, size):
     """Go collects after 120 s at the latest: in 90 s, a third of the steady heaps seemed to grow."""

@@ -102,6 +102,7 @@ else:
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("flag", "given", "hybrid"),
     [("--manager-only", "", True), ("--manager-only", "--manager-only", False), ("", "", False)],
