@@ -36,7 +36,7 @@ VARIABLES = {
 def series(tmp_path, monkeypatch):
     """A copy of the series without its reports, and the two programs that it compared."""
     monkeypatch.setenv("HOME", str(tmp_path))
-    monkeypatch.delenv("XDG_STATE_HOME", raising=False)
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))  # root would otherwise find the machine's own sandbox
     for side in ("base", "new"):
         (tmp_path / side).write_text(side)
     reports = shutil.ignore_patterns(*REPORTS)

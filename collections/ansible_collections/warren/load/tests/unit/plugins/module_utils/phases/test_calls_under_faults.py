@@ -99,6 +99,7 @@ def test_the_latency_step_judges_the_other_calls(run_phase, cluster, tmp_path, n
 
 
 @pytest.mark.parametrize(("node", "least", "failed"), [("worker-1", 100, 1), ("worker-2", 50, 1), ("manager-1", 50, 0)])
+@pytest.mark.usefixtures("virtual_clock")
 def test_a_hold_excuses_only_the_direct_effects(run_phase, cluster, tmp_path, node, least, failed):
     run_phase(create, create.Options(RUN_ID, 1, 2, "one"))
     (service,) = cluster.services.values()

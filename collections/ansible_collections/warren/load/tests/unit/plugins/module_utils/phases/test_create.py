@@ -77,6 +77,7 @@ def test_a_create_that_nobody_followed_to_its_end_is_ambiguous(run_phase, cluste
     assert (event["service"][-4:], event["error"]) == ("0002", "lost")
 
 
+@pytest.mark.usefixtures("virtual_clock")
 def test_planned_creates_start_at_their_time_and_are_all_made(run_phase, cluster):
     ran = run_phase(create, options(services=20, concurrency=4, rate=200.0))
     measured = ran.measurements
