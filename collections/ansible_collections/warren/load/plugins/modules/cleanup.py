@@ -127,6 +127,8 @@ measurements:
       C(containers_skipped) counts those that global services lacked on ready nodes at the end, and
       C(containers_moved) those that moved to another node, which count as changed too.
       C(creates_lost) and C(deletes_lost) count acknowledged writes that had no effect.
+    - C(agreement) is present with several managers. Its C(differences) name each follower whose records of the run
+      differ from the leader's before the deletes, with one such record.
     - C(defect_signs) has counts from which a run tells whether Warren has the known defects
       V(placement) and V(commands).
     - C(failing.occupied) is the percentage of the time for which the C(failing.replicas) had a container.

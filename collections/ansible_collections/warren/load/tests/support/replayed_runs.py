@@ -53,7 +53,8 @@ def replay(folder, scenario, edit=lambda phase, turn, result: None, **settings):
     ``edit`` may change each module's result. ``turn`` counts the calls for that phase from 0.
     """
     folder.mkdir(exist_ok=True)
-    tasks = Tasks(make_run(folder, scenario, managers=1, **settings))
+    tasks = Tasks(make_run(folder, scenario, **{"managers": 1} | settings))
+    preflight = tasks.host.answers["preflight"]
 
     def answer(phase, build):
         turns = itertools.count()
@@ -74,6 +75,7 @@ def replay(folder, scenario, edit=lambda phase, turn, result: None, **settings):
 
     tasks.host.answers |= {
         **{phase: answer(phase, step) for phase in ("create", "latency", "cleanup")},
+        "preflight": answer("preflight", lambda _phase, _arguments: dict(preflight)),
         "await_containers": answer("await", step),
         "sampler": answer("watch", lambda _phase, _arguments: {"pid": 7}),
         "sampler stopped": answer("resources", samples),

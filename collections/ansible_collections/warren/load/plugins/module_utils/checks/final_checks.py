@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.retries import 
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import defect_signs, failing_services, invariants, lost_writes, read_checks, retirements
+from . import agreement, defect_signs, failing_services, invariants, lost_writes, read_checks, retirements
 from .events import read_intact
 from .excuses import History
 from .placement import Spread
@@ -66,6 +66,7 @@ class FinalChecks:
         self._reporter = reporter
         self._wanted: Counter[str] = Counter()
         self._replies: ReplySummary | None = None
+        self._agreement: agreement.Agreement | None = None
         self._records: list[ContainerRecord] = []
         self._services: list[ServiceRecord] = []
         self._ready: list[str] | None = None
@@ -113,6 +114,14 @@ class FinalChecks:
                 self._ready = ready_workers(nodes)
                 self._workers = [node for node in nodes if node.id in self._ready]
 
+    async def compare_managers(self, run_id: str | None) -> None:
+        """Check that the managers agree on the run's records. They need not while a fault is still in effect."""
+        if not (self._reporter.run_dir / journal.FAULT_STAYS).exists():
+            try:
+                self._agreement = await agreement.check(self._cluster, self._reporter, run_id)
+            except WarrenError as error:
+                self._reporter.problems.append(f"the managers' records were not compared ({error})")
+
     async def wait_for_stops(
         self, services: Collection[ServiceRecord], timeout: float, run_id: str | None
     ) -> dict[str, retirements.Retired]:
@@ -159,7 +168,8 @@ class FinalChecks:
             "commands": defect_signs.commands(events, self._services, self._records),
         }
         checked = {"invariants": {**found, **others}, "replies": self._replies, "defect_signs": signs}
-        return {**checked, "failing": failing} if failing else dict(checked)
+        optional = {"failing": failing, "agreement": self._agreement}
+        return {**checked, **{name: part for name, part in optional.items() if part}}
 
 
 def _is_edited(service: ServiceRecord) -> bool:

@@ -485,6 +485,22 @@ _INVARIANTS = Fields(
         "unreadable": _UNREADABLE,
     }
 )
+_AGREEMENT = Fields(
+    {
+        "differing": Leaf("records"),
+        "leader": Leaf(),
+        **dict.fromkeys(("compared", "undecided", "refusing"), Items(Leaf())),
+        "differences": Items(
+            Fields(
+                {
+                    **dict.fromkeys(("manager", "kind", "id", "service", "missing_on"), Leaf()),
+                    "records": Leaf("records"),
+                    "fields": Items(Leaf()),
+                }
+            )
+        ),
+    }
+)
 _DEFECT_SIGNS = Fields(
     {**dict.fromkeys(("placement", "first_replicas", "commands", "heartbeats"), _COUNTS), "revived": Leaf("records")}
 )
@@ -521,6 +537,7 @@ MEASUREMENTS = Fields(
     {
         "containers": _CONTAINERS,
         "invariants": _INVARIANTS,
+        "agreement": _AGREEMENT,
         "manager_starts": Fields(dict.fromkeys(("attempts", "known_panics", "failed_joins"), Leaf("1"))),
         "start_crashes": Items(
             Fields(
@@ -573,6 +590,7 @@ MEASUREMENTS = Fields(
                 "reads": _READS,
                 "services_left": Leaf("services"),
                 "invariants": _INVARIANTS,
+                "agreement": _AGREEMENT,
                 "failing": _FAILING,
                 "defect_signs": _DEFECT_SIGNS,
                 "replies": _REPLIES,
@@ -802,6 +820,7 @@ MEASUREMENTS = Fields(
                 "containers_left": Leaf("records"),
                 "containers_discarded": Leaf("records"),
                 "invariants": _INVARIANTS,
+                "agreement": _AGREEMENT,
                 "failing": _FAILING,
                 "defect_signs": _DEFECT_SIGNS,
                 "replies": _REPLIES,

@@ -130,6 +130,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if counting:
         await withdrawal.note(cluster, reporter)
         await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
+        await checks.compare_managers(options.run_id)
         if options.stop_timeout:
             reporter.returned["_retired"] = await checks.wait_for_stops(
                 cleanup.services.values(), options.stop_timeout, options.run_id

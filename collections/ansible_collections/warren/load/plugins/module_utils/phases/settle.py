@@ -55,6 +55,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     await cleanup.first_look()
     checks = FinalChecks(cluster, reporter)
     await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
+    await checks.compare_managers(options.run_id)
     async with cleanup.deletes.measuring():
         while cleanup.services_left - cleanup.undeletable and not (reporter.stopped() or cleanup.retries.gone()):
             refused = cleanup.failures.total()

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured
 from ansible_collections.warren.load.plugins.plugin_utils.results import (
+    agreement,
     bed_failures,
     container_lives,
     cost,
@@ -109,6 +110,7 @@ def fold(
             records.values(), observations.hollow, faults=bool(observations.fault_target), strict=not disturbed
         ),
         "invariants": invariants.invariant_metrics(records.values(), measurements),
+        "agreement": agreement.agreement_metrics(records.values()),
         "failing": invariants.failing_metrics(records.values()),
         "replies": replies.reply_totals(records.values()),
         "published": published_targets.published_target_metrics(measurements),

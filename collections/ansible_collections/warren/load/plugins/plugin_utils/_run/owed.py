@@ -63,7 +63,10 @@ def _readable(run: Run) -> Readable:
 
     answering = sum(result.get("image_at_hand") is not None for result in samplers)
     fleets = ["pid" in result for process, result in listed if "stats_file" in process]
+    reachable = {manager["name"] for manager in run.state.preflight.get("managers", ()) if manager.get("reachable")}
+    apis = [manager["name"] in reachable for manager in run.settings["managers"]]
     return Readable(
+        apis=Share(sum(apis), len(apis)),
         memory={f"{kind}s": share(kind, "memory") for kind in ("manager", "worker")},
         processes={f"{kind}s": share(kind, "process") for kind in ("manager", "worker")},
         containerds=Share(answering, len(Outcome(run).container_hosts())),

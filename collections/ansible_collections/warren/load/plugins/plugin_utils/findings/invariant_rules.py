@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
@@ -36,6 +36,23 @@ from .evidence import (
 # The (median, tail) latencies in ms above which an RPC counts as slow. They match the latency objectives' limits.
 SLOW_READ, SLOW_WRITE = (100.0, 1000.0), (500.0, 2000.0)
 _RISES = {"goroutines": "goroutines", "open_files": "open files", "memory": "MB of memory"}
+
+
+@about("writes")
+def disagreements(evidence: Evidence) -> Iterator[Finding]:
+    leader = text_at(evidence.measurements, "agreement.leader")
+    for row in evidence.table("agreement.differences"):
+        record = (
+            f"service {row['service']}" if row["kind"] == "service" else f"container {row['id']} of {row['service']}"
+        )
+        how = (
+            f"is missing on {row['missing_on']}"
+            if row["missing_on"]
+            else f"differs in {all_of(texts_at(row, 'fields'))}"
+        )
+        records = many(count_at(row, "records") or 0, "record")
+        sentence = f"{row['manager']} differs from the leader {leader} in {records}; for example, {record} {how}"
+        yield Finding("managers-disagree", "problem", sentence, objective="managers-agree")
 
 
 @about("containers")

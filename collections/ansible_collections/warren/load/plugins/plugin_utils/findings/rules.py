@@ -121,6 +121,7 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     unreadable_records,
     resource_rules.processes_not_found,
     invariant_rules.writes,
+    invariant_rules.disagreements,
     invariant_rules.lost_workers,
     invariant_rules.containers,
     invariant_rules.not_stopped,

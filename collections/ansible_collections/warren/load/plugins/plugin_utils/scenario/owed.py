@@ -47,6 +47,7 @@ class Readable(t.NamedTuple):
     containerds: Share
     hollow_logs: bool
     required_workers: bool  # whether any worker must stay ready
+    apis: Share  # the managers that answered the preflight check
 
 
 def owed_verdicts(rows: Sequence[Row], built_in: Collection[str], schedule: Schedule, hosts: Readable) -> list[Owed]:
@@ -231,6 +232,14 @@ def _replies(plan: _Planned) -> Terms | bool:
     return plan.has("create", "capacity", *CALLING) and Terms(needs=needs)
 
 
+def _agreement(plan: _Planned) -> Terms | bool:
+    faults = (plan.schedule.options(step)["fault"] for step in plan.steps("faults"))
+    killed = sum(fault["count"] for fault in faults if fault["kind"] in FATAL and fault["role"] != "worker")
+    answering, listed = plan.hosts.apis
+    several = answering - killed > 1 and not plan.schedule.run["endpoint"]
+    return several and Terms(partial=answering < listed, needs=plan.checks("agreement"))
+
+
 def _churns(plan: _Planned) -> bool:
     options = plan.options("hold")
     return bool(options["churn"]) and options["hold"] >= 2 * options["churn_interval"]
@@ -281,6 +290,7 @@ _RULES: dict[str, Callable[[_Planned], Terms | bool]] = {
     "wrong-replies": _replies,
     "calls-refused": lambda plan: plan.has("create", "capacity", *CALLING),
     "writes-applied": lambda plan: plan.has("create", "capacity") and Terms(needs=plan.checks("invariants")),
+    "managers-agree": _agreement,
     "containers-stable": lambda plan: plan.awaits_containers and Terms(needs=plan.checks("invariants")),
     "containers-running": _running,
     "containers-died": lambda plan: plan.awaits_containers and _containers(plan),

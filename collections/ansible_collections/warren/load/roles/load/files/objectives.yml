@@ -571,6 +571,24 @@
   advice:
     - samples/journal.jsonl says when each write was sent and acknowledged.
 
+- id: managers-agree
+  label: Records that differ
+  family: writes
+  folded: true
+  if_missed: "The managers disagree on {value}"
+  sentence: Before the deletes, all live managers have the same services and containers.
+  junit_name: All live managers have the same services and containers.
+  source: "an invariant of every run: any manager may become the leader"
+  statistic: count
+  path: agreement.differing
+  unit: records
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  if_missing: fewer than two managers could be compared
+  advice:
+    - Check how that manager applies Raft's log and restores a snapshot.
+
 - id: containers-running
   label: Containers running
   family: containers
