@@ -46,6 +46,7 @@ _STEPS: list[StepOutline] = [
     {"key": name, "id": name, "phase": name, "beside": "", "merged": True, "separate": False}
     for name in ("create", "await", "latency", "settle")
 ]
+_NO_SPACE = "no space left on device"  # ENOSPC, as Go and the C library word it
 # The names that a host may give its files.
 _FILE = re.compile(r"trace\.json|(profiles|samples)/[\w-]+(\.\w+)+")
 
@@ -75,7 +76,11 @@ def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], se
         fixed=texts_at(known.run, "fixed"),
     )
     records = t.cast("dict[str, Record]", side["records"])
-    folded = fold.fold(_STEPS, records, {ROUND: side["error"]} if side["error"] else {}, seen)
+    # A manager that did not start has no sampler to measure the disk, but a round has only one host.
+    start = {ROUND: {"_full_disk": True}} if not samplers and _NO_SPACE in side["error"].lower() else {}
+    folded = fold.fold(
+        _STEPS, records | t.cast("dict[str, Record]", start), {ROUND: side["error"]} if side["error"] else {}, seen
+    )
     folded["measurements"] |= side["start_up"]
     applying = rows.load_rows([row for row in objectives if row["id"] in OBJECTIVES])
     judged = judging.judge(
