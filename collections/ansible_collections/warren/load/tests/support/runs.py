@@ -64,6 +64,7 @@ def make_run(folder, scenario, facts=None, **settings):
     }
     loader = CachingLoader()
     templar = Templar(loader=loader, variables=variables)
+    cluster_lookup._settled_cache.clear()  # another test may have had other hosts of these names
     variables["load_cluster"] = cluster_lookup.derive(variables, templar, loader) | variables.get("cluster", {})
     return Run(Variables(variables, templar, loader), State(folder / "run"))
 
