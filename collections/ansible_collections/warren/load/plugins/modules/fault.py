@@ -47,6 +47,8 @@ options:
     description:
       - The kind of fault. Required for V(armed).
       - V(kill) sends a process SIGKILL. Reverting the fault does not restart the process.
+      - V(restart) sends a manager SIGKILL. Reverting the fault runs the same command on the same data, and waits up to
+        60 s for it to listen. Added in 0.7.0.
       - V(pause) stops a process with SIGSTOP.
       - V(cut) drops every outgoing packet whose source or destination port is one of the ports in O(addresses).
       - V(packet_loss) drops a share of the packets that the host sends. It needs netem in the kernel.
@@ -54,7 +56,7 @@ options:
       - V(clock_step) shifts the host's clock.
       - V(memory_pressure) allocates memory.
     type: str
-    choices: [kill, pause, cut, packet_loss, slow_disk, clock_step, memory_pressure]
+    choices: [kill, restart, pause, cut, packet_loss, slow_disk, clock_step, memory_pressure]
   target:
     description: The name of the process or host in messages. By default the hostname.
     type: str
@@ -75,8 +77,8 @@ options:
     default: false
   pid_file:
     description:
-      - The pid file of the process, as written by M(warren.load.process). Required for V(kill), V(pause) and
-        V(slow_disk).
+      - The pid file of the process, as written by M(warren.load.process). Required for V(kill), V(restart),
+        V(pause) and V(slow_disk).
     type: path
   pid:
     description: The pid that the process had when it was chosen. The task fails if the process now has another pid.
@@ -174,6 +176,8 @@ faults:
       and C(restart) if the host restarted. C(outcome) describes the target's state after the revert.
     - C(evidence) is empty until the watchdog ends the fault. Its C(held) is the seconds for which the fault was in
       effect without a break. Its C(miss) is null, or a reason and a remedy if the fault lapsed or missed the process.
+    - For V(restart), C(evidence) also says whether the data held a C(snapshot) at the kill, and whether the manager was
+      C(started) again. It has a C(crash) if the new process exited before it listened.
   returned: always
   type: list
   elements: dict

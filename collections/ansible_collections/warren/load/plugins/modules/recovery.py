@@ -52,6 +52,11 @@ options:
     type: bool
     default: false
     version_added: 0.4.0
+  _restarts:
+    description: Private to the collection. Whether the fault restarts managers, which must then serve the whole state.
+    type: bool
+    default: false
+    version_added: 0.7.0
 """
 
 EXAMPLES = r"""
@@ -89,6 +94,7 @@ measurements:
     - C(bystanders) counts the running containers that stopped on workers that the fault did not hit, and
       C(bystanders_starting) those that had not been seen running yet.
     - C(back) has the time at which each worker's heartbeats resumed, or null. C(heartbeat) is their usual interval.
+    - C(restarts) says when each manager that a fault restarted served the whole state again, or what it lacked.
     - C(changes) lists the status changes of nodes.
   returned: always
   type: dict
@@ -155,6 +161,7 @@ ARGUMENTS: Arguments = {
     "interval": {"type": "float", "default": 1.0},
     "clock_factor": {"type": "float", "default": 1.0},
     "steady": {"type": "bool", "default": False},
+    "_restarts": {"type": "bool", "default": False},
 }
 
 

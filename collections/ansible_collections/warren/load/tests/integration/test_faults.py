@@ -140,6 +140,21 @@ def test_a_sound_cluster_loses_no_write_with_its_leader(sandbox: Sandbox) -> Non
     assert sandbox.processes() == {}
 
 
+def test_a_follower_is_restarted(sandbox: Sandbox) -> None:
+    fault = {"warren_load_fault": "restart", "warren_load_fault_target": "follower", "warren_load_fault_seconds": 1}
+    run = sandbox.play(
+        "leader-loss", **SHORT | {"warren_load_create_rate": 4}, **fault, warren_load_fixed="manager-restart"
+    )
+    assert run.rc == 0, run.stdout
+    found = results(sandbox)
+    passed = {row["id"] for row in found["judgement"]["objectives"] if row["verdict"] == "pass"}
+    assert {"restart-state", "restart-time"} <= passed & {entry["id"] for entry in found["plan"]["owed"]}
+    managers = found["measurements"]["resources"]["managers"]
+    assert [row["name"] for row in managers if row["restarts"] and not row["ended"]] == ["manager-2"]
+    assert "snapshots/ held no snapshot at the kill" in " ".join(run.stdout.split())
+    assert not sandbox.processes()
+
+
 def test_a_worker_is_killed(sandbox: Sandbox) -> None:
     run = sandbox.play("worker-loss", **SHORT)
     assert run.rc == 0

@@ -13,6 +13,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple, TypedDict
 
+from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
+
 
 class Plan(TypedDict, total=False):
     """The data needed to apply and undo a fault. ``name`` is always set; the other keys depend on the kind of fault."""
@@ -21,6 +23,8 @@ class Plan(TypedDict, total=False):
     pid: int  # the id of the target process
     start_time: str  # the target process's start time, to detect a reused pid
     wrapped: int  # for kill and pause faults: the pid of a child that does the target's work, or 0
+    pid_file: str  # for a restart fault: the target's pid file, beside which its command is saved
+    data_dir: str  # for a restart fault: the target's data folder
     flows: list[tuple[str, str]]  # for network faults: the local and remote address of some of Warren's connections
     ports: list[int]  # for a network cut fault: the TCP ports whose packets are dropped
     preference: int  # for a network cut fault: the priority of the routing rules that drop the packets
@@ -59,6 +63,11 @@ class Evidence(TypedDict, total=False):
 
     held: float  # the seconds for which the fault was in effect without a break
     miss: Miss | None  # why it ended by itself, or did not reach Warren
+    # For a fault that restarts its target:
+    snapshot: bool | None  # whether the data held a snapshot at the kill; None if there is no such folder
+    started: bool  # whether the command was run again
+    start_up: float  # the seconds for which the new process was awaited, which are not part of the fault
+    crash: Crash  # how the new process exited before it listened
 
 
 @dataclass(frozen=True)
@@ -102,6 +111,7 @@ class Kind:
     """
 
     held = False
+    revert_timeout = 0.0  # seconds for which revert() may wait for Warren
 
     def refusal(self, ask: FaultRequest) -> str | None:
         """Return a message that says why this host cannot apply the fault and how to fix that, or None if it can."""
@@ -136,6 +146,10 @@ class Kind:
     def remnants(self, plan: Plan) -> list[Remnant]:
         """Inspect the host, and return what is left of the fault. Raises FaultError or OSError if that is unknown."""
         raise NotImplementedError
+
+    def observed(self) -> Evidence:
+        """Return what apply() and revert() of this instance have to add to the evidence."""
+        return {}
 
     def was_closed_in_error(self, plan: Plan) -> bool:
         """Return whether an earlier release, which did not check, recorded this fault as undone although it is not."""

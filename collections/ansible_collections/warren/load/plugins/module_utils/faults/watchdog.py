@@ -148,7 +148,7 @@ def arm(
                     pid_file=os.path.join(fault_dir, "pid.json"),
                     log_file=os.path.join(fault_dir, "log"),
                     chdir="/",
-                    labels={"run_id": run_id},
+                    labels={"run_id": run_id, supervision.STARTS_NODES: "yes"},
                     unit=_unit_name(fault_dir, fault_id),
                     ready_pattern=f"^{APPLIED}$",
                     ready_timeout=READY_TIMEOUT,
@@ -202,15 +202,16 @@ def undo(folder: str, run_id: str | None = None, fault_id: str | None = None) ->
             if not wanted or not state.needs_undo:
                 continue
             fault_dir = os.path.join(folder, state.id)
+            kind = create_kind(state.kind)
             try:
-                supervision.stop(os.path.join(fault_dir, "pid.json"), STOP_TIMEOUT)
+                supervision.stop(os.path.join(fault_dir, "pid.json"), STOP_TIMEOUT + kind.revert_timeout)
             except supervision.SupervisionError as error:
                 failures.append(str(error))
-                if create_kind(state.kind).held:  # the fault lasts as long as its watchdog
+                if kind.held:  # the fault lasts as long as its watchdog
                     continue
             current = read(fault_dir) or state
             if current.needs_undo:  # the watchdog was killed, or failed to undo the fault
-                current = _undo_from_record(fault_dir, create_kind(current.kind), "undone", "cleanup")
+                current = _undo_from_record(fault_dir, kind, "undone", "cleanup")
             found.append(current)
             failures += [current.error] if current.error else []
     if failures:
@@ -407,8 +408,11 @@ def _try_undo(state: State, kind: Kind, final_state: str, undone_by: str) -> Non
         state.error = _error_message(error, state)
     else:
         state.error, state.state, state.undone_by = "", final_state, undone_by
+        observed = kind.observed()
+        if state.evidence:
+            state.evidence.update(observed)
         if state.began is not None:
-            state.ended = round(state.began + time.monotonic() - state.clock, 6)
+            state.ended = round(state.began + time.monotonic() - state.clock - observed.get("start_up", 0.0), 6)
 
 
 def _error_message(error: BaseException, state: State) -> str:

@@ -18,7 +18,7 @@ import socket
 import subprocess
 import time
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import asdict, dataclass, field, replace
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
@@ -49,6 +49,7 @@ MIN_BUSY_CPU_SHARE = 0.1
 # If a program keeps using CPU while it starts up, its ready_timeout is extended by up to this factor.
 MAX_TIMEOUT_FACTOR = 10
 MAX_ROTATED_LOGS = 9  # the number of rotated logs kept from earlier starts
+STARTS_NODES = "starts_nodes"  # the label of a program that is no wrapper, although a node may be its child
 TAIL_LINES = 20
 MAX_QUOTED = 500  # characters of a log line in a message
 # Matches the usage text that Warren prints after any error.
@@ -217,6 +218,39 @@ def start_retrying(program: Program, retries: int, starts: start_crash.Starts) -
             return started
 
 
+def command_file(pid_file: str) -> str:
+    return f"{pid_file}.command"
+
+
+def save_command(program: Program) -> None:
+    """Save what restart() needs, without the steps that prepare or remove data. The file may hold a join token."""
+    again = replace(program, files={}, wipe=[], unused=[], before=[], ready_pattern=None, confirmed_later=True)
+    state_folder.write(command_file(program.pid_file), json.dumps(asdict(again)))
+
+
+def saved_command(pid_file: str) -> Program | None:
+    """Return the saved command of the process in a pid file, or None. Raises StateFolderError."""
+    try:
+        with state_folder.open_trusted(command_file(pid_file)) as stream:
+            program = Program(**json.load(stream))
+    except (OSError, ValueError, TypeError):
+        return None
+    record = read_record(pid_file)
+    return program if record and record.argv_sha256 == program.fingerprint() else None
+
+
+def restart(program: Program, ended: Record) -> float:
+    """Start a saved command in place of the process ``ended``, and return the seconds for which it was awaited.
+
+    A program that is not ready in time keeps running. Raises SupervisionError if it cannot start, or exits.
+    """
+    try:
+        return start(program)[1]
+    except BaseException:
+        _write_record(program.pid_file, ended)  # its labels say who may remove the data
+        raise
+
+
 def find_crash(name: str, pid_file: str, log_file: str) -> start_crash.Crash | None:
     """Describe the exit of a program that had started, or return None if it runs or was stopped."""
     record = read_record(pid_file)
@@ -272,7 +306,7 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
             f"{record.name} cannot be stopped: something keeps restarting it (process {record.pid})."
         )
     isolation.release(pid_file)
-    remove([*wipe, pid_file])
+    remove([*wipe, command_file(pid_file), pid_file])
     return stopped, killed
 
 
@@ -462,7 +496,7 @@ def _rotate_logs(program: Program) -> None:
 
 
 def _unwrapped(record: Record) -> Record:
-    pid = warren_nodes.behind(record.pid)
+    pid = record.pid if STARTS_NODES in record.labels else warren_nodes.behind(record.pid)
     return record if pid == record.pid else replace(record, pid=pid, start_time=process_table.start_time(pid) or "")
 
 

@@ -118,6 +118,12 @@ def nodes_of(name: str, measurements: Tree) -> frozenset[str]:
     return frozenset(str(row.get("name")) for row in rows if row.get("ended") or row.get("restarts"))
 
 
+def exited_at_restart(case: Case) -> bool:
+    """A manager exited when a fault restarted it, and the miss names no other node."""
+    exited = {fault["target"] for fault in _rows(case.measurements, "faults.faults") if _at(fault, "evidence.crash")}
+    return bool(exited) and case.miss.nodes <= exited
+
+
 def _workers(measurements: Tree) -> set[object]:
     absent = [row for row in _rows(measurements, "resources.not_found") if row.get("kind") == "worker"]
     return {row.get("name") for row in _rows(measurements, "resources.workers") + absent}

@@ -117,6 +117,9 @@ CAUSES = (
     Cause("defect early-stops", ("containers-stopped",)),
     Cause("defect rolling-update", ("update-available", "update-one-by-one")),
     Cause("defect data-folder", ("containers-running", "containers-stable"), shown_by="start-reason"),
+    Cause("defect manager-restart", ("restart-state", "restart-time", "managers-agree"), shown_by="restart-failed"),
+    Cause("defect manager-restart", ("crash",), (ev.exited_at_restart,)),
+    Cause("defect manager-restart", (SYMPTOM, PHASE), (ev.exited_at_restart, ev.counted("failover.imposed"))),
     Cause("defect manager-outage", ("containers-stable",)),
     Cause("defect failover", ("replicas-missing", "containers-stable", "containers-running")),
     # Slowness. It makes a count wrong only through a timeout.

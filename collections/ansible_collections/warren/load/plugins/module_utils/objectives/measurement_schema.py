@@ -439,6 +439,14 @@ _RECOVERY = Fields(
         **dict.fromkeys(("bystanders", "bystanders_starting"), Leaf("containers")),
         "heartbeat": Leaf("s"),
         "back": Each(Leaf()),
+        "restarts": Items(
+            Fields(
+                {
+                    **dict.fromkeys(("manager", "result", "behind_at", "served_at", "example", "error"), Leaf()),
+                    **dict.fromkeys(("records", "lacking"), Leaf("records")),
+                }
+            )
+        ),
         "changes": Items(Fields({"time": Leaf(), "node": Leaf(), "status": Leaf()})),
     }
 )
@@ -449,6 +457,7 @@ _LOSS = Fields(
         **{name: Leaf("s") for name in ("detection", "all_down", "replacement", "restored", "returned")},
         "bystanders": Leaf("containers"),
         "latency": _AROUND_FAULT,
+        "restart": Fields({"failed": Leaf("nodes"), "time": Leaf("s"), "refuses_reads": Leaf()}),
         "touched": Leaf("services"),
         "replaced": Leaf("records"),
         "placed_on_lost": Leaf("records"),

@@ -129,8 +129,8 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
     cannot_join = found["dialect"] == Dialect.CONTAINERS.value and options.assumes(MANAGER_JOIN)
     if alone and fatal:
         refusals.append(
-            f"The cluster has one manager, {leader}: no other manager can take over, and the run does not restart it "
-            "on its data; set warren_load_fault to `cut`, "
+            f"The cluster has one manager, {leader}: no other manager can take over, and a killed one stays down; "
+            "set warren_load_fault to `cut`, "
             + (f"or {ANYWAY}. {MANAGER_JOIN.assumption}" if cannot_join else f"start 3 managers, or {ANYWAY}.")
         )
     left = len([name for name in answering if name in voters and name not in targets])

@@ -44,6 +44,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from . import fault_marks
 from .observing import Observer, check_positive, check_run_id, is_active, is_running, nanoseconds, ready_workers
 from .record_watch import Changes, watched_records
+from .restart_watch import CatchUp, RestartWatch, state_of
 from .retries import Retries
 
 if t.TYPE_CHECKING:
@@ -102,6 +103,7 @@ class Measurements(_Effects):
     resolution: float
     settled: bool
     why: str
+    restarts: t.NotRequired[list[CatchUp]]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -117,10 +119,15 @@ class Options:
     interval: float = 1.0
     clock_factor: float = 1.0
     steady: bool = False
+    _restarts: bool = False
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
         check_positive(interval=self.interval, clock_factor=self.clock_factor)
+
+    @property
+    def restarts(self) -> bool:
+        return self._restarts
 
 
 @dataclasses.dataclass
@@ -281,8 +288,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
     """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
     with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared:
         sightings, over = RecoveryTracker(options.run_id), FaultProgress(load=options.steady)
-        found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over)
         folder = _marker_folder(options, reporter)
+        restarts = RestartWatch(cluster, options.run_id, folder) if options.restarts else None
+        async with restarts or contextlib.nullcontext():
+            found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over, restarts)
+        if restarts:
+            found["restarts"] = list(restarts.results.values())
         if episode := fault_marks.read_episode(folder):
             until = time.time() if found["settled"] else None
             # After a short fault, the longest silence may be an ordinary one from before it.
@@ -309,6 +320,7 @@ async def _watch(
     changes: Changes,
     sightings: RecoveryTracker,
     over: FaultProgress,
+    restarts: RestartWatch | None,
 ) -> Measurements:
     polls = Observer(cluster)
     folder, factor = _marker_folder(options, reporter), options.clock_factor
@@ -331,7 +343,9 @@ async def _watch(
                 now = time.time()
                 changes.take(watched_records(records, options.run_id), now)
                 slowest, last, looks = max(slowest, now - last), now, looks + 1
-                if options.steady and looks == 1:
+                if restarts and not restarts.has_begun:
+                    restarts.remember(state_of(options.run_id, nodes, await polls.services(), records))
+                if options.steady and not (folder / fault_marks.WATCHING).exists():
                     (folder / fault_marks.WATCHING).touch()
         except WarrenError as error:
             retries.failed(error)
@@ -342,7 +356,11 @@ async def _watch(
         count, expected = sum(map(len, running.values())), sum(wanted.values())
         text = f"{count} containers run" if not wanted else f"{count} of {expected} containers run"
         text += f", {len(sightings.ready)} of {len(sightings.status)} workers ready"
-        if over.load and over.fault:
+        if over.fault and restarts and not restarts.finished:
+            text += ", waiting for the restarted manager"
+        elif over.load and not connected and over.lost >= cluster.managers.keys():
+            why = "no manager is left"
+        elif over.load and over.fault:
             now = time.time()
             detected = _detection_over(sightings, over, now, factor) and not _may_return(sightings, over, now, factor)
             running_again = all(len(running.get(name, [])) >= count for name, count in wanted.items())

@@ -8,9 +8,11 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, RESTARTING
+from ansible_collections.warren.load.plugins.module_utils.faults.restart import Restart
+from ansible_collections.warren.load.plugins.module_utils.phases.restart_watch import STALL_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.units import number
-from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, fault_exits, fault_restarts
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
@@ -58,6 +60,10 @@ def _section(document: Results) -> Iterator[Entry]:
                 name,
                 f"{one['kind']} of {one['target']}, {when}, {lasted}",
                 "" if end is None else f"; {one['outcome']}",
+            )
+        for restart in fault_restarts.recorded(episode):
+            yield main_fact(
+                "Restart", f"{fault_restarts.outcome_text(restart)}; {fault_restarts.snapshot_text(restart)}"
             )
         yield from _failover_entries(episode)
         yield from _worker_loss_entries(episode)
@@ -154,7 +160,8 @@ class FaultPhase(Phase):
     part_of_fault = True
 
     def deadline(self, options: Options) -> float:
-        return options["fault"].get("span", 0.0) + options["await_deadline"]
+        restart = Restart.revert_timeout + STALL_TIMEOUT if options["fault"].get("kind") in RESTARTING else 0.0
+        return options["fault"].get("span", 0.0) + restart + options["await_deadline"]
 
 
 class Faults(FaultPhase):
@@ -202,8 +209,7 @@ class Faults(FaultPhase):
         )
         resources = tree_at(run.measurements, "resources")
         if ended := tree_at(resources, "ended"):
-            killed = {one["target"] for one in rows_at(found, "faults.faults") if one["kind"] in FATAL}
             processes = (row for kind in ("managers", "workers") for row in rows_at(resources, kind))
-            crashed = sum(bool(row["ended"] or row["restarts"]) for row in processes if row["name"] not in killed)
+            crashed = sum(any(fault_exits.own_exits(row, found)) for row in processes)
             found["resources"] = resources | {"crashed": ended | {"value": crashed}}
         return found

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import RESTARTING
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import value_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
@@ -29,7 +30,8 @@ class Recovery(FaultPhase):
     def arguments(self, options: Options) -> Arguments:
         factor = options["clock_factor"]
         found = {"interval": min(1.0, 2 / factor), "clock_factor": factor, "beside": options["run_dir"]}
-        return {**found, "steady": is_steady(options) or None}
+        restarts = options["fault"].get("kind") in RESTARTING
+        return {**found, "steady": is_steady(options) or None, "_restarts": restarts or None}
 
     def steady_since(self, measurements: Measurements) -> float | None:
         return value_at(measurements, "ended") if measurements.get("settled") else None

@@ -13,11 +13,16 @@ import json
 import time
 
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER, FAULT_STAYS
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import (
+    FATAL,
+    RESTARTING,
+    UNRESPONSIVE_KINDS,
+)
 from ansible_collections.warren.load.plugins.module_utils.phases.fault_marks import HIT, HITTING
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.recovery import Recovery
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_exits import stays_down
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, FaultTarget
 
 from .host import Host, StageError, require_success
@@ -25,7 +30,6 @@ from .run import Run
 from .state import Fault, Result
 
 MIN_SETUP_SECONDS = 1.0  # the minimum seconds needed to choose a target and inject a fault
-SILENT_KINDS = ("kill", "pause", "cut")  # the kinds of fault during which the target sends nothing
 
 
 def _candidates(run: Run) -> dict[str, FaultTarget]:
@@ -118,10 +122,22 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
         where = next((one["host"] for one in plan["candidates"] if one["name"] == name), None)
         if where is None:
             raise StageError(f"The fault cannot hit {name}, whose process these playbooks did not start on its own.")
+        if plan["kind"] in RESTARTING and run.settings["simulated"]:
+            _require_first_leader(run, chosen["leader"])
     run.state.faults.append(
         Fault(step=step["key"], target=name, host=where, notes=chosen["notes"], since=0.0, rows=[], announced=False)
     )
     host.files().write(f"{_markers(run, step)}/{HITTING}{name}", "")
+
+
+def _require_first_leader(run: Run, leader: str) -> None:
+    """A restarted simulated manager joins anew, with the first manager's address and token."""
+    first = run.settings["managers"][0]["name"]
+    if leader != first:
+        raise StageError(
+            f"The simulator can restart a follower only while {first} leads, but {leader} does: use a new cluster, and "
+            "put the restart before any fault on the leader."
+        )
 
 
 def _spared(run: Run, step: Step, plan: FaultPlan) -> list[str]:
@@ -138,7 +154,9 @@ def inject(run: Run, host: Host, step: Step) -> None:
     plan = run.fault_of(step)
     target = _target(run, plan)
     queried = run.state.fault_support.get(target["host"], {}).get(_support_key(run, step, target), {})
-    arguments = {**target["ask"], **_which(run, target), "pid": queried.get("pid") or 0, "seconds": plan["seconds"]}
+    restarted = any(row["kind"] in RESTARTING and row["target"] == target["name"] for row in injected_faults(run))
+    pid = 0 if restarted else queried.get("pid") or 0
+    arguments = {**target["ask"], **_which(run, target), "pid": pid, "seconds": plan["seconds"]}
     result = host.call("fault", arguments)
     if result.get("failed"):  # the fault may have taken effect anyway
         undone = _undo(run, host, target)
@@ -215,8 +233,8 @@ def finish(run: Run, host: Host, step: Step) -> None:
     """Record the faults, and tell the recovery step that no more faults follow and which nodes will stay down."""
     injected = injected_faults(run, step)
     run.state.records[step["key"]] = {"measurements": {"rows": injected, "role": run.fault_of(step)["role"]}}
-    lost = [row["target"] for row in injected if row["kind"] in FATAL]
-    over = {"lost": lost, "silent": any(row["kind"] in SILENT_KINDS for row in injected)}
+    lost = [row["target"] for row in injected if stays_down(row)]
+    over = {"lost": lost, "silent": any(row["kind"] in UNRESPONSIVE_KINDS for row in injected)}
     if still_active(run):
         host.append(f"{run.work_dir}/{FAULT_STAYS}", "")
     if step["fault"]["steady"]:  # the folder is missing if the recovery step did not start
@@ -225,7 +243,7 @@ def finish(run: Run, host: Host, step: Step) -> None:
 
 
 def killed(run: Run) -> list[str]:
-    return [row["target"] for row in injected_faults(run) if row["kind"] in FATAL]
+    return [row["target"] for row in injected_faults(run) if stays_down(row)]
 
 
 def was_attempted(run: Run) -> bool:

@@ -10,13 +10,13 @@ import typing as t
 from collections import Counter
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines import ANY_MANAGER
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import CONNECTION_ERRORS, FAULT
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, some
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_exits import own_exits
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     lookup,
@@ -42,16 +42,17 @@ _NEED_PROCESSES = ("crash", "memory", "leaks", "cpu")  # families of objectives
 
 @about("crash")
 def crashes(evidence: Evidence) -> Iterator[Finding]:
-    hit = {one.get("target") for one in evidence.table("faults.faults") if one.get("kind") in FATAL}
+    failed_restarts = {fault["target"] for fault in evidence.table("faults.faults") if lookup(fault, "evidence.crash")}
     for row in evidence.processes("managers", "workers"):
-        if row.get("name") in hit:
-            continue  # the process did not crash: an injected fault killed it
+        if row.get("name") in failed_restarts:
+            continue  # restart_rules.py reports it
+        restarts, ended = own_exits(row, evidence.measurements)
         stack = texts_at(row, "log.crash")
         because = f"{stack[0]}{', in ' if stack[1:] else ''}{', called by '.join(stack[1:])}." if stack else ""
         details, advice = [*stack[:1], *start_crashes.frames(stack)], start_crashes.advice(stack)
         verb = "crashed" if stack else "exited"
-        if row.get("restarts"):
-            times = "once" if row["restarts"] == 1 else f"{row['restarts']} times"
+        if restarts:
+            times = "once" if restarts == 1 else f"{restarts} times"
             yield Finding(
                 "process-restarted",
                 "problem",
@@ -61,7 +62,7 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
                 details=details,
                 advice=advice,
             )
-        if row.get("ended"):
+        if ended:
             yield Finding(
                 "process-ended",
                 "problem",

@@ -130,6 +130,13 @@ class _Unsorted:
             lambda one: names.intersection(one.defects) or one.objective in map(causes.objective, rows)
         )
         findings = self._take(lambda one: one.id.startswith(causes.shown_by(names))) + findings
+        table = causes.Causes(self._document["measurements"])
+        findings += self._take(
+            lambda finding: (
+                finding.phase
+                and any(table.explains(f"defect {name}", causes.failed_phase(finding.phase)) for name in names)
+            )
+        )
         return Group("fail", [*listed, *rows], self._with_start_phases(findings))
 
     def _start_crashes(self) -> Iterator[Group]:

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import first_new_leader
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
+from . import fault_restarts
 from .clocks import Clocks
 from .fault_records import Fault, Outage, OutagePolls, Recovery
 from .measurement import (
@@ -249,6 +250,7 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
         "why": recovery["why"],
         "bystanders": recovery.get("bystanders"),
         "latency": None,
+        "restart": fault_restarts.figures(faults, recovery),
         "returned": _time_to_return(faults, recovery, managers),
     }
 

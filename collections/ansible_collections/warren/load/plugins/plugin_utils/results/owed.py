@@ -126,5 +126,8 @@ _WAIVERS: dict[str, Callable[[Measurements], bool]] = {
     "leaked-database": functools.partial(_never_in_footprint, "database"),
     "containers-stopped": lambda measurements: bool(lookup(measurements, "retired.exempt")),
     "failover-election": lambda fault: lookup(fault, "failover.imposed") is True,
+    **dict.fromkeys(
+        ("restart-state", "restart-time"), lambda fault: lookup(fault, "loss.restart.refuses_reads") is True
+    ),
     "replicas-restored": lambda fault: value_at(fault, "loss.touched") == 0,
 }

@@ -21,9 +21,9 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.stats.crowding import chance_of_crowding
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
-from . import fault_episodes
+from . import fault_episodes, fault_restarts
 from .heartbeat_commits import failed_heartbeat_share
-from .measurement import count_at, counts_at, lookup, rows_at, text_at, tree_at, value_at
+from .measurement import count_at, counts_at, lookup, rows_at, text_at, texts_at, tree_at, value_at
 from .process_figures import worker_rows
 from .record_fates import Fates, record_fates
 from .rollouts import rollouts
@@ -268,6 +268,20 @@ def _manager_join(run: Run) -> Sighting | None:
     return Sighting(0, voters - 1, f"{voters} managers formed a cluster with TLS") if voters > 1 else None
 
 
+def _manager_restart(run: Run) -> Sighting | None:
+    restarts = [restart for own in fault_episodes.each(run.measurements) for restart in fault_restarts.recorded(own)]
+    if failed := [restart for restart in restarts if restart.failed]:
+        full_disk = all(lookup(restart.crash, "full_disk") for restart in failed)
+        note = f"{len(failed)} of {many(len(restarts), 'restart')} failed"
+        return Sighting(len(failed), len(restarts), note, "the disk was full" if full_disk else "")
+    # A process that exits later may have done so over its data.
+    crashed = texts_at(run.measurements, "resources.crashed_nodes")
+    if not restarts or not all(restart.served and restart.manager not in crashed for restart in restarts):
+        return None
+    snapshots = sum(bool(restart.snapshot) for restart in restarts)
+    return Sighting(0, len(restarts), f"{many(len(restarts), 'restart')}, {snapshots or 'none'} after a snapshot")
+
+
 def _manager_faults(run: Run) -> Iterator[tuple[Run, str, float]]:
     """Yield the run as of each fault that silenced a manager, with the fault's kind and the seconds that it held."""
     for own in fault_episodes.each(run.measurements):
@@ -323,6 +337,7 @@ RULES: dict[known.Defect, Callable[[Run], Sighting | None]] = {
         run.total("manager_starts.known_panics"), run.total("manager_starts.attempts"), "start", "panicked"
     ),
     known.MANAGER_JOIN: _manager_join,
+    known.MANAGER_RESTART: _manager_restart,
     known.MANAGER_OUTAGE: _manager_outage,
     known.FAILOVER: _failover,
 }

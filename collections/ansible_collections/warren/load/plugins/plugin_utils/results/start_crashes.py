@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, some
 
+from .fault_exits import own_exits
 from .measurement import count_at, rows_at, text_at, tree_at
 from .model import Measurements
 
@@ -28,7 +29,7 @@ def counted(measurements: Measurements, crashes: Sequence[Crash]) -> Measurement
     resources = tree_at(measurements, "resources")
     killed = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
     rows = rows_at(resources, "managers") + rows_at(resources, "workers")
-    ended = {text_at(row, "name") for row in rows if row.get("ended") or row.get("restarts")} - killed
+    ended = {text_at(row, "name") for row in rows if any(own_exits(row, measurements))}
     unseen = {crash["node"] for crash in crashes} - ended - killed
     if ended | unseen and resources:
         totals = {

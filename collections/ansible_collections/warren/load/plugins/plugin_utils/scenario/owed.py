@@ -16,7 +16,11 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_WITHIN
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import (
+    FATAL,
+    RESTARTING,
+    UNRESPONSIVE_KINDS,
+)
 from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES, parse_mix
@@ -262,6 +266,10 @@ def _alone(plan: _Planned) -> bool:
     return plan.options("faults")["fault"].get("alone", False)
 
 
+def _restarts(plan: _Planned) -> bool:
+    return plan.options("faults")["fault"]["kind"] in RESTARTING
+
+
 def _loses_worker(plan: _Planned) -> bool:
     return _hits(plan, "worker") and _silences(plan, NODE_DOWN_WITHIN)
 
@@ -313,6 +321,7 @@ _RULES: dict[str, Callable[[_Planned], Terms | bool]] = {
     "write-outage": lambda plan: not _hits(plan, "worker"),
     "read-outage": lambda plan: not (_hits(plan, "worker") or _alone(plan)),
     **dict.fromkeys(("worker-undetected", "worker-detection", "replicas-restored"), _loses_worker),
+    **dict.fromkeys(("restart-state", "restart-time"), _restarts),
     "workers-back": _workers_return,
     "worker-spread": lambda plan: plan.has("await"),
     "request-rate": lambda plan: plan.has("throughput"),

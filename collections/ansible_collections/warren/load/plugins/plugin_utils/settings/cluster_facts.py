@@ -309,6 +309,7 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
     why_one = cluster.why_one_manager if cluster.single_manager else ""
     fault = fault_plans.fault_plan(public, role, count, services, rate, cluster.endpoint, why_one)
     fault["candidates"] = fault_plans.candidates(fault, samplers, nodes, cluster.managers, cluster.around.shares_kernel)
+    public.errors.extend(fault_plans.restart_errors(fault, cluster.fixed, count, simulated=cluster.simulated))
     # Refuse a fault that also hits the generator's host, except in the sandbox, where all nodes share that host.
     if not cluster.sandbox:
         public.errors.extend(fault_plans.generator_host_errors(fault, cluster.generator))

@@ -15,6 +15,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
     FAILOVER,
     MANAGER_OUTAGE,
+    MANAGER_RESTART,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     HEARTBEAT,
@@ -27,6 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
     ADD_WORKERS,
     ANYWAY,
     FATAL,
+    RESTARTING,
     UNRESPONSIVE_KINDS,
 )
 from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import MAX_DURATION
@@ -42,6 +44,7 @@ DEFAULT_OUTAGE = 90.0  # default seconds for which a worker is paused or isolate
 DETECTION_SECONDS = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
 # Seconds from the detection of a lost node until the replacement containers are running.
 REPLACEMENT_SECONDS = RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
+MIN_SIMULATED_MANAGERS = 3  # a restarted one joins as a new member, which a majority without it must accept
 HOST_WIDE_FAULTS = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults that affect the whole host
 
 
@@ -64,12 +67,12 @@ def fault_plan(
         create_rate: Creates per second. If 0, a rate is chosen so that the creates outlast the fault.
         why_one_manager: The reason why no second manager can join, or "" if one can.
     """
-    # No run restarts a manager on its data, so the only one is cut off until all workers are overdue.
+    # v1.6.0 cannot restart a manager on its data, so by default the only one is cut off until all workers are overdue.
     alone = role == "leader" and node_count == 1
     kind = "cut" if alone and public.given("fault") is None else public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
     factor = public.get("clock_factor")
-    if kind in UNRESPONSIVE_KINDS and kind not in FATAL and public.given("fault_seconds") is None:
+    if kind in UNRESPONSIVE_KINDS and kind not in (*FATAL, *RESTARTING) and public.given("fault_seconds") is None:
         seconds = DEFAULT_OUTAGE / factor if role == "worker" else NODE_DOWN_WITHIN / factor if alone else seconds
     after = public.get("fault_after") or DEFAULT_DELAYS[role]
     anyway = public.get("fault_anyway")
@@ -117,6 +120,28 @@ def fault_plan(
         "probe_rate": public.get("probe_rate"),
         "candidates": [],
     }
+
+
+def restart_errors(fault: FaultPlan, fixed: t.Collection[str], managers: int, *, simulated: bool) -> t.Iterator[str]:
+    """Yield an error if the fault would restart a node that cannot be restarted."""
+    kind = fault["kind"]
+    if kind not in RESTARTING:
+        return
+    if fault["role"] == "worker":
+        yield (
+            f"The fault `{kind}` is for managers: set warren_load_fault_target to leader or follower, or "
+            "warren_load_fault to `kill`."
+        )
+    elif simulated and (fault["role"] == "leader" or managers < MIN_SIMULATED_MANAGERS):
+        yield (
+            f"The simulator stores nothing, so the fault `{kind}` cannot hit its first manager, and needs two "
+            "others: set warren_load_fault_target to follower, with 3 managers or more, or set warren_load_binary."
+        )
+    elif MANAGER_RESTART.id not in fixed:
+        yield (
+            f"The manager would not come back from the fault `{kind}`: set warren_load_fault to `pause`. "
+            f"{MANAGER_RESTART.assumption}"
+        )
 
 
 def pacing_error(fault: FaultPlan, services: int) -> str:
@@ -175,6 +200,11 @@ def explain_effects(fault: FaultPlan, fixed: t.Collection[str] = ()) -> list[str
         found.append(
             "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and places containers on it until "
             "then; the worker's replicas run elsewhere after 30 to 53 s."
+        )
+    if fault["kind"] in RESTARTING:
+        found.append(
+            "The manager is killed with SIGKILL, and then started with the same command on the same data. It must "
+            "serve all nodes, services and containers again."
         )
     if fault["kind"] in FATAL:
         found.append(

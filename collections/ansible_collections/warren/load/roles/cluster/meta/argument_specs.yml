@@ -485,8 +485,8 @@ argument_specs:
       # Faults
       warren_load_fault:
         description: >-
-          The fault to inject; see C(docs/faults.md). For the only manager the default is V(cut). One of V(kill), V(pause),
-          V(cut), V(packet_loss), V(slow_disk), V(clock_step), V(memory_pressure).
+          The fault to inject; see C(docs/faults.md). For the only manager the default is V(cut). One of V(kill), V(restart),
+          V(pause), V(cut), V(packet_loss), V(slow_disk), V(clock_step), V(memory_pressure).
         type: str
         default: kill
       warren_load_fault_target:
@@ -503,7 +503,8 @@ argument_specs:
       warren_load_fault_seconds:
         description: >-
           How long a fault lasts on each target. A pause or cut lasts 90 s for a worker and 45 s for the only manager,
-          because Warren marks a node down only after 30 to 40 s. Duration in seconds, 0.1 or more.
+          because Warren marks a node down only after 30 to 40 s. A restart keeps the manager down for this long.
+          Duration in seconds, 0.1 or more.
         type: raw
         default: 20
       warren_load_fault_count:

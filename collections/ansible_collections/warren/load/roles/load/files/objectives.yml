@@ -1255,6 +1255,45 @@
   if_missing: no other manager was polled
   advice: *polls
 
+- id: restart-state
+  label: Failed restarts
+  family: failover
+  folded: true
+  if_missed: "{value} did not serve the whole state after a restart"
+  sentence: A manager that is restarted on its data serves all nodes, services and containers again.
+  junit_name: A manager that is restarted on its data serves the whole state again.
+  source: "load testing guide: killing/restarting managers"
+  statistic: count
+  path: loss.restart.failed
+  unit: nodes
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  scenarios: [leader-loss]
+  if_missing: no restarted manager was checked
+  advice: &restart
+    - Read the log of the restarted manager.
+
+- id: restart-time
+  label: Restart time
+  family: failover
+  if_missed: "The restarted manager took {value} to serve the whole state, and the limit is {limit}"
+  sentence: A restarted manager serves the whole state soon after its start.
+  junit_name: A restarted manager serves the whole state soon after its start.
+  source: "Warren publishes no limit; its Raft leader may wait 10 s before it retries a follower that was down"
+  statistic: max
+  path: loss.restart.time
+  samples: restarts
+  unit: s
+  direction: below
+  inclusive: true
+  limits: {target: 15, acceptable: 60}
+  exact: true
+  timed: false
+  scenarios: [leader-loss]
+  if_missing: no restarted manager served the whole state
+  advice: *restart
+
 - id: worker-undetected
   label: Losses not detected
   family: workers

@@ -150,3 +150,33 @@ def test_a_fault_that_stays_stops_every_step_but_the_cleanup(tmp_path, phase, re
     (tmp_path / "fault-stays").touch()
     with Reporter(tmp_path, phase, 60) as reporter:
         assert reporter.stopped() == reason
+
+
+@pytest.mark.parametrize(
+    ("evidence", "lost"),
+    [
+        ({"started": True}, []),
+        ({"started": True, "crash": {"code": 1}}, ["manager-2"]),
+        ({"started": False}, ["manager-2"]),
+    ],
+)
+def test_a_restarted_manager_is_lost_only_without_a_process(run, evidence, lost):
+    tasks = Tasks(
+        run("leader-loss", fault="restart", fault_target="follower", fault_seconds=0.1, fixed="manager-restart")
+    )
+    row = {"id": "restart-manager-2", "kind": "restart", "target": "manager-2", "run_id": RUN_ID}
+    row |= {"began": 1.0, "ended": 2.0, "outcome": "undone", "evidence": evidence}
+    tasks.host.answers |= {
+        "fault_target": {"targets": ["manager-2"], "notes": [], "leader": "manager-1"},
+        **{name: {"faults": [row]} for name in ("fault", "fault renewed", "fault undone", "fault queried")},
+    }
+    for stage in (*TURNS, "finish_faults"):
+        tasks(stage, load_step=tasks.run().schedule.step("faults"))
+    assert over(tasks) == {"lost": lost, "silent": True}
+
+
+def test_the_simulator_restarts_no_follower_after_a_leader_change(run):
+    tasks = Tasks(run("leader-loss", fault="restart", fault_target="follower", fixed="manager-restart"))
+    tasks.host.answers["fault_target"] = {"targets": ["manager-1"], "notes": [], "leader": "manager-2"}
+    tasks("choose_fault_target", load_step=tasks.run().schedule.step("faults"))
+    assert "only while manager-1 leads" in tasks.run().first_error

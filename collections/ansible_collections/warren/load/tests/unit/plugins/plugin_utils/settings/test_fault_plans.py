@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.fault_plans i
     explain_effects,
     fault_plan,
     generator_host_errors,
+    restart_errors,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
@@ -154,3 +155,21 @@ def test_who_can_be_hit_and_where():
     assert found["ask"]["addresses"] == ["10.0.0.1:8080", "10.0.0.2:8081"]
     (found,) = candidates(planned(anyway=True)[0], samplers, {"m1": "m1"}, managers, lambda host: True)
     assert found["ask"]["anyway"] is True
+
+
+@pytest.mark.parametrize(
+    ("role", "nodes", "fixed", "simulated", "refusal"),
+    [
+        ("leader", 1, ["manager-restart"], False, None),
+        ("follower", 3, ["manager-restart"], True, None),
+        ("leader", 3, ["manager-join"], False, "add manager-restart to warren_load_fixed"),
+        ("worker", 3, ["manager-restart"], False, "is for managers"),
+        ("leader", 3, ["manager-restart"], True, "The simulator stores nothing"),
+        ("follower", 2, ["manager-restart"], True, "The simulator stores nothing"),
+    ],
+)
+def test_what_can_be_restarted(role, nodes, fixed, simulated, refusal):
+    plan, errors = planned(role, nodes, **{"": "restart"})
+    errors += restart_errors(plan, fixed, nodes, simulated=simulated)
+    assert [refusal in error for error in errors] == ([True] if refusal else [])
+    assert plan["seconds"] == 20

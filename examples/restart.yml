@@ -1,0 +1,12 @@
+---
+# sudo .venv/bin/ansible-playbook playbooks/scenario.yml -e scenario_file=examples/restart.yml -e warren_load_binary=bin/warren -e warren_load_fixed=manager-restart
+description: Does the leader come back with the whole state when it restarts from a snapshot?
+steps:
+  - phase: create
+  - phase: await
+  # Warren v1.6.0 takes a snapshot once its log has 8192 new entries. These 9000 writes get there without any heartbeat.
+  - {phase: latency, with: {latency_methods: UpdateService, latency_rate: 100, latency_seconds: 90}}
+  # Each manager checks that number every 2 to 4 minutes.
+  - {phase: hold, with: {hold: 240}}
+  - {phase: faults, with: {fault_target: leader, fault: restart}}
+  - phase: audit_writes
