@@ -16,6 +16,7 @@ _SERVICE = re.compile(rf"{PREFIX}({_RUN_ID})-([0-9]{{4,}})")
 _CLAIM = re.compile(rf"{PREFIX}({_RUN_ID})-claim")
 _PROBE = re.compile(rf"{PREFIX}({_RUN_ID})-probe-[0-9]{{4,}}")
 _FAILING = re.compile(rf"{PREFIX}({_RUN_ID})-failing-[0-9]{{4,}}")
+_CANARY = re.compile(rf"{PREFIX}({_RUN_ID})-canary-[0-9a-f]{{12}}")
 _NODE = re.compile(rf"x{PREFIX}({_RUN_ID})-[0-9]+")
 
 
@@ -74,6 +75,20 @@ def run_id_of_failing(name: str) -> str | None:
     return match.group(1) if match else None
 
 
+def new_canary_name(run_id: str) -> str:
+    """Return an unused name for a canary, such as ``wl-20261123-120102-4f1a-canary-9c1e07b2d4aa``.
+
+    A canary is a service without replicas, which exists only to show whether Warren keeps a write.
+    """
+    return f"{PREFIX}{run_id}-canary-{secrets.token_hex(6)}"
+
+
+def run_id_of_canary(name: str) -> str | None:
+    """Return the run id from a name built by new_canary_name(), or None for any other service name."""
+    match = _CANARY.fullmatch(name)
+    return match.group(1) if match else None
+
+
 def node_prefix(run_id: str) -> str:
     """Return the node id prefix for the hollow (simulated) workers that a run adds.
 
@@ -90,7 +105,7 @@ def run_id_of_node(node_id: str) -> str | None:
 
 def owning_run(name: str) -> str | None:
     """Return the id of the run that created the service ``name``, or None if no run did or it is a claim."""
-    return run_id_of(name) or run_id_of_probe(name) or run_id_of_failing(name)
+    return run_id_of(name) or run_id_of_probe(name) or run_id_of_failing(name) or run_id_of_canary(name)
 
 
 def is_foreign(name: str) -> bool:

@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The journal's record of the canaries that are created and deleted around a fault on a manager.
+
+Each write has two events: an ambiguous one before it is sent, and one with its outcome. The other checks replay
+neither. The deletes that follow the write check are not journaled, so select the writes of one fault by its step.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .write_audit import ACKNOWLEDGED, REFUSED
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+EVENT = "canary"
+CREATE, DELETE = "create", "delete"
+
+
+class CanaryWrite(t.NamedTuple):
+    """A create or delete of a canary. Its journal event has the same fields."""
+
+    step: str  # the key of the `probe` step that sent it
+    kind: str  # CREATE or DELETE
+    name: str
+    id: str  # empty for a create that was not acknowledged
+    manager: str  # the manager that it was sent to
+    outcome: str  # ACKNOWLEDGED, REFUSED or AMBIGUOUS
+    time: float  # when the outcome was known, as a Unix time on the generator's clock
+
+
+class Acknowledged(t.NamedTuple):
+    """The acknowledged writes. ``kept`` are the creates that no delete can have undone: their services must exist."""
+
+    creates: list[CanaryWrite]
+    deletes: list[CanaryWrite]
+    kept: list[CanaryWrite]
+
+
+def from_journal(events: Iterable[Mapping[str, t.Any]], step: str | None = None) -> list[CanaryWrite]:
+    """Return the last outcome of each write among intact events: of one `probe` step, or of all."""
+    own = (event for event in events if event.get("event") == EVENT and step in (None, event["step"]))
+    writes = (CanaryWrite(*(event[field] for field in CanaryWrite._fields)) for event in own)
+    return list({(write.kind, write.name): write for write in writes}.values())
+
+
+def acknowledged(writes: Iterable[CanaryWrite]) -> Acknowledged:
+    """Return the creates and deletes that Warren acknowledged."""
+    sent = [write for write in writes if write.outcome != REFUSED]
+    deleting = {write.name for write in sent if write.kind == DELETE}
+    creates, deletes = (
+        [write for write in sent if (write.kind, write.outcome) == (kind, ACKNOWLEDGED)] for kind in (CREATE, DELETE)
+    )
+    return Acknowledged(creates, deletes, [write for write in creates if write.name not in deleting])
