@@ -30,6 +30,7 @@ _UNITS: dict[str, tuple[str, float]] = {
     "calls": ("count", 1.0),
     "containers": ("count", 1.0),
     "creations": ("count", 1.0),
+    "writes": ("count", 1.0),
     "files": ("count", 1.0),
     "goroutines": ("count", 1.0),
     "nodes": ("count", 1.0),

@@ -91,6 +91,13 @@ options:
     type: float
     default: 0
     version_added: 0.5.0
+  _read_back:
+    description:
+      - Private to the collection. The most services without replicas to create, read back at once and delete, after the
+        timed deletes.
+    type: int
+    default: 0
+    version_added: 0.7.0
 """
 
 EXAMPLES = r"""
@@ -229,6 +236,7 @@ ARGUMENTS: Arguments = {
     "tell_containers": {"type": "bool", "default": False},
     "discard": {"type": "bool", "default": False},
     "_stop_timeout": {"type": "float", "default": 0},
+    "_read_back": {"type": "int", "default": 0},
 }
 
 

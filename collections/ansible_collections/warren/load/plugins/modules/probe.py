@@ -50,6 +50,17 @@ options:
     type: list
     elements: str
     default: []
+  _fault_markers:
+    description:
+      - Private to the collection. The folder with the markers of a fault on a manager. Around that fault, the module
+        creates and deletes services without replicas. At the end, it checks and removes them.
+    type: path
+    version_added: 0.7.0
+  _fault_after:
+    description: Private to the collection. The seconds from the start of the load until that fault is due.
+    type: float
+    default: 0
+    version_added: 0.7.0
 """
 
 EXAMPLES = r"""
@@ -150,6 +161,8 @@ ARGUMENTS: Arguments = {
     "timeout": {"type": "float", "default": 1.0},
     "least_outage": {"type": "float", "default": 0.2},
     "shares_host_with": {"type": "list", "elements": "str", "default": []},
+    "_fault_markers": {"type": "path"},
+    "_fault_after": {"type": "float", "default": 0},
 }
 
 

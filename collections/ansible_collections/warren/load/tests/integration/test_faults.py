@@ -108,7 +108,7 @@ def test_a_leader_is_killed_and_comes_back(up: Sandbox) -> None:
     assert audit["acknowledged"] == 24
     assert audit["lost"] > 0
     assert audit["doubled"] > 0
-    assert audit["broken"] == audit["lost"] + audit["doubled"]
+    assert audit["broken"] == audit["lost"] + audit["doubled"] + audit["undeleted"]
     assert measured["cleanup"]["containers_left"] == 0
     # Workers stay with the manager that is gone.
     loss = measured["loss"]
@@ -135,6 +135,7 @@ def test_a_sound_cluster_loses_no_write_with_its_leader(sandbox: Sandbox) -> Non
     assert sandbox.play("leader-loss", **SHORT).rc == 2
     measured = results(sandbox)["measurements"]
     assert (measured["audit_writes"]["acknowledged"], measured["audit_writes"]["broken"]) == (24, 0)
+    assert measured["audit_writes"]["last_second"][0] > 0
     assert measured["loss"]["missing"] == 48
     assert red(sandbox) == ["containers-stable", "replicas-missing"]
     assert sandbox.processes() == {}

@@ -39,6 +39,8 @@ def _measurements(phase, arguments):
     found = recorded(phase)
     if arguments.get("probes"):
         found["probes"] = recorded("latency")["probes"]
+    if arguments.get("_read_back"):
+        found["read_back"] = {"creates": arguments["_read_back"], "missed": 0, "removed": True}
     if phase == "latency":
         found["mix"] = parse_mix(arguments["methods"])
         found["methods"] = [

@@ -10,14 +10,16 @@ neither. The deletes that follow the write check are not journaled, so select th
 from __future__ import annotations
 
 import typing as t
+from collections import Counter
 
-from .write_audit import ACKNOWLEDGED, REFUSED
+from .write_audit import ACKNOWLEDGED, AMBIGUOUS, REFUSED, SHOWN
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable, Mapping, Sequence
 
 EVENT = "canary"
 CREATE, DELETE = "create", "delete"
+MAX_CANARIES = 300  # each costs v1.6.0's scheduler a scan of all containers
 
 
 class CanaryWrite(t.NamedTuple):
@@ -55,3 +57,32 @@ def acknowledged(writes: Iterable[CanaryWrite]) -> Acknowledged:
         [write for write in sent if (write.kind, write.outcome) == (kind, ACKNOWLEDGED)] for kind in (CREATE, DELETE)
     )
     return Acknowledged(creates, deletes, [write for write in creates if write.name not in deleting])
+
+
+def measurements(writes: Sequence[CanaryWrite], listed: Mapping[str, str] | None) -> dict[str, object]:
+    """Compare the writes with the names of the services that exist, by id. With None, only count the writes.
+
+    The keys are those of the write check. ``undeleted`` counts the acknowledged deletes whose service exists.
+    ``lost_by`` and ``undeleted_by`` count by the manager that acknowledged them.
+    """
+    confirmed, outcomes = acknowledged(writes), Counter(write.outcome for write in writes if write.kind == CREATE)
+    counts: dict[str, object] = {outcome: outcomes[outcome] for outcome in (ACKNOWLEDGED, REFUSED, AMBIGUOUS)}
+    counts["deletes"] = len(confirmed.deletes)
+    if listed is None:
+        return counts
+    copies = Counter(listed.values())
+    existing = [write for write in writes if write.kind == CREATE and copies[write.name]]
+    defects = {
+        "lost": [write for write in confirmed.kept if write.id not in listed],
+        "undeleted": [write for write in confirmed.deletes if write.id in listed],
+        "doubled": [write for write in existing if copies[write.name] > 1 or (write.id and write.id not in listed)],
+        "resurrected": [write for write in existing if write.outcome == REFUSED],
+    }
+    defects["doubled"] = [write for write in defects["doubled"] if write not in defects["lost"]]
+    return {
+        **counts,
+        **{name: len(found) for name, found in defects.items()},
+        "broken": sum(map(len, defects.values())),
+        **{f"{name}_by": dict(Counter(write.manager for write in defects[name])) for name in ("lost", "undeleted")},
+        "examples": {name: [write.name for write in found[:SHOWN]] for name, found in defects.items() if found},
+    }

@@ -67,6 +67,7 @@ _REPLIES = Fields(
     {
         **dict.fromkeys(("answered", "checked", "wrong"), Leaf("calls")),
         "lag_allowed": Leaf("s"),
+        "read_back": Leaf("creations"),
         "examples": Items(Leaf()),
     }
 )
@@ -328,8 +329,17 @@ _OUTAGES: dict[str, Shape] = {
     "longest_outage": Leaf("s"),
     "recovered": Leaf(),
 }
+_CANARIES = Fields(
+    {
+        **dict.fromkeys(("acknowledged", "refused", "ambiguous", "lost", "doubled", "resurrected"), Leaf("creations")),
+        **dict.fromkeys(("deletes", "undeleted", "broken"), Leaf("writes")),
+        **dict.fromkeys(("lost_by", "undeleted_by"), Each(Leaf("writes"))),
+        "examples": Each(Items(Leaf())),
+    }
+)
 _PROBE = Fields(
     {
+        "canaries": _CANARIES,
         "around_faults": Items(_AROUND_FAULT),
         "cpu_shortage": Leaf(),
         "started": Leaf(),
@@ -368,7 +378,10 @@ _AUDIT_WRITES = Fields(
             for name in ("acknowledged", "refused", "ambiguous", "ambiguous_present", "ambiguous_absent")
         },
         **{name: Leaf("creations") for name in ("lost", "doubled", "resent_doubled")},
-        **{name: Leaf("creations") for name in ("resurrected", "unasked", "broken")},
+        **{name: Leaf("creations") for name in ("resurrected", "unasked")},
+        **dict.fromkeys(("undeleted", "broken"), Leaf("writes")),
+        "canaries": _CANARIES,
+        "last_second": Items(Leaf("writes")),
         "examples": Each(Items(Leaf())),
         "unreadable": _UNREADABLE,
     }
@@ -833,6 +846,9 @@ MEASUREMENTS = Fields(
                 "failing": _FAILING,
                 "defect_signs": _DEFECT_SIGNS,
                 "replies": _REPLIES,
+                "read_back": Fields(
+                    {**dict.fromkeys(("creates", "missed"), Leaf("creations")), "removed": Leaf(), "replies": _REPLIES}
+                ),
                 "orphans_found": Leaf("records"),
                 "forced": Leaf("records"),
                 "stuck": Leaf("records"),

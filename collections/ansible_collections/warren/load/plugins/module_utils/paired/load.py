@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.client import deco
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
-from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
+from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes, read_back
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS
@@ -62,6 +62,7 @@ class Load:
         # The other reads get only a few calls, because a comparison has many rounds and little time.
         self._checks = {side.name: FinalChecks(side.cluster, side.reporter, 0) for side in self._sides}
         self._commits: dict[str, Tree] = {}
+        self._read_back: dict[str, read_back.Summary] = {}
         self._times: dict[str, call_times.CallTimes] = {}
 
     @contextlib.contextmanager
@@ -214,6 +215,11 @@ class Load:
                     side.reporter.event("deleted", ids=[side.services[at].id])
                 await self._turns.both("ListServices")
 
+    async def read_back(self, side: Side) -> None:
+        """Read some creates back. A faster side gets more of them, so nothing may be measured meanwhile."""
+        if count := self._spec.get("read_back"):
+            self._read_back[side.name] = await read_back.check(side.cluster, side.run_id, side.reporter, count)
+
     async def check(self, side: Side) -> Tree:
         """Check a side's writes, replies and invariants, as far as the round got. Return a step's record of that."""
         await lost_writes.check_leader(side.cluster, side.reporter)
@@ -226,7 +232,8 @@ class Load:
         checked: Tree = self._checks[side.name].measurements()
         checked["defect_signs"]["heartbeats"] = self._commits.get(side.name, {})
         return {
-            "measurements": checked | {"timed": {"replies": replies.summary()}},
+            "measurements": checked
+            | {"timed": {"replies": replies.summary()}, "read_back": self._read_back.get(side.name)},
             "rpcs": times.counts(),
             "problems": side.reporter.problems,
         }

@@ -51,6 +51,8 @@ class Round:
                 await self._start_and_load(stack)
             reported = [side for side in self._sides if side.error] or self._sides
             samplers = await each(reported, lambda side: asyncio.to_thread(side.stop_sampler))
+            if self._load and self._usage:
+                await each(reported, self._load.read_back)
             return {side.name: await self._result(side, one) for side, one in zip(reported, samplers, strict=True)}
 
     async def _start_and_load(self, stack: contextlib.AsyncExitStack) -> None:

@@ -11,9 +11,10 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_canary
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.checks.confirmed_lists import ConfirmedList
+from ansible_collections.warren.load.plugins.module_utils.checks.events import intact
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import (
     AMBIGUOUS,
@@ -51,7 +52,7 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Compare the journal with the leader's service list. Return the ``audit_writes`` module's measurements."""
     damaged = Tally()
-    events = journal.read(reporter.run_dir / "journal.jsonl", damaged.callback_for("journal.jsonl"))
+    events = list(journal.read(reporter.run_dir / "journal.jsonl", damaged.callback_for("journal.jsonl")))
     journaled = {name: write for name, write in writes(events).items() if owning_run(name) == options.run_id}
     if not journaled:
         raise ValueError(
@@ -71,9 +72,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         return list((await retries(lambda: cluster.read("ListServices", manager=answer.manager))).services)
 
     listed = await ConfirmedList().read(fetch)
-    found = audit(
-        journaled, [(one.name, one.id) for one in listed if owning_run(one.name) == options.run_id], SETTLE_SECONDS
-    )
+    own = [(service.name, service.id) for service in listed if owning_run(service.name) == options.run_id]
+    # The probe step has checked its canaries, and the final checks cover the deletes of the other steps.
+    deleting = {service_id for event in intact(events) if event["event"] == "delete" for service_id in event["ids"]}
+    found = audit(journaled, [service for service in own if not run_id_of_canary(service[0])], SETTLE_SECONDS)
+    found = dataclasses.replace(found, lost=[name for name in found.lost if journaled[name].id not in deleting])
     reporter.problems.extend(sentences(found))
     verdict = "all as acknowledged" if found.kept else f"{measurements(found)['broken']} are not as acknowledged"
     reporter.progress(

@@ -17,15 +17,17 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     owning_run,
+    run_id_of_canary,
     run_id_of_claim,
     run_id_of_node,
 )
+from ansible_collections.warren.load.plugins.module_utils.checks import read_back
 from ansible_collections.warren.load.plugins.module_utils.checks.events import read_intact
 from ansible_collections.warren.load.plugins.module_utils.checks.excuses import History
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import release, renewing
-from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes
+from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes, canaries
 from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import service_histories
 from ansible_collections.warren.load.plugins.module_utils.removal.leftovers import UNDECIDED, UNTOUCHED, count_fates
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import FAST_POLL_INTERVAL as HURRY
@@ -98,6 +100,7 @@ class Options:
     check_mode: bool = False
     discard: bool = False
     _stop_timeout: float = 0.0
+    _read_back: int = 0
 
     def __post_init__(self) -> None:
         check_positive(outstanding=self.outstanding, interval=self.interval)
@@ -115,6 +118,10 @@ class Options:
     @property
     def stop_timeout(self) -> float:
         return self._stop_timeout
+
+    @property
+    def read_back(self) -> int:
+        return self._read_back if self.one_run and not self.check_mode else 0
 
     def owns(self, name: str) -> bool:
         """Return whether the service or node with this name belongs to a run that is being cleaned up."""
@@ -144,10 +151,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             "by Warren, so the measured load differs from the requested load"
         )
     if options.claim_only:
+        read = await _read_back(cluster, cleanup, options, reporter)
         await release(cluster, cleanup.claims, cleanup.retries)
         text = "the services are kept, and the cluster is released for other runs"
         reporter.progress(0, 0, "records", text, now=True)
-        return {"services_vanished": vanished, **(checks.measurements() if counting else {})}
+        return {"services_vanished": vanished, **read, **(checks.measurements() if counting else {})}
     found = _initial_counts(cleanup, options)
     if cleanup.left and not options.check_mode:
         reporter.event("cleanup", services=found["services_found"], containers=found["containers_found"])
@@ -159,6 +167,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if options.tell_containers:
         # Reread the journal to include containers that appeared during the cleanup, and the deletion times.
         reporter.returned["containers"]["services"] = service_histories(journal.read(reporter.journal.path))
+    read = await _read_back(cluster, cleanup, options, reporter)
     if not (options.check_mode or options.discard):
         await _release(cluster, cleanup, options, reporter)
     cleanup.progress(now=True)
@@ -170,6 +179,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     return {
         **found,
         **left,
+        **read,
         "services_vanished": vanished,
         "containers_left_behind": cleanup.leftovers.left_behind if counting and not unknown else None,
         **({"fates": count_fates(fates)} if counting else {}),
@@ -179,7 +189,32 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     }
 
 
+async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> dict[str, object]:
+    """Read some creates back, unless that would add services to a cluster that keeps running and does not delete."""
+    cannot_delete = cleanup.services_left and not (options.claim_only or options.discard)
+    if not (options.read_back and options.run_id) or cannot_delete or cleanup.hung or reporter.stopped():
+        return {}
+    reporter.extend()
+    found = await read_back.check(cluster, options.run_id, reporter, options.read_back)
+    if not (found["removed"] or options.discard):
+        if options.claim_only:
+            reporter.problems.append("some canary services could not be deleted; cleanup.yml removes them")
+        else:
+            await _remove(cleanup, options, reporter)
+    return {"read_back": found}
+
+
 async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
+    """Find what there is to clean up. Canaries that a step has left go first, so that no check or timing sees them."""
+    cleanup = await _look(cluster, options, reporter)
+    left = [service.id for service in cleanup.services.values() if run_id_of_canary(service.name)]
+    if not (left and options.one_run and options.run_id) or options.check_mode:
+        return cleanup
+    await canaries.remove(cluster, options.run_id, reporter, left)
+    return await _look(cluster, options, reporter)
+
+
+async def _look(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
     cleanup = Cleanup(cluster, options, reporter)
     cleanup.leftovers.waiting, cleanup.leftovers.discarding = options.one_run, options.discard
     cleanup.retries = Retries(reporter, patient=not options.discard)

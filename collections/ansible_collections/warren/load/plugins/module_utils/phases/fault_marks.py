@@ -15,7 +15,7 @@ import json
 import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_MARKER_PREFIX, FAULT_OVER
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_MARKER_PREFIX, FAULT_OVER, read
 
 if t.TYPE_CHECKING:
     from pathlib import Path
@@ -51,6 +51,12 @@ def modified(path: Path) -> float:
         return path.stat().st_mtime
     except OSError:
         return math.inf
+
+
+def load_began(folder: Path) -> float:
+    """Return the time from which a fault's delay counts: the first create, or else the recovery step's first poll."""
+    creates = (event["t"] for event in read(folder / "journal.jsonl") if event.get("event") == "create")
+    return float(next(creates, modified(folder / WATCHING)))
 
 
 def marked_nodes(folder: Path, prefix: str) -> dict[str, float]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import math
 import time
 import typing as t
 from pathlib import Path
@@ -19,7 +20,6 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     Defect,
     assuming,
 )
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import (
     ADD_WORKERS,
     ANYWAY,
@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
 from . import cluster_info
-from .fault_marks import WATCHING, modified
+from .fault_marks import load_began
 from .recovery import LOAD_OVER
 
 if t.TYPE_CHECKING:
@@ -206,12 +206,11 @@ async def _wait_until_due(folder: Path, after: float) -> None:
 
     Raise ValueError if the load never starts or ends first.
     """
-    end, begun = time.monotonic() + LOAD_PATIENCE, None
-    while begun is None:
-        creates = (event["t"] for event in journal.read(folder / "journal.jsonl") if event["event"] == "create")
-        begun = next(creates, modified(folder / WATCHING) if (folder / WATCHING).exists() else None)
+    end, begun = time.monotonic() + LOAD_PATIENCE, math.inf
+    while math.isinf(begun):
+        begun = load_began(folder)
         _check_load_running(folder)
-        if begun is None and time.monotonic() > end:
+        if math.isinf(begun) and time.monotonic() > end:
             raise ValueError(
                 f"no service was created within {LOAD_PATIENCE:.0f} s, so the fault cannot be injected under load"
             )

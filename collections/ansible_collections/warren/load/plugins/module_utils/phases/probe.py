@@ -7,6 +7,8 @@
 Each manager gets three streams of scheduled calls: a no-op write (one Raft commit, which counts only on the leader), a
 local read, and a query for the current leader. An unresponsive connection is dropped and reopened ten times per second,
 so that TCP and gRPC timeouts are not mistaken for a cluster outage.
+
+Around a fault on a manager, the step also puts writes at risk (see writes_at_risk.py).
 """
 
 from __future__ import annotations
@@ -18,6 +20,7 @@ import math
 import time
 import typing as t
 from collections import Counter
+from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
@@ -47,6 +50,7 @@ from .calls_under_faults import around_faults
 from .fault_marks import read_episodes
 from .methods import requests
 from .observing import check_positive, check_run_id, most_frequent
+from .writes_at_risk import WritesAtRisk
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.channel import Resolved
@@ -79,6 +83,8 @@ class Options:
     timeout: float = 1.0
     least_outage: float = 0.2
     shares_host_with: list[str] = dataclasses.field(default_factory=list)
+    _fault_markers: str | None = None
+    _fault_after: float = 0.0
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -93,6 +99,11 @@ class Options:
                 f"least_outage: {self.least_outage:g} s is shorter than two poll intervals at {self.rate:g}/s; raise "
                 "least_outage or the rate"
             )
+
+    def writes_at_risk(self, cluster: Cluster, reporter: Reporter) -> WritesAtRisk | None:
+        if not self._fault_markers:
+            return None
+        return WritesAtRisk(cluster, self.run_id, reporter, Path(self._fault_markers), self._fault_after)
 
 
 class ManagerConnection:
@@ -200,6 +211,15 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Poll the managers until the phase ends, and return the ``probe`` module's measurements."""
     for name in await _unreachable_managers(cluster, reporter):
         reporter.problems.append(f"{name} did not answer when the polls began, so it was not polled")
+    if (writes := options.writes_at_risk(cluster, reporter)) is None:
+        return await _poll(cluster, options, reporter)
+    async with writes.around_faults():
+        measured = await _poll(cluster, options, reporter)
+    reporter.returned["_acknowledged_at"] = writes.acknowledgement_times()
+    return measured | {"canaries": await writes.check()}
+
+
+async def _poll(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     managers = [manager for name, manager in cluster.managers.items() if name in cluster.resolved]
     views = LeaderTracker({one.raft_address: one.name for one in cluster.managers.values() if one.raft_address})
     encoded = requests(options.run_id, [])

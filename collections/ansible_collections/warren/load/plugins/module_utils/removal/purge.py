@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     outcome_is_unknown,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
+    run_id_of_canary,
     run_id_of_claim,
     run_id_of_probe,
 )
@@ -299,8 +300,8 @@ class Cleanup:
 
     @property
     def probes(self) -> set[str]:
-        """The ids of all probe services seen so far, and of their container records."""
-        services = {one.id for one in self.services.values() if run_id_of_probe(one.name)}
+        """The ids of all probe services and canaries seen so far, and of their container records."""
+        services = {one.id for one in self.services.values() if run_id_of_probe(one.name) or run_id_of_canary(one.name)}
         return services | {one.id for one in self.containers.values() if run_id_of_probe(one.service_name)}
 
     @property

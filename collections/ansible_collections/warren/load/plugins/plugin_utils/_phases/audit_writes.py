@@ -1,11 +1,26 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Phase `audit_writes`: check that every acknowledged create is still there."""
+"""Phase `audit_writes`: check that every acknowledged create is still there. Its fold adds each fault's canaries."""
 
 from __future__ import annotations
 
+import typing as t
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.plugin_utils.results import write_check
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, main_fact
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    require,
+    rows_at,
+    text_at,
+    tree_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+
 from .base import Phase
+from .folding import FoldInput
 
 
 class WriteCheck(Phase):
@@ -14,3 +29,47 @@ class WriteCheck(Phase):
     beside = "never"
     resume = "again"
     needs_services = after_failure = True
+
+    def fold(self, run: FoldInput) -> Measurements:
+        if not (faults := list(_at_risk(run))):
+            return {}
+        last = next((step for step in reversed(run.steps) if step["phase"] == self.name), None)
+        found = write_check.combine(tree_at(run.records.get(last["key"]), "measurements") if last else None, faults)
+        if last and last["separate"]:
+            return {self.name: found, "steps": tree_at(run.measurements, "steps") | {last["key"]: found}}
+        return {self.name: found}
+
+
+def _at_risk(run: FoldInput) -> Iterator[write_check.AtRisk]:
+    """Yield each step that injected a fault into a manager."""
+    faults, probes = ([step["key"] for step in run.steps if step["phase"] == name] for name in ("faults", "probe"))
+    for fault, probe in zip(faults, probes, strict=False):
+        own, polls = tree_at(run.records.get(fault), "measurements"), tree_at(run.records.get(probe))
+        if rows_at(own, "rows") and (text_at(own, "role") or run.seen.fault_target) != "worker":
+            injected = rows_at(tree_at(run.measurements, f"steps.{fault}") or run.measurements, "faults.faults")
+            times = t.cast("list[float]", polls.get("_acknowledged_at", []))
+            starts = [require(row, "start") for row in injected]
+            yield write_check.AtRisk(starts, times, tree_at(polls, "measurements.canaries"))
+
+
+def write_entries(check: Measurements) -> Iterator[Entry]:
+    """Yield the report's lines on the write check."""
+    canaries = tree_at(check, "canaries")
+
+    def total(name: str) -> int:
+        return (count_at(check, name) or 0) + (count_at(canaries, name) or 0)
+
+    if counts := t.cast("list[int]", check.get("last_second")):
+        fault = "each fault" if len(counts) > 1 else "the fault"
+        yield main_fact(
+            "Writes at Risk", f"{', '.join(map(str, counts))} acknowledged in the last second before {fault}"
+        )
+    if "lost" in check:
+        sent = ", ".join(f"{total(name)} {name}" for name in ("acknowledged", "refused", "ambiguous"))
+        unexpected = sum(count_at(check, name) or 0 for name in ("resurrected", "unasked"))
+        found = f"{check['lost']} lost, {check['doubled']} duplicated, {unexpected} unexpected"
+        if check.get("resent_doubled"):
+            found += f", {check['resent_doubled']} duplicated by a retry"
+        yield main_fact("Creates", f"{sent}: {found}")
+    if "undeleted" in canaries:
+        yield main_fact("Deletes", f"{canaries['deletes']} acknowledged: {canaries['undeleted']} lost")

@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_plans
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
+from .audit_writes import write_entries
 from .base import NOTE, Lines, Options, Phase, Remark, Step
 from .folding import FoldInput
 from .load import Load, StepError
@@ -68,13 +69,7 @@ def _section(document: Results) -> Iterator[Entry]:
         yield from _failover_entries(episode)
         yield from _worker_loss_entries(episode)
         yield from _latency_entries(episode)
-    if check := tree_at(measured, "audit_writes"):
-        counts = f"{check['acknowledged']} acknowledged, {check['refused']} refused, {check['ambiguous']} ambiguous"
-        unexpected = require(check, "resurrected") + require(check, "unasked")
-        found = f"{check['lost']} lost, {check['doubled']} duplicated, {number(unexpected)} unexpected"
-        if check.get("resent_doubled"):
-            found += f", {check['resent_doubled']} duplicated by a retry"
-        yield main_fact("Creates", f"{counts}: {found}")
+    yield from write_entries(tree_at(measured, "audit_writes"))
 
 
 def _latency_entries(episode: Measurements) -> Iterator[Entry]:

@@ -8,8 +8,12 @@ from __future__ import annotations
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 from .base import Arguments, Options
-from .faults import FaultPhase
+from .faults import FaultPhase, is_steady
 from .recovery import Recovery
+
+
+def puts_writes_at_risk(options: Options) -> bool:
+    return "fault" in options["step"] and options["fault"].get("role") in ("leader", "follower")
 
 
 class OutagePolls(FaultPhase):
@@ -25,11 +29,15 @@ class OutagePolls(FaultPhase):
     )
 
     def arguments(self, options: Options) -> Arguments:
-        return {
+        found: Arguments = {
             "seconds": super().deadline(options),
             "rate": options["fault"]["probe_rate"],
             "shares_host_with": options["shares_host_with"],
         }
+        if puts_writes_at_risk(options):
+            own_folder = f"/{options['step']['fault']['keys'][Recovery.name]}" if is_steady(options) else ""
+            found |= {"_fault_markers": options["run_dir"] + own_folder, "_fault_after": options["fault"]["after"]}
+        return found
 
     def deadline(self, options: Options) -> float:
         return super().deadline(options) + 60

@@ -50,7 +50,7 @@ from .timeline import timeline
 
 # The version of the measurement method. Results that record no version are treated as version 1.
 # Raise the version whenever a value in the results changes its meaning.
-METHOD = 4
+METHOD = 5
 
 
 class JudgeResult(t.TypedDict, total=False):

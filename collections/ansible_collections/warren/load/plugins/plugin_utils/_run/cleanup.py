@@ -32,6 +32,7 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
         "losses_judged": True,
         "tell_containers": run.real_workers,
         "_stop_timeout": _stop_timeout(run),
+        "_read_back": run.schedule.creates_read_back if state.plan and not faults.still_active(run) else None,
     }
     try:
         if state.plan and not settings["keep"]:
@@ -52,6 +53,7 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
             # A run that keeps its services skips the cleanup, so the unlock call also does the final checks.
             checking = state.plan and settings["keep"]
             deadline = _deadline(run) if checking else RELEASE_DEADLINE
+            arguments |= {} if checking else {"_read_back": None}
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})
             if checking and state.release.get("failed"):
                 with run.phase("cleanup"):

@@ -45,6 +45,7 @@ SLOW_ROUND_TRIP = 10.0
 MIN_FREE_DISK_MB = 64.0  # a disk with fewer free MB than this is reported as nearly full
 MAX_CAUSES = 3  # the maximum number of causes to report for each miss
 MIN_SCORE_FRACTION = 0.4  # omit a possible cause if its score is below this fraction of the best cause's score
+KEEP_SYNCS = "Warren can batch its commits, but must sync each before it answers, or a power cut loses writes."
 _STATES = {
     "running": "running",
     "sleeping": "sleeping",
@@ -85,7 +86,7 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
             yield Finding("disk-full", "warning", sentence, advice="Free space in the manager's data directory.")
     if slow:
-        yield _hardware(evidence, "slow-disk", *max(slow), "Put the managers' data on a faster disk.")
+        yield _hardware(evidence, "slow-disk", *max(slow), f"Put the managers' data on a faster disk. {KEEP_SYNCS}")
 
 
 def _hardware(evidence: Evidence, name: str, delay_ms: float, sentence: str, advice: str) -> Finding:
@@ -157,7 +158,9 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
         state = _state(site)
         name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
-        finding = Finding(name, severity, _sentence(site), role=_ROLES.get(state, PROFILE))
+        finding = Finding(
+            name, severity, _sentence(site), KEEP_SYNCS if state == "disk" else "", role=_ROLES.get(state, PROFILE)
+        )
         yield with_profile_view(explaining(finding, misses), site)
     for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed else ():
         yield Finding("capture-failed", "note", error)

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, fault_proof
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    counts_at,
     require,
     text_at,
 )
@@ -105,17 +106,20 @@ def bystanders(evidence: Evidence) -> Iterator[Finding]:
 def writes_kept(evidence: Evidence) -> Iterator[Finding]:
     for defect, text in (
         ("lost", "missing after the fault, although the create was acknowledged"),
+        ("undeleted", "present after the fault, although the delete was acknowledged"),
         ("doubled", "duplicated after the fault"),
         ("resurrected", "present after the fault, although the create was refused"),
         ("unasked", "present after the fault, although no create was sent"),
     ):
         if count := evidence.count(f"audit_writes.{defect}"):
+            by_manager = counts_at(evidence.measurements, f"audit_writes.canaries.{defect}_by")
+            managers = ", ".join(f"{writes} by {name}" for name, writes in sorted(by_manager.items()))
             verb = "is" if count == 1 else "are"
             yield Finding(
                 f"writes-{defect}",
                 "problem",
-                f"{many(count, 'service')} {verb} {text}",
-                "Each create in the journal was checked against the leader; measurements.audit_writes in results.json "
+                f"{many(count, 'service')} {verb} {text}" + (f" ({managers})" if managers else ""),
+                "Each write in the journal was checked against the leader; measurements.audit_writes in results.json "
                 "lists the service names.",
             )
 

@@ -32,7 +32,7 @@ KNOWN: remarks.Known = (
     (r"\(\*WarrenFSM\)", "This is the cost of applying committed Raft writes."),
     (
         r"hashicorp/raft|bolt\.fdatasync",
-        "This is Raft's overhead: each write goes to a log on disk, and to all managers.",
+        "This is Raft making each write durable, on disk and on all managers: commit less often, but keep the syncs.",
     ),
     (
         r"^runtime\.(gcBgMarkWorker|bgsweep)",

@@ -20,6 +20,8 @@ MAX_EXAMPLES = 5
 
 def reply_totals(records: Iterable[Record]) -> Measurements:
     """Count the checked and the wrong replies over all steps and rounds. Return {} if no step checked replies."""
+    records = list(records)
+    read_back = sum(count_at(record, "measurements.read_back.creates") or 0 for record in records)
     parts = [part for record in records for part in (*_summaries(record.get("measurements")), *_wrong_polls(record))]
     if not parts:
         return {}
@@ -34,6 +36,7 @@ def reply_totals(records: Iterable[Record]) -> Measurements:
         "checked": checked,
         "wrong": (count | ({"example": examples[0]} if examples else {})) if checked else None,
         "examples": examples,
+        **({"read_back": read_back} if read_back else {}),
     }
 
 

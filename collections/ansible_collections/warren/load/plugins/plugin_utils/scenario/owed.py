@@ -233,6 +233,7 @@ def _reads_during_deletes(plan: _Planned) -> Terms | bool:
 
 def _replies(plan: _Planned) -> Terms | bool:
     needs = [*(f"{_path(step)}.replies" for step in plan.steps("latency")), *plan.checks("replies")]
+    needs += ["replies.read_back"] if plan.schedule.creates_read_back else []
     return plan.has("create", "capacity", *CALLING) and Terms(needs=needs)
 
 

@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     WORKER_POLL,
 )
 from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import holder
+from ansible_collections.warren.load.plugins.module_utils.engine.canary_writes import MAX_CANARIES
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import samples_needed
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES, parse_mix
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
@@ -255,6 +256,7 @@ class Plan:
             Fact("Steps", _format_step_order(self.schedule)),
             Fact("Image", "" if run["kinds_shown"] else run["image"]),
             *self._step_lines,
+            Fact("Canaries", _describe_canaries(self.schedule)),
             Fact("Needs", needs.format(holder(run["memory"]), **run["memory"]) if run["memory"] else ""),
             Fact("Profiles", _profiles(self.profiling)),
             Fact("Duration", f"about {span_text(seconds['total'])}", details=parts),
@@ -288,6 +290,14 @@ def _format_step_order(schedule: Schedule) -> str:
         if step["round"] == 1 and (phase_of(step).injects_fault or not phase_of(step).part_of_fault)
     ]
     return ", ".join(names) if any(step["separate"] for step in schedule.steps) else ""
+
+
+def _describe_canaries(schedule: Schedule) -> str:
+    if not schedule.creates_read_back:
+        return ""
+    text = f"up to {schedule.creates_read_back} services without replicas, read back and deleted"
+    at_risk = f"; up to {MAX_CANARIES} at a time through every manager, around each fault on one"
+    return text + (at_risk if schedule.has_writes_at_risk else "")
 
 
 def _describe_assumptions(options: RunOptions) -> str:

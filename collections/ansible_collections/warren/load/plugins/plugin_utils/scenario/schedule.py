@@ -12,8 +12,10 @@ import typing as t
 from collections import defaultdict
 from collections.abc import Sequence
 
+from ansible_collections.warren.load.plugins.module_utils.checks import read_back
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Demand
+from ansible_collections.warren.load.plugins.plugin_utils._phases.probe import puts_writes_at_risk
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options, RunOptions, Step
 
 CONTAINER_COUNTS = ("containers", "containers_before", "containers_created")
@@ -57,7 +59,20 @@ class Schedule:
         """The names of the measurements that will be absent from the results, because no step produces them."""
         keys = {name: {name, *phase.yields} for name, phase in PHASES.items()}
         filled = {key for name in self.phases for key in keys.get(name, ())}
+        if self.has_writes_at_risk:
+            filled.add("audit_writes")
         return sorted({key for own in keys.values() for key in own} - filled)
+
+    @property
+    def has_writes_at_risk(self) -> bool:
+        return any(puts_writes_at_risk(self.options(step)) for step in self.steps if "fault" in step)
+
+    @property
+    def creates_read_back(self) -> int:
+        """The most creates that the run reads back at its end. A scenario that creates no services stays read-only."""
+        if not any(phase_of(step).creates_services or phase_of(step).standalone for step in self.steps):
+            return 0
+        return read_back.CREATES if self.run.get("ours") else read_back.CREATES_ON_RUNNING_CLUSTER
 
     @property
     def companions(self) -> dict[str, str]:

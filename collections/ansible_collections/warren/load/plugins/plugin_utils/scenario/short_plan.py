@@ -34,6 +34,7 @@ LABELS_BY_PRIORITY = (
     "Runs",
     "Needs",
     "Image",
+    "Canaries",
 )
 
 

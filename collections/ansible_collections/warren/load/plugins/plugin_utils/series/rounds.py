@@ -14,6 +14,7 @@ import secrets
 import shutil
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.checks import read_back
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
@@ -145,6 +146,7 @@ class Rounds:
             "running_seconds": load.running_seconds,
             "profile": self.profiles,
             "trace": [],
+            "read_back": read_back.CREATES if load is self.load else 0,  # only in the small rounds
         }
 
     def _side(self, batch: Batch, name: str) -> SideSpec:

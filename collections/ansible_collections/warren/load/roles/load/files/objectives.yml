@@ -1143,12 +1143,12 @@
   label: Lost or doubled writes
   family: writes
   if_missed: "Warren lost or doubled {value}"
-  sentence: After the fault every acknowledged service exists exactly once, and no refused service exists.
+  sentence: After the fault every acknowledged service exists exactly once, and no refused or deleted service exists.
   junit_name: After the fault every acknowledged create is there once, and no refused one is.
   source: "Warren's docs/concepts/high-availability.md: acknowledged writes survive a failover"
   statistic: count
   path: audit_writes.broken
-  unit: creations
+  unit: writes
   direction: equal
   limits: {target: 0}
   timed: false

@@ -115,3 +115,11 @@ def test_what_was_sent_last_without_an_answer_is_waited_for(run_phase, cluster, 
 def test_refusals():
     with pytest.raises(ValueError, match="run_id: 'x' is not a run id"):
         audit_writes.Options("x")
+
+
+def test_canaries_and_services_that_the_run_deleted_are_ignored(run_phase, cluster, created):
+    cluster.add_service(f"wl-{RUN_ID}-canary-0123456789ab")
+    with run_phase(audit_writes, OPTIONS).reporter.journal.path.open("a") as stream:
+        stream.write(f'{{"t": 1.0, "event": "delete", "ids": ["{created["0002"].id}"]}}\n')
+    del cluster.services[created["0002"].id]
+    assert run_phase(audit_writes, OPTIONS).measurements["broken"] == 0
