@@ -53,6 +53,8 @@ from .observing import check_positive, check_run_id, most_frequent
 from .writes_at_risk import WritesAtRisk
 
 if t.TYPE_CHECKING:
+    from collections.abc import Callable, Container
+
     from ansible_collections.warren.load.plugins.module_utils.api.channel import Resolved
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
     from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
@@ -64,6 +66,7 @@ STREAMS = (WRITE, READ, VIEW)
 MIN_POLL_RATE = 10.0  # minimum polls per second, for a resolution of 100 ms or better
 RECONNECT_INTERVAL = 0.1  # seconds between connection attempts
 CONNECT_TIMEOUT = 1.0  # timeout of a connection attempt, in seconds
+LEADER_SILENCE = 0.25  # seconds; no follower takes over this soon, as Warren's election timeout is twice as long
 END = "probe-end"  # creating a file with this name in work_dir ends the phase
 MAX_RESULT_ROWS = 100  # maximum length of each list in the results: outages, leader terms and reported leader changes
 COLUMNS = (*engine.COLUMNS, "manager", "method")
@@ -200,6 +203,12 @@ class LeaderTracker:
             self._periods.setdefault(manager, []).append((since, leader))
         self._last_moment[manager] = moment
 
+    def follows_live_leader(self, manager: str, moment: float) -> bool:
+        """Return whether the manager names another as the leader, which has just confirmed that."""
+        leader = self._last.get(manager, manager)
+        confirmed = self._last.get(leader) == leader and moment - self._last_moment[leader] < LEADER_SILENCE
+        return leader != manager and confirmed
+
     def followed(self, manager: str, moment: float) -> bool:
         """Return whether the manager's reply nearest to ``moment`` named no leader, or another polled manager."""
         periods = reversed(self._periods.get(manager, []))
@@ -212,20 +221,28 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     for name in await _unreachable_managers(cluster, reporter):
         reporter.problems.append(f"{name} did not answer when the polls began, so it was not polled")
     if (writes := options.writes_at_risk(cluster, reporter)) is None:
-        return await _poll(cluster, options, reporter)
+        return await _poll(cluster, options, reporter, lambda: False)
     async with writes.around_faults():
-        measured = await _poll(cluster, options, reporter)
+        measured = await _poll(cluster, options, reporter, writes.is_sending)
     reporter.returned["_acknowledged_at"] = writes.acknowledgement_times()
     return measured | {"canaries": await writes.check()}
 
 
-async def _poll(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def _poll(
+    cluster: Cluster, options: Options, reporter: Reporter, sending_canaries: Callable[[], bool]
+) -> dict[str, t.Any]:
     managers = [manager for name, manager in cluster.managers.items() if name in cluster.resolved]
     views = LeaderTracker({one.raft_address: one.name for one in cluster.managers.values() if one.raft_address})
     encoded = requests(options.run_id, [])
     streams = [(manager.name, method) for manager in managers for method in STREAMS]
     width = len(streams)
-    cells = [lines([stream]).rstrip() for stream in streams]
+    cells = {stream: lines([stream]).rstrip() for stream in streams}
+    replaced: set[int] = set()  # the write polls that asked for the leader instead
+
+    def cell(index: int) -> str:
+        name, method = streams[index % width]
+        return cells[name, VIEW if index in replaced else method]
+
     rounds = max(2, round(options.seconds * options.rate))
     clock = asyncio.get_running_loop().time
     async with contextlib.AsyncExitStack() as stack:
@@ -237,6 +254,11 @@ async def _poll(cluster: Cluster, options: Options, reporter: Reporter) -> dict[
 
         async def call(index: int) -> None:
             line, method, request = ways[index % width]
+            # A forwarded poll costs a commit and times nothing. Together with the canaries, those could overload the
+            # leader, which would look like an outage.
+            if method == WRITE and sending_canaries() and views.follows_live_leader(line.name, clock() - start):
+                replaced.add(index)
+                method, request = VIEW, encoded[VIEW][0]
             reply = await line.call(method, request)
             if method == VIEW:
                 views.see(clock() - start, line.name, reply)
@@ -262,7 +284,7 @@ async def _poll(cluster: Cluster, options: Options, reporter: Reporter) -> dict[
                 drain=options.timeout,
                 ended=lambda: reporter.stopped() or (reporter.work_dir / END).exists(),
                 progress=progress,
-                keep=figures.update_callback(calls_into(table, lambda index: cells[index % width])),
+                keep=figures.update_callback(calls_into(table, cell)),
                 describe=describe,
             )
     if reporter.stopped():
@@ -270,7 +292,7 @@ async def _poll(cluster: Cluster, options: Options, reporter: Reporter) -> dict[
     reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with)}
     reads = recording.only(lambda index: streams[index % width][1] == READ)
     around = around_faults(reads, read_episodes(reporter.run_dir))
-    return _measurements(recording, streams, views, options, began) | {"around_faults": around}
+    return _measurements(recording, streams, views, options, began, replaced) | {"around_faults": around}
 
 
 async def _unreachable_managers(cluster: Cluster, reporter: Reporter) -> list[str]:
@@ -286,14 +308,21 @@ async def _unreachable_managers(cluster: Cluster, reporter: Reporter) -> list[st
 
 
 def _measurements(
-    recording: Recording, streams: list[tuple[str, str]], views: LeaderTracker, options: Options, began: float
+    recording: Recording,
+    streams: list[tuple[str, str]],
+    views: LeaderTracker,
+    options: Options,
+    began: float,
+    replaced: Container[int] = (),
 ) -> dict[str, t.Any]:
     width = len(streams)
     until = max(recording.sent, default=0.0)
     parts = {stream: recording.only(lambda index, n=n: index % width == n) for n, stream in enumerate(streams)}  # type: ignore[misc]
+    poll_resolution = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
+    write_turns = [list(part.sent) for (_name, method), part in parts.items() if method == WRITE]
+    parts = {stream: part.only(lambda index: index not in replaced) for stream, part in parts.items()}
     for (_name, method), part in parts.items():
         tally(method, part, judged=method == WRITE)
-    poll_resolution = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
     # A follower may forward a write, or answer by itself that there is nothing to delete. Neither makes it the leader.
     acknowledged = [
         (done, name)
@@ -368,10 +397,7 @@ def _measurements(
             "probes": sum(len(part) for (_name, method), part in parts.items() if method == WRITE),
             "acknowledged": len(acknowledged),
             "errors": most_frequent(refused, 10),
-            **summarize_outages(
-                [done for done, _name in acknowledged],
-                [list(part.sent) for (_name, method), part in parts.items() if method == WRITE],
-            ),
+            **summarize_outages([done for done, _name in acknowledged], write_turns),
         },
         "managers": rows,
         "terms": [

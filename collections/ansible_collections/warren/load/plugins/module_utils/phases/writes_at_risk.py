@@ -77,11 +77,14 @@ class WritesAtRisk:
         self._markers, self._after = markers, after
         self._writes: dict[tuple[str, str], CanaryWrite] = {}
         self._may_exist = 0
-        self._durations: dict[tuple[str, str], float] = {}  # of each sender's last write, or 0 if that failed
+        self._durations: dict[tuple[str, str], float] = {}  # of each sender's last write
         self._unlisted: dict[str, CanaryWrite] = {}  # acknowledged creates that the leader has not listed yet, by id
         self._deletable: deque[CanaryWrite] = deque()
         self._hit_at = math.inf  # when the fault that the writes are now sent for was injected
         self._sending = asyncio.Event()
+
+    def is_sending(self) -> bool:
+        return self._sending.is_set()
 
     @contextlib.asynccontextmanager
     async def around_faults(self) -> AsyncIterator[None]:
@@ -179,7 +182,7 @@ class WritesAtRisk:
             # A follower that forwards a write twice reports the effect of its first attempt as an error.
             unknown = outcome_is_unknown(error) or isinstance(error, (NotFound, AlreadyExists))
             write = record(AMBIGUOUS if unknown else REFUSED)
-            self._durations[kind, manager] = 0.0
+            self._durations[kind, manager] = time.monotonic() - sent
             await asyncio.sleep(PAUSE_AFTER_ERROR)
             return write
         self._durations[kind, manager] = time.monotonic() - sent

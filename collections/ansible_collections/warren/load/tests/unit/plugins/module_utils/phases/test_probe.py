@@ -114,7 +114,7 @@ def silence(row, moment):
     return max((one["seconds"] for one in at(row, moment)), default=0)
 
 
-def probed(tmp_path, story, **more):
+def probed(tmp_path, story, run=probe.run, **more):
     """Probe the three, the third over a wire, while ``story(trio)`` goes on and returns a time in the middle of it.
 
     Returns what was measured, that time and the reporter.
@@ -136,7 +136,7 @@ def probed(tmp_path, story, **more):
             trio.addresses["manager-3"] = trio.wire.address
             telling = asyncio.create_task(tell())
             with Reporter(tmp_path, "probe", 60.0, stop) as reporter:
-                measured = await probe.run(trio, options, reporter)
+                measured = await run(trio, options, reporter)
             assert telling.done(), "the probes ended before the story did"
             return measured, telling.result(), reporter
 
@@ -272,6 +272,22 @@ def test_a_manager_that_did_not_answer_before_is_said(tmp_path):
     measured, problems = loop.run(main)
     assert [row["name"] for row in measured["managers"]] == ["manager-1", "manager-2"]
     assert problems == ["manager-3 did not answer when the polls began, so it was not polled"]
+
+
+def test_beside_canaries_a_follower_gets_write_polls_only_without_a_live_leader(tmp_path):
+    async def story(trio):
+        await trio.heard(trio.servers, 40)
+        trio.leader = ""
+        await asyncio.sleep(1.0)
+        trio.leader = "manager-2"
+        return time.time() - 0.5
+
+    run = functools.partial(probe._poll, sending_canaries=lambda: True)
+    measured, middle, _reporter = probed(tmp_path, story, run)
+    assert [term["leader"] for term in measured["terms"]] == ["manager-1", "manager-2"]
+    (outage,) = at(measured["writes"], middle)
+    assert outage["seconds"] == pytest.approx(1.0, abs=2 * outage["within"])
+    assert measured["writes"]["probes"] < sum(row["probes"] for row in measured["managers"]) - 2 * 40
 
 
 def test_wrong_use():
