@@ -12,8 +12,7 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.engine import canary_writes
-from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED, read
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, CANARY, ENDED, read
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
 from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import EVENT as CAME
 from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import MOVED, RECORDS
@@ -69,7 +68,7 @@ _FIELDS: dict[object, dict[str, Check]] = {
     **{kind: {"service": _text, "id": _text} for kind in ("created", "found", "probed")},
     **{kind: {"ids": _ids} for kind in ("delete", "deleted")},
     **{kind: {"services": _by_name(_text)} for kind in (LOST, UNDELETED)},
-    canary_writes.EVENT: {**dict.fromkeys(canary_writes.CanaryWrite._fields, _text), "time": _time},
+    CANARY: {**dict.fromkeys(("step", "kind", "name", "id", "manager", "outcome"), _text), "time": _time},
     EDITED: {"since": _time, "ids": _ids},
     HIT: {"node": _text, "since": _time, "until": _optional(_time), "back": _optional(_time)},
     BACK: {"since": _time, "at": _by_name(_optional(_time))},

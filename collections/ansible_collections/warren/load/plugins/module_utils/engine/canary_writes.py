@@ -12,12 +12,12 @@ from __future__ import annotations
 import typing as t
 from collections import Counter
 
+from .journal import CANARY as EVENT
 from .write_audit import ACKNOWLEDGED, AMBIGUOUS, REFUSED, SHOWN
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-EVENT = "canary"
 CREATE, DELETE = "create", "delete"
 MAX_CANARIES = 300  # each costs v1.6.0's scheduler a scan of all containers
 

@@ -34,7 +34,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.canary_writes i
     MAX_CANARIES,
     CanaryWrite,
 )
-from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import CANARY, FAULT_OVER
 from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import ACKNOWLEDGED, AMBIGUOUS, REFUSED
 from ansible_collections.warren.load.plugins.module_utils.removal import canaries
 
@@ -167,7 +167,7 @@ class WritesAtRisk:
         def record(outcome: str) -> CanaryWrite:
             write = CanaryWrite(self._reporter.step, kind, name, service_id, manager, outcome, round(time.time(), 4))
             self._writes[kind, name] = write
-            self._reporter.event(canary_writes.EVENT, **write._asdict())
+            self._reporter.event(CANARY, **write._asdict())
             return write
 
         method = "CreateService" if kind == CREATE else "DeleteService"

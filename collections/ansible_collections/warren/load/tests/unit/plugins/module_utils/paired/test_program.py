@@ -44,6 +44,7 @@ def test_both_sides_get_the_same_calls_and_ordinary_results(tmp_path):
         ]
         assert document["measurements"]["invariants"]["containers_running"] == 8
         assert document["measurements"]["replies"]["checked"] > 0
+        assert document["measurements"]["replies"]["read_back"] > 0
         assert {one.id for one in readings(document)} >= {
             *("api-latency-p50", "create-p50", "delete-p50", "heartbeat-p50", "manager-memory", "manager-log")
         }
@@ -57,6 +58,7 @@ def test_a_large_round_times_only_its_last_writes_and_needs_no_container(tmp_pat
     assert failed(document) == set()
     assert (measured["create"]["created"], measured["create"]["reads"]["calls"]) == (30, 5)
     assert measured["settle"]["reads"]["calls"] == 5
+    assert "read_back" not in measured["replies"]
     assert measured["latency"]["calls"] - measured["cost"]["cpu_per_call"]["n"] == 25
 
 

@@ -108,7 +108,10 @@ def test_a_slow_disk_comes_before_the_code_that_waits_for_it(small):
     waiting = site(kind="scheduler", state="raft", families=["containers"])
     (problem,) = report(small, [waiting], disk={"sync_p50": 40.0}, metrics=metrics).problems
     assert problem.evidence[0].endswith("(limit 10 ms), and a Raft commit took 100 ms on average.")
-    assert problem.advice == "Put the managers' data on a faster disk."
+    assert problem.advice == (
+        "Put the managers' data on a faster disk. Warren can batch its commits, but must sync each before it answers, "
+        "or a power cut loses writes."
+    )
 
 
 @pytest.mark.parametrize(
