@@ -49,6 +49,8 @@ options:
       - V(kill) sends a process SIGKILL. Reverting the fault does not restart the process.
       - V(restart) sends a manager SIGKILL. Reverting the fault runs the same command on the same data, and waits up to
         60 s for it to listen. Added in 0.7.0.
+      - V(power_loss) is a V(restart) that loses what the manager had not synced to its disk. It needs a sandbox that a
+        run started for this fault. Added in 0.7.0.
       - V(pause) stops a process with SIGSTOP.
       - V(cut) drops every outgoing packet whose source or destination port is one of the ports in O(addresses).
       - V(packet_loss) drops a share of the packets that the host sends. It needs netem in the kernel.
@@ -56,7 +58,7 @@ options:
       - V(clock_step) shifts the host's clock.
       - V(memory_pressure) allocates memory.
     type: str
-    choices: [kill, restart, pause, cut, packet_loss, slow_disk, clock_step, memory_pressure]
+    choices: [kill, restart, power_loss, pause, cut, packet_loss, slow_disk, clock_step, memory_pressure]
   target:
     description: The name of the process or host in messages. By default the hostname.
     type: str
@@ -78,7 +80,7 @@ options:
   pid_file:
     description:
       - The pid file of the process, as written by M(warren.load.process). Required for V(kill), V(restart),
-        V(pause) and V(slow_disk).
+        V(power_loss), V(pause) and V(slow_disk).
     type: path
   pid:
     description: The pid that the process had when it was chosen. The task fails if the process now has another pid.
@@ -137,6 +139,11 @@ options:
       machine.
     type: bool
     default: false
+  _final:
+    description: Private to the collection. Whether the manager stays down after V(power_loss).
+    type: bool
+    default: false
+    version_added: 0.7.0
 attributes:
   check_mode:
     description: Reports whether it would inject or revert a fault, and does neither.
@@ -244,6 +251,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "iops": {"type": "int", "default": 0},
     "shares_kernel": {"type": "bool", "default": False},
     "anyway": {"type": "bool", "default": False},
+    "_final": {"type": "bool", "default": False},
 }
 SHOWN = ("id", "kind", "run_id", "state", "began", "ended", "seconds", "undone_by", "outcome", "evidence")
 
@@ -258,9 +266,9 @@ class _Result(t.TypedDict, total=False):
 
 def build_request(params: dict[str, t.Any]) -> FaultRequest:
     """Build the fault request from the module's options."""
-    names = {field.name for field in dataclasses.fields(FaultRequest)} - {"name"}
+    names = {field.name for field in dataclasses.fields(FaultRequest)} - {"name", "final"}
     given = {name: params[name] for name in names if params[name] is not None}
-    return FaultRequest(name=params["target"] or platform.node(), **given)
+    return FaultRequest(name=params["target"] or platform.node(), final=params["_final"], **given)
 
 
 def refusal_reason(params: dict[str, t.Any]) -> str:

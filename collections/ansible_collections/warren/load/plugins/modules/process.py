@@ -207,6 +207,11 @@ options:
     elements: str
     default: []
     version_added: 0.6.0
+  _new_disk:
+    description: Private to the collection. Mount an empty loop device on the folder C(data) beside O(pid_file).
+    type: bool
+    default: false
+    version_added: 0.7.0
   _panic_retries:
     description: Private to the collection. How often to start again after Warren's known panic at start-up.
     type: int
@@ -323,6 +328,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "_failure": {"type": "str"},
     "_isolation": {"type": "str", "choices": ["none", "sandbox", "manager", "worker"], "default": "none"},
     "_peers": {"type": "list", "elements": "str", "default": []},
+    "_new_disk": {"type": "bool", "default": False},
     "_panic_retries": {"type": "int", "default": 0},
 }
 
@@ -363,6 +369,7 @@ class _Params(t.TypedDict):
     _failure: str | None
     _isolation: str
     _peers: list[str]
+    _new_disk: bool
     _panic_retries: int
 
 
@@ -405,6 +412,7 @@ def program_from_params(params: _Params) -> supervision.Program:
         before=params["_before"],
         isolation=params["_isolation"],
         peers=params["_peers"],
+        new_disk=params["_new_disk"],
         confirmed_later=params["_confirmed_later"],
     )
 

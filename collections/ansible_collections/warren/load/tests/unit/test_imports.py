@@ -83,7 +83,7 @@ def test_code_for_hosts_imports_no_controller_code(graph):
         ("footprint", 22),
         ("host_info", 18),
         ("preflight", 57),
-        ("process", 19),
+        ("process", 20),
         ("program", 15),
     ],
 )

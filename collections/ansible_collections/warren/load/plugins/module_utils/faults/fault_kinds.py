@@ -13,11 +13,13 @@ from collections.abc import Callable
 from .host import ClockStep, MemoryPressure, SlowDisk
 from .kind import Kind
 from .network import Cut, PacketLoss
+from .power_loss import PowerLoss
 from .process import Kill, Pause
 from .restart import Restart
 
+POWER_LOSS = "power_loss"
 FATAL = ("kill",)  # fault kinds after which the process stays down until it is restarted
-RESTARTING = ("restart",)  # fault kinds that kill a manager, and end by starting it on its data
+RESTARTING = ("restart", POWER_LOSS)  # fault kinds that kill a manager, and end by starting it on its data
 UNRESPONSIVE_KINDS = ("kill", "pause", "cut", *RESTARTING)  # fault kinds that make the target unresponsive
 # Remedies, for the refusals of the plan and for those of the running cluster.
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
@@ -25,6 +27,7 @@ ADD_WORKERS = "add worker hosts or raise warren_load_workers"
 KINDS: dict[str, Callable[[], Kind]] = {
     "kill": Kill,
     "restart": Restart,
+    POWER_LOSS: PowerLoss,
     "pause": Pause,
     "cut": Cut,
     "packet_loss": PacketLoss,

@@ -25,6 +25,7 @@ class Plan(TypedDict, total=False):
     wrapped: int  # for kill and pause faults: the pid of a child that does the target's work, or 0
     pid_file: str  # for a restart fault: the target's pid file, beside which its command is saved
     data_dir: str  # for a restart fault: the target's data folder
+    final: bool  # for a power_loss fault: whether the manager stays down
     flows: list[tuple[str, str]]  # for network faults: the local and remote address of some of Warren's connections
     ports: list[int]  # for a network cut fault: the TCP ports whose packets are dropped
     preference: int  # for a network cut fault: the priority of the routing rules that drop the packets
@@ -66,6 +67,7 @@ class Evidence(TypedDict, total=False):
     # For a fault that restarts its target:
     snapshot: bool | None  # whether the data held a snapshot at the kill; None if there is no such folder
     started: bool  # whether the command was run again
+    final: bool  # whether it was planned that the manager stays down
     start_up: float  # the seconds for which the new process was awaited, which are not part of the fault
     crash: Crash  # how the new process exited before it listened
 
@@ -86,6 +88,7 @@ class FaultRequest:
         iops: The limit on disk operations per second.
         shares_kernel: Whether other hosts share this host's clock and memory.
         anyway: Whether to apply the fault even if it affects those other hosts.
+        final: Whether the manager stays down after a power loss.
     """
 
     kind: str
@@ -102,6 +105,7 @@ class FaultRequest:
     iops: int = 0
     shares_kernel: bool = False
     anyway: bool = False
+    final: bool = False
 
 
 class Kind:
@@ -120,6 +124,9 @@ class Kind:
     def prepare(self, ask: FaultRequest) -> Plan:
         """Return the plan that apply() and undo() need, without changing anything. Raises FaultError."""
         raise NotImplementedError
+
+    def lead_in(self, plan: Plan) -> None:
+        """Do what must come just before apply(), but is not part of the fault's time. Raises FaultError or OSError."""
 
     def apply(self, plan: Plan) -> None:
         """Apply the fault. Raises FaultError or OSError."""

@@ -287,9 +287,10 @@ class Watchdog:
         """
         self.state.state = "armed"
         _write_state(self.own, self.state)
-        self.state.clock, self.state.began = time.monotonic(), time.time()
         final_state, undone_by = "failed", "failed"
         try:
+            self.kind.lead_in(self.state.plan)
+            self.state.clock, self.state.began = time.monotonic(), time.time()
             self.kind.apply(self.state.plan)
             applied = time.monotonic()
             self.state.state = "active"

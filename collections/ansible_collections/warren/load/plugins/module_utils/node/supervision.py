@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import (
     commands,
     isolation,
+    loop_disk,
     ports,
     process_table,
     start_crash,
@@ -116,6 +117,7 @@ class Program:
     before: list[str] = field(default_factory=list)  # a command to try once the directories exist
     isolation: str = "none"
     peers: list[str] = field(default_factory=list)
+    new_disk: bool = False  # whether to mount an empty loop device on the folder `data` beside the pid file
 
     def fingerprint(self) -> str:
         """Return a hash that detects changes to the program or its arguments, without revealing any secrets in them."""
@@ -205,7 +207,7 @@ def start_retrying(program: Program, retries: int, starts: start_crash.Starts) -
     """Like start(), but try again up to ``retries`` times after the defect `start-panic`, and count in ``starts``."""
     while True:
         try:
-            started = start(program)
+            started = _start_on_new_disk(program) if program.new_disk else start(program)
         except SupervisionError as error:
             if not error.crash:
                 raise
@@ -249,6 +251,22 @@ def restart(program: Program, ended: Record) -> float:
     except BaseException:
         _write_record(program.pid_file, ended)  # its labels say who may remove the data
         raise
+
+
+def _start_on_new_disk(program: Program) -> tuple[Record, float]:
+    """Like start(), with the data on a loop device. It is synced once, so a power cut cannot undo the start-up."""
+    disk = loop_disk.LoopDisk(os.path.dirname(program.pid_file))
+    check_safe_to_delete(program.pid_file, program.wipe, program.unused)
+    _make_directories([disk.node_dir])
+    remove(program.wipe)
+    try:
+        disk.create()
+        started = start(replace(program, wipe=[], unused=[], new_disk=False))
+    except BaseException:
+        remove(program.unused)
+        raise
+    disk.sync()
+    return started
 
 
 def find_crash(name: str, pid_file: str, log_file: str) -> start_crash.Crash | None:
@@ -383,6 +401,9 @@ def existing_paths(paths: list[str]) -> list[str]:
 def remove(paths: Sequence[str]) -> None:
     """Remove the paths that exist. A folder is removed only if we created it. Raises StateFolderError or OSError."""
     for path in paths:
+        state_folder.check_removal(path)
+        if not os.path.islink(path):
+            loop_disk.unmount_within(path)
         state_folder.remove(path)
 
 

@@ -339,6 +339,7 @@ _CANARIES = Fields(
 )
 _PROBE = Fields(
     {
+        "final": Leaf(),
         "canaries": _CANARIES,
         "around_faults": Items(_AROUND_FAULT),
         "cpu_shortage": Leaf(),
@@ -381,6 +382,7 @@ _AUDIT_WRITES = Fields(
         **{name: Leaf("creations") for name in ("resurrected", "unasked")},
         **dict.fromkeys(("undeleted", "broken"), Leaf("writes")),
         "canaries": _CANARIES,
+        "files": Fields({"ids": Leaf("creations"), "shown": Leaf("creations"), "tested": Leaf()}),
         "last_second": Items(Leaf("writes")),
         "examples": Each(Items(Leaf())),
         "unreadable": _UNREADABLE,
@@ -433,6 +435,7 @@ _LEAKS = Fields(
 )
 _RECOVERY = Fields(
     {
+        "final": Leaf(),
         **{name: Leaf() for name in ("started", "ended", "settled", "why", "last_replaced", "restored_at")},
         "cpu_shortage": Leaf(),
         "duration": Leaf("s"),

@@ -64,7 +64,10 @@ def write_entries(check: Measurements) -> Iterator[Entry]:
         yield main_fact(
             "Writes at Risk", f"{', '.join(map(str, counts))} acknowledged in the last second before {fault}"
         )
-    if "lost" in check:
+    if files := tree_at(check, "files"):
+        shown = f"{files['shown']} of {files['ids']} acknowledged ids were in the manager's files"
+        yield main_fact("Power Cut", f"{shown}: " + (f"{check['lost']} lost" if files["tested"] else "not tested"))
+    elif "lost" in check:
         sent = ", ".join(f"{total(name)} {name}" for name in ("acknowledged", "refused", "ambiguous"))
         unexpected = sum(count_at(check, name) or 0 for name in ("resurrected", "unasked"))
         found = f"{check['lost']} lost, {check['doubled']} duplicated, {unexpected} unexpected"

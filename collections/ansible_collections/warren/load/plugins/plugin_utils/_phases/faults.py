@@ -55,7 +55,7 @@ def _section(document: Results) -> Iterator[Entry]:
             if end is not None:
                 lasted = f"for {end - start:.1f}s"
             else:
-                lasted = "for good" if one["kind"] in FATAL else "duration unknown"
+                lasted = "for good" if one["kind"] in FATAL or lookup(one, "evidence.final") else "duration unknown"
             name = f"Fault {place}" if len(episodes) > 1 else "Fault"
             yield main_fact(
                 name,
@@ -182,7 +182,9 @@ class Faults(FaultPhase):
             )
         times = f"; {step['rounds']} times, each after a recovery" if step["rounds"] > 1 else ""
         yield "Fault", fault_plans.describe_fault(options["fault"], start) + times
-        if not ("fault" in step and step["fault"]["after"]):
+        if options["fault"].get("final"):
+            yield "Measures", "whether each acknowledged id in the manager's files is still there after the cut"
+        elif not ("fault" in step and step["fault"]["after"]):
             writes = f"; then {options['generator']} checks every acknowledged create"
             writes = writes if "audit_writes" in options["phases"] else ""
             yield (

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.rollout import stop_timeout
 
-from . import captures, faults
+from . import captures, faults, power_cut
 from .host import Host, require_success
 from .run import Run
 from .state import Result
@@ -23,7 +23,7 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
     playbook must then capture the profile and call this function again.
     """
     state, settings = run.state, run.settings
-    if run.check_mode:
+    if run.check_mode or power_cut.fatal_cut(run):
         return {}
     arguments = {
         **settings["connection"],

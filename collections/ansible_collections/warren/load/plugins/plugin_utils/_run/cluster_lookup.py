@@ -12,6 +12,7 @@ from collections.abc import Mapping
 
 from ansible.template import Templar
 
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
     DataLoader,
@@ -19,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder, results_home
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import fault_steps, files
 from ansible_collections.warren.load.plugins.plugin_utils.settings import (
     cluster_facts,
     former_state,
@@ -148,6 +149,7 @@ def derive(
     host = magic_variables(variables).get("inventory_hostname", "localhost")
     host_vars = magic_variables(variables).get("hostvars") or {}  # undefined during a syntax check
     _forget_changed_hosts(len(magic_variables(variables)["groups"]["all"]))
+    defaults, errors, cuts_power = _scenario_settings(variables, templar, loader)
     around = Surroundings(
         cpus=os.cpu_count(),
         host=host,
@@ -161,6 +163,7 @@ def derive(
         results_home=results_home(),
         root=state_folder.is_root(),
         is_base=bool(variables.get("_load_is_base")),
+        cuts_power=cuts_power,
         folder=caller_folder(),
         running=running_nodes,
         network=sandbox_network.read,
@@ -169,7 +172,6 @@ def derive(
         stays=former_state.keeps_former_folder,
         services_file=lambda path: services_file.read(path, loader.get_text_file_contents),
     )
-    defaults, errors = _scenario_settings(variables, templar, loader)
     public = public_variables(templar, loader, variables, {name: one[0] for name, one in defaults.items()}, changes)
     public.errors += errors
     found = cluster_facts.derive(public, around)
@@ -203,12 +205,17 @@ def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> file
 
 def _scenario_settings(
     variables: Variables, templar: Templar, loader: DataLoader
-) -> tuple[dict[str, tuple[object, str]], list[str]]:
-    """Return the scenario's default settings, each with its file and line, and any errors in the scenario file."""
+) -> tuple[dict[str, tuple[object, str]], list[str], bool]:
+    """Return the scenario's default settings with their file and line, its errors, and whether it cuts the power."""
     if "load_scenario" not in variables:
-        return {}, []
+        return {}, [], False
     try:
         found = scenario(variables, templar, loader)
     except files.ScenarioError as error:
-        return {}, [str(error)]
-    return {name: (value, found.place(found.settings, name)) for name, value in found.settings.items()}, []
+        return {}, [str(error)], False
+    kinds = (
+        public_variables(templar, loader, variables, found.settings, fault.given).get("fault")
+        for fault in fault_steps.faults_of(found)
+    )
+    defaults = {name: (value, found.place(found.settings, name)) for name, value in found.settings.items()}
+    return defaults, [], POWER_LOSS in kinds

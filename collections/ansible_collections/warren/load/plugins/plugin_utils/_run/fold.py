@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     cpu_waits,
     defects,
     failed_starts,
+    fault_episodes,
     fault_proof,
     heartbeat_commits,
     invariants,
@@ -74,6 +75,7 @@ def fold(
     observations = observations or Observations()
     samplers = list(own_kills.without_own_kills(observations.samplers, observations.removed))
     observations = dataclasses.replace(observations, samplers=samplers)
+    records = fault_episodes.without_aftermath(steps, records)
     results = by_phase(steps, records)
     measurements: Measurements = {
         name: result["measurements"] for name, result in results.items() if "measurements" in result

@@ -26,9 +26,10 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.audit_writes import WriteCheck
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
-from . import captures, faults
+from . import captures, faults, power_cut
 from .host import Host, StageError, require_success
 from .lanes import MAIN, Lanes
 from .relay import FirstGeneratorRelay
@@ -105,7 +106,10 @@ def start(run: Run, host: Host, step: Step) -> Result:
         return {"next": "run/task_file.yml"}
     _show_worker_answers(run, host, step)
     with run.phase(step["id"]):
-        result = _follow(run, host, step, {**arguments(run, step), **(job or {})})
+        if step["phase"] == WriteCheck.name and (cut := power_cut.fatal_cut(run)):
+            result = power_cut.check_files(run, step, cut)
+        else:
+            result = _follow(run, host, step, {**arguments(run, step), **(job or {})})
         if "job" in result:
             run.state.jobs[step["key"]] = captures.job_of(result, job)
             if "capture" in result:

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_settings
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, tree_at
-from ansible_collections.warren.load.plugins.plugin_utils.settings import start_settings
+from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, start_settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 from . import builds, memory_fit, sandbox_hosts, watch, worker_hosts
@@ -64,6 +64,8 @@ def survey(run: Run, host: Host) -> None:
         elif not run.settings["_embedded"] and float(wanted.get("managers", 0)) > float(labels.get("managers", 0)):
             del wanted["managers"]  # more managers can join a cluster on hosts
         clauses = list(start_settings.differences(wanted, labels))
+        if labels.get("loop_disk"):
+            clauses.append("its data on the loop device of a run with the fault `power_loss`")
         if process["kind"] != "other":
             clauses += builds.differences(process, labels, _wanted_build(run, text_at(report, "host.arch")))
         ours, kept = bool(labels), labels.get("run") != "yes"
@@ -116,7 +118,8 @@ def given_files(run: Run) -> dict[str, dict[str, str]]:
 def decide(run: Run, _host: Host) -> None:
     """Raise StageError if a load test must not go on. In check mode, the plan shows the reason instead."""
     with run.phase("preflight"):
-        refusal = _cluster_refusal(run) or (memory_fit.refusal(run) if run.settings["ours"] else "")
+        refusal = _power_refusal(run) or _cluster_refusal(run)
+        refusal = refusal or (memory_fit.refusal(run) if run.settings["ours"] else "")
         if refusal and not run.check_mode:
             raise StageError(refusal)
         run.state.refusal = refusal
@@ -126,6 +129,25 @@ def decide_on_cluster(run: Run, _host: Host) -> None:
     """Raise StageError if cluster-up.yml must not go on."""
     if refusal := _cluster_refusal(run):
         raise StageError(refusal)
+
+
+def _power_refusal(run: Run) -> str:
+    """Return why the run cannot cut the power, or "" if it can or does not want to."""
+    settings = run.settings
+    if not settings["_cuts_power"]:
+        return ""
+    if obstacle := power_loss.obstacle(settings):
+        return obstacle.refusal
+    if run.variables.get("load_cannot_replace"):
+        return "Fault `power_loss` needs a sandbox of its own, but role load starts none: use playbook scenario."
+    if settings["running"] or settings["_network"]["running"]:
+        return advise(
+            "Fault `power_loss` needs a sandbox of its own, but one is running: set warren_load_cluster to another "
+            "name, or delete it with its services and data",
+            "cluster-down",
+        )
+    obstacle = power_loss.setting_obstacle(settings)
+    return obstacle.refusal if obstacle else ""
 
 
 def _cluster_refusal(run: Run) -> str:

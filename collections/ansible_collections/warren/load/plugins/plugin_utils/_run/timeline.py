@@ -49,7 +49,7 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
 def _effects(zero: float, faults: Sequence[Row], measured: Row) -> list[Interval]:
     """Return the outages, leaders and lost nodes that the steps of one fault saw."""
     intervals = []
-    if polls := t.cast(OutagePolls | None, measured.get("probe")):
+    if "writes" in (polls := t.cast(OutagePolls, tree_at(measured, "probe"))):
         intervals += [_interval(zero, "outage", "writes", None, one) for one in polls["writes"]["outages"]]
         intervals += [
             _interval(zero, "outage", "reads", manager["name"], one)
@@ -57,7 +57,7 @@ def _effects(zero: float, faults: Sequence[Row], measured: Row) -> list[Interval
             for one in manager["outages"]
         ]
         intervals += [_interval(zero, "leader", "acknowledges writes", one["leader"], one) for one in polls["terms"]]
-    if recovery := t.cast(Recovery | None, measured.get("recovery")):
+    if "changes" in (recovery := t.cast(Recovery, tree_at(measured, "recovery"))):
         intervals += [_interval(zero, "node", "down", name, row) for name, row in _down_periods(recovery["changes"])]
         if faults and recovery["touched"]:
             row = {"start": min(require(fault, "start") for fault in faults), "end": recovery["restored_at"]}

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from . import fault_figures
-from .measurement import require, rows_at, text_at, tree_at
+from .measurement import lookup, require, rows_at, text_at, tree_at
 from .model import Measurements, Record
 
 Row = Mapping[str, object]
@@ -47,6 +47,20 @@ def measure(
         if fault["separate"] and own:
             separate[str(fault["key"])] = own | one | {"probe_step": probe["key"], "recovery_step": recovery["key"]}
     return found | {"faults": {"count": len(rows), "faults": rows}} | ({"steps": separate} if separate else {})
+
+
+def without_aftermath(steps: Sequence[Row], records: Mapping[str, Record]) -> Mapping[str, Record]:
+    """Drop what the watchers of a final power loss saw of the cluster, because its outage and its end were planned."""
+    last = {step["phase"]: str(step["key"]) for step in steps}
+    injected = rows_at(records.get(last.get("faults", "")), "measurements.rows")
+    if not any(lookup(fault, "evidence.final") for fault in injected):
+        return records
+    trimmed = dict(records)
+    for key in (last["probe"], last["recovery"]):
+        if measured := tree_at(records.get(key), "measurements"):
+            kept = {name: measured[name] for name in ("started", "ended", "duration", "canaries") if name in measured}
+            trimmed[key] = records[key] | {"measurements": kept | {"final": True}}
+    return trimmed
 
 
 def _latency_around(start: float, steps: Sequence[Measurements]) -> Measurements:

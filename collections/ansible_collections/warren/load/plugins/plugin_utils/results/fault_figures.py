@@ -21,6 +21,7 @@ from . import fault_restarts
 from .clocks import Clocks
 from .fault_records import Fault, Outage, OutagePolls, Recovery
 from .measurement import (
+    lookup,
     require,
     rows_at,
     text_at,
@@ -56,7 +57,8 @@ def to_generator_clock(
         host = text_at(fault, "host")
         # Hosts on the controller's machine share its clock.
         shift, within = controller if fault.get("own_clock") is False else ahead.get(host, (0.0, None))
-        over = None if fault.get("kind") in FATAL else value_at(fault, "ended")  # a kill is never undone
+        never_undone = fault.get("kind") in FATAL or lookup(fault, "evidence.final")
+        over = None if never_undone else value_at(fault, "ended")
         described = {key: fault.get(key) for key in ("kind", "target", "host", "undone_by", "outcome")}
         if "evidence" in fault:
             described |= {"planned": fault.get("seconds"), "evidence": fault["evidence"]}
@@ -185,6 +187,8 @@ def fault_metrics(
     clocks = Clocks(hosts, generator)
     rows = to_generator_clock(faults, clocks.offsets, clocks.controller if clocks.controller.correction else (0.0, 0.0))
     found: Measurements = {"faults": {"count": len(rows), "faults": rows}}
+    if any(lookup(row, "evidence.final") for row in rows):
+        return found
     polled = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
     if hit := next((row for row in rows if row["target"] in polled), None):
         polls = t.cast("OutagePolls", probe)

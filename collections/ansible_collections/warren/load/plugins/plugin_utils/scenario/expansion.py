@@ -20,10 +20,10 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Lo
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import FaultSteps
 from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_plans
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
-from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
-from . import fault_steps
+from . import fault_steps, power_steps
 from .fault_steps import Planned
 from .files import MOST_STEPS, ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
 
@@ -42,6 +42,8 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     """
     _check_beside(scenario)
     fault_steps.check(scenario)
+    plan_of = _StepSettings(scenario, settings, derive).fault_plan
+    scenario = power_steps.after_the_creates(scenario, plan_of)
     expander = _StepSettings(scenario, settings, derive)
     order: list[Planned] = []
     for entry in _unrolled(scenario, scenario.steps, settings["rounds"] or 1):
@@ -50,6 +52,7 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
             raise scenario.error(
                 entry.source, None, f"the scenario expands to more than {MOST_STEPS} steps: repeat less often."
             )
+    order = power_steps.with_write_check(scenario, order, plan_of)
     rounds, seen = Counter(one.entry.id for one in order), Counter[str]()
     steps: dict[str, Step] = {}
     own: dict[str, Settings] = {}
@@ -231,11 +234,15 @@ class _StepSettings:
         self._cache: dict[str, Settings] = {}
         self._killed = Counter[str]()  # the nodes that the faults so far kill, by role
 
+    def fault_plan(self, fault: Entry) -> FaultPlan:
+        """Return the plan of a single fault of a `faults` entry."""
+        return self._derived(fault, {**fault.given, "fault_count": 1})["fault"]
+
     def fault_count(self, fault: Entry) -> int:
         """Return how often the steps of a `faults` entry run. Raises ScenarioError if its settings are invalid."""
         if not fault_steps.is_steady(self._scenario, fault):
             return 1
-        plan = self._derived(fault, {**fault.given, "fault_count": 1})["fault"]
+        plan = self.fault_plan(fault)
         if not plan:
             return 1
         public = Public({f"{PREFIX}fault_count": fault.given.get("fault_count", self._settings["fault_count"])})

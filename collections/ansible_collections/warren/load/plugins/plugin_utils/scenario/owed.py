@@ -35,6 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.owed import Ow
 from .schedule import Schedule
 
 CALLING = ("latency", "throughput")
+FINAL_CHECKS = ("writes-applied", "containers-stable", "containers-running", "containers-died", "containerd-answers")
 ELECTION_WITHIN = 10.0  # seconds of a leader's silence after which there must be a new one: the acceptable limit
 
 
@@ -63,7 +64,8 @@ def owed_verdicts(rows: Sequence[Row], built_in: Collection[str], schedule: Sche
             continue
         terms: Terms | bool = row.required
         if name in built_in and not (row.required or row.size):
-            terms = _RULES[name](_Planned(schedule, hosts, case)) if name in _RULES else True
+            plan = _Planned(schedule, hosts, case)
+            terms = not _follows_final_cut(plan, name) and (_RULES[name](plan) if name in _RULES else True)
         if terms is not False:
             fields = {"id": row.id, "label": row.label, "step": case.step, **({} if terms is True else terms)}
             found.append(t.cast(Owed, {key: value for key, value in fields.items() if value}))
@@ -103,7 +105,7 @@ class _Planned:
 
     @property
     def cleans_up(self) -> bool:
-        return not self.schedule.run["keep"]
+        return not (self.schedule.run["keep"] or self.schedule.ends_without_manager)
 
     @property
     def ends_with_services(self) -> bool:
@@ -251,6 +253,15 @@ def _churns(plan: _Planned) -> bool:
 
 
 # Faults
+
+
+def _follows_final_cut(plan: _Planned, name: str) -> bool:
+    """Return whether an objective is about the recovery from a final power loss, or about the checks after it."""
+    if not plan.schedule.ends_without_manager:
+        return False
+    if any(map(plan.case.row.reads, ("failover", "loss", "probe"))):
+        return bool(plan.options("faults", "probe")["fault"].get("final"))
+    return name in FINAL_CHECKS
 
 
 def _hits(plan: _Planned, *roles: str) -> bool:

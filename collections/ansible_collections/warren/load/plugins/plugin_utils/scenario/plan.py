@@ -137,7 +137,7 @@ class Plan:
                 left[lane] = max(0.0, covered[0] - low), max(0.0, covered[1] - high)
                 low, high = sorted((max(0.0, low - covered[0]), max(0.0, high - covered[1])))
                 spans[step["id"]] = (before[0] + low, before[1] + high)
-        if not self._run["keep"]:
+        if not (self._run["keep"] or self.schedule.ends_without_manager):
             spans["cleanup"] = timing.estimate_cleanup(self._run, self.schedule.demand.records)
         if self._may_overload:
             spans["timeouts"] = (0.0, timing.OVERLOAD_MARGIN)
@@ -201,12 +201,13 @@ class Plan:
         """The warnings and remarks to show the user before the run."""
         run, containers, found = self._run, self.schedule.demand.records, list(self.given_notes)
         per_node = self.schedule.demand.per_node
+        purges = not (run.get("discards_cluster") or self.schedule.ends_without_manager)
         if run["keep"]:
             found.append(
                 "The services stay because warren_load_keep is set. To remove them later, run:\n"
                 + follow_up("cleanup").text()
             )
-        elif containers and not run.get("discards_cluster") and self._assumes(RECORDS):
+        elif containers and purges and self._assumes(RECORDS):
             found.append(
                 Remark(
                     f"At the end, the run purges the records that it created (about {containers}) and counts any that "

@@ -72,7 +72,14 @@ class Schedule:
         """The most creates that the run reads back at its end. A scenario that creates no services stays read-only."""
         if not any(phase_of(step).creates_services or phase_of(step).standalone for step in self.steps):
             return 0
+        if self.ends_without_manager:
+            return 0
         return read_back.CREATES if self.run.get("ours") else read_back.CREATES_ON_RUNNING_CLUSTER
+
+    @property
+    def ends_without_manager(self) -> bool:
+        """Whether the run ends with a final power loss, so that it has no final checks and no cleanup."""
+        return any(self._options(step)["fault"].get("final") for step in self.steps if "fault" in step)
 
     @property
     def companions(self) -> dict[str, str]:

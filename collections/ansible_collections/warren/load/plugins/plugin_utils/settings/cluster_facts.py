@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 from ansible_collections.warren.load.plugins.module_utils.files import ISSUED_CERTIFICATE
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 
-from . import fault_plans, folders, inventory, load_plan, processes
+from . import fault_plans, folders, inventory, load_plan, power_loss, processes
 from .declarations import HOST_CREATION, PER_HOST, SETTINGS
 from .declared import Declared
 from .folders import path_setting
@@ -70,6 +70,7 @@ def derive(public: Public, around: Surroundings) -> Settings:
         "_start_errors": cluster.start_errors,
         "_at_start": cluster.at_start,
         "_other_shape": cluster.other_shape,
+        "_cuts_power": around.cuts_power,
         "_embedded": cluster.embedded,
         "_network": _network(cluster),
         "errors": list(dict.fromkeys(public.errors)),
@@ -308,6 +309,7 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
     earlier = set(public.errors)
     why_one = cluster.why_one_manager if cluster.single_manager else ""
     fault = fault_plans.fault_plan(public, role, count, services, rate, cluster.endpoint, why_one)
+    fault = power_loss.final_unless_restartable(fault, cluster.fixed)
     fault["candidates"] = fault_plans.candidates(fault, samplers, nodes, cluster.managers, cluster.around.shares_kernel)
     public.errors.extend(fault_plans.restart_errors(fault, cluster.fixed, count, simulated=cluster.simulated))
     # Refuse a fault that also hits the generator's host, except in the sandbox, where all nodes share that host.

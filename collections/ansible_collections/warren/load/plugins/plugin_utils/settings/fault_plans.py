@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
     ADD_WORKERS,
     ANYWAY,
     FATAL,
+    POWER_LOSS,
     RESTARTING,
     UNRESPONSIVE_KINDS,
 )
@@ -84,6 +85,8 @@ def fault_plan(
             "A fault needs access to the target hosts, but warren_load_endpoint is only an address: give an inventory "
             "with the managers and workers, and leave out the endpoint."
         )
+    elif kind == POWER_LOSS and role != "leader":
+        public.errors.append(f"The fault `{kind}` hits the only manager: set warren_load_fault_target to leader.")
     elif kind in UNRESPONSIVE_KINDS and not anyway:
         public.errors.extend(_refusals(role, kind, node_count, count, why_one_manager))
     if seconds > MAX_DURATION:
@@ -125,7 +128,7 @@ def fault_plan(
 def restart_errors(fault: FaultPlan, fixed: t.Collection[str], managers: int, *, simulated: bool) -> t.Iterator[str]:
     """Yield an error if the fault would restart a node that cannot be restarted."""
     kind = fault["kind"]
-    if kind not in RESTARTING:
+    if kind not in RESTARTING or kind == POWER_LOSS:  # power_loss.py has its conditions
         return
     if fault["role"] == "worker":
         yield (
@@ -157,6 +160,8 @@ def pacing_error(fault: FaultPlan, services: int) -> str:
 
 def estimate_recovery(fault: FaultPlan, factor: float, scheduling: float) -> tuple[float, float]:
     """Estimate the (minimum, maximum) seconds from the last create until the recovery succeeds or fails."""
+    if fault.get("final"):
+        return 0.0, 0.0
     silent = fault["kind"] in UNRESPONSIVE_KINDS
     hit = fault["after"] + (fault["count"] - 1) * fault["seconds"]  # when the last fault starts
     known = hit + (DETECTION_SECONDS / factor if silent else 0.0) - fault["span"]
@@ -169,7 +174,7 @@ def describe_fault(fault: FaultPlan, start: str = "the first create") -> str:
     one = "the only manager" if fault.get("alone") else targets[fault["role"]]
     if fault["count"] > 1:
         one = f"{fault['count']} {fault['role']}s, one after another"
-    lasts = "for good" if fault["kind"] in FATAL else f"for {fault['seconds']:g} s"
+    lasts = "for good" if fault["kind"] in FATAL or fault.get("final") else f"for {fault['seconds']:g} s"
     why = ", which outlasts v1.6.0's timeout for nodes" if fault.get("alone") and fault["noticed"] else ""
     return (
         f"{fault['kind']} of {one}, {fault['after']:g} s after {start}, {lasts}{'' if fault['kind'] in FATAL else why}"
@@ -179,6 +184,14 @@ def describe_fault(fault: FaultPlan, start: str = "the first create") -> str:
 def explain_effects(fault: FaultPlan, fixed: t.Collection[str] = ()) -> list[str]:
     """Return notes for the user on how the fault affects the cluster and how it is reverted."""
     found = []
+    if fault["kind"] == POWER_LOSS:
+        found.append("The manager's data is on a loop device, and the fault loses all that it has not synced.")
+    if fault.get("final"):
+        return [
+            *found,
+            "The manager stays down, so the run looks for the acknowledged ids in its files, and has no recovery, "
+            f"final check or delete. {MANAGER_RESTART.assumption}",
+        ]
     if fault.get("alone") and fault["kind"] in UNRESPONSIVE_KINDS:
         found.append(
             "No other manager can take over, so the outage itself is not judged. Containers must keep running through "

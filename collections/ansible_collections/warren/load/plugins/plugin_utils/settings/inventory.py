@@ -49,6 +49,7 @@ class Surroundings:
     results_home: str = ""
     root: bool = False
     is_base: bool = False  # whether this run tests the base of a comparison
+    cuts_power: bool = False  # whether a step of the run injects the fault power_loss
     folder: str = "/"  # where the playbook was started
     running: t.Callable[[str], list[RunningNode]] = lambda directory: []
     lost: t.Callable[[str], list[str]] = lambda directory: []

@@ -115,6 +115,7 @@ class FaultPlan(t.TypedDict):
     seconds: float
     count: int
     alone: t.NotRequired[bool]  # whether the target is the only manager
+    final: t.NotRequired[bool]  # whether it is a power loss after which the manager stays down
     noticed: bool  # whether the fault lasts long enough for Warren to mark the worker down
     together: bool
     anyway: bool
@@ -300,5 +301,6 @@ class Settings(Declared, NodeSettings, HostSettings, PathSettings, ApiSettings, 
     _notes: list[str]
     _at_start: dict[str, str]  # the given settings that only take effect when a node starts
     _other_shape: list[str]  # how the workers of the running sandbox differ from those that were asked for
+    _cuts_power: bool  # whether a step of the run injects the fault power_loss
     _embedded: bool  # whether this is the sandbox, on loopback or in namespaces
     _network: SandboxNetwork

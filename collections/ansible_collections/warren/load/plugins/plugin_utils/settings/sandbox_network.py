@@ -40,6 +40,11 @@ def name_for(cluster_dir: str) -> str:
     return f"sb-{hashlib.sha256(os.fsencode(cluster_dir)).hexdigest()[:8]}"
 
 
+def node_dir(directory: str, name: str, cluster: str, host: str) -> str:
+    """Return the folder of a host's node, as the controller sees it."""
+    return f"{directory}/{name}/hosts/{host}{state_folder.NAMESPACE_STATE_DIR}/{cluster}/{host}"
+
+
 def read(directory: str, name: str, cluster: str) -> ExistingNetwork | None:
     """Return what is known of the network, or None if it does not exist."""
     try:
@@ -51,8 +56,8 @@ def read(directory: str, name: str, cluster: str) -> ExistingNetwork | None:
     hosts = network.hosts.values()
     labels: dict[str, str] = {}
     for host in hosts if all(one.is_running for one in hosts) else ():
-        private = f"{directory}/{name}/hosts/{host.name}{state_folder.NAMESPACE_STATE_DIR}"
-        if host.group == "managers" and (record := identity.read_record(f"{private}/{cluster}/{host.name}/pid.json")):
+        pid_file = f"{node_dir(directory, name, cluster, host.name)}/pid.json"
+        if host.group == "managers" and (record := identity.read_record(pid_file)):
             labels = labels or record.labels
     return {"range": network.range, "workers": sum(host.group == "workers" for host in hosts), "labels": labels}
 

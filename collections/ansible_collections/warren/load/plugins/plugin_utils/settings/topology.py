@@ -82,7 +82,9 @@ class Cluster:
             # This sandbox is about to be replaced, so it gives no defaults. Stopping its workers still needs these.
             self.found = {name: self.found[name] for name in ("workers", "workers_apart") if name in self.found}
         self.scale = SCALES[public.get("scale")]
-        if public.get("fault_target") and self.embedded:  # electing a new leader after a fault takes three managers
+        if around.cuts_power:
+            self.scale = {**self.scale, "managers": 1}
+        elif public.get("fault_target") and self.embedded:  # electing a new leader after a fault takes three managers
             self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
         self.fixed = fixed_defects(public)
         # A sandbox in which several managers run has shown that they can join.

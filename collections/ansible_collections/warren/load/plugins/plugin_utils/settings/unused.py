@@ -142,6 +142,8 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         yield ("profile_seconds", "profile_interval"), "profiles are off. Add -e profile=true."
     if holds_without_churn:
         yield ("churn_interval", "churn_purge"), f"{PREFIX}churn is 0."
+    if cluster["fault"].get("final"):
+        yield ["fault_seconds"], "the manager stays down after the power loss."
     for kind, names in FAULT_KINDS.items():
         if cluster["fault"].get("kind", kind) != kind:
             yield names, f"it is for {PREFIX}fault={kind}."

@@ -486,7 +486,7 @@ argument_specs:
       warren_load_fault:
         description: >-
           The fault to inject; see C(docs/faults.md). For the only manager the default is V(cut). One of V(kill), V(restart),
-          V(pause), V(cut), V(packet_loss), V(slow_disk), V(clock_step), V(memory_pressure).
+          V(power_loss), V(pause), V(cut), V(packet_loss), V(slow_disk), V(clock_step), V(memory_pressure).
         type: str
         default: kill
       warren_load_fault_target:

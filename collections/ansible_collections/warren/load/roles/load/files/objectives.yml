@@ -1232,7 +1232,7 @@
   limits: {target: 0}
   timed: false
   scenarios: *faults
-  promised: probe
+  promised: probe && !(probe.final)
   if_missing: the cluster was not polled
   advice: *polls
 
@@ -1393,7 +1393,7 @@
   timed: false
   marks: [hollow]
   scenarios: *faults
-  promised: recovery
+  promised: recovery && !(recovery.final)
   if_missing: the containers were not checked
   advice: *loss
 

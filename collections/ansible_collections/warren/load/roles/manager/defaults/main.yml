@@ -8,7 +8,9 @@ manager_pid_file: "{{ manager_cluster.node_dir }}/pid.json"
 manager_log_file: "{{ manager_cluster.node_dir }}/log"
 # A sandbox's manager always starts with empty folders, because Warren cannot restart on a used data directory.
 manager_wipe: "{{ manager_unused if manager_cluster['_embedded'] or manager_cluster.wipe else [] }}"
-manager_unused: ["{{ manager_data_dir }}", "{{ manager_home }}"]
+manager_unused: "{{ [manager_data_dir, manager_home] + ([_manager_disk_dir] if manager_cluster['_embedded'] else []) }}"
+# The images of the loop device that holds the data in a run with the fault power_loss.
+_manager_disk_dir: "{{ manager_cluster.node_dir }}/disk"
 # The ports that must be free before the manager starts.
 # A sandbox requires no free ports: its first real manager takes port 9090, and the other managers run without that port.
 manager_free_ports: >-
@@ -103,6 +105,7 @@ manager_labels:
   http_address: "{{ manager_cluster.me.http_address }}"
   founded: "{{ now(utc=true).isoformat() if manager_founds else manager_cluster.found.founded | default('') }}"
   run: "{{ manager_for_run }}"
+  loop_disk: "{{ 'yes' if manager_cluster['_cuts_power'] else '' }}"
 # "yes" if a run starts the manager only for itself; empty if it keeps running afterwards.
 manager_for_run: ""
 # manager_started is true if this playbook started the manager, or took over a manager that an earlier run left behind.

@@ -4,7 +4,8 @@
     name: "{{ inventory_hostname }}"
     state: stopped
     pid_file: "{{ manager_pid_file }}"
-    only_labels: "{{ manager_stop_only }}"
+    # Only a run has a loop device. It may have been killed before it wrote the pid file with the labels.
+    only_labels: "{{ {} if manager_cluster.sandbox and _manager_disk_dir is directory else manager_stop_only }}"
     wipe: "{{ manager_stop_wipe }}"
     unused: "{{ manager_unused }}"
     wipe_labels: {run: "yes"}

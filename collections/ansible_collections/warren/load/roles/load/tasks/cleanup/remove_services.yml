@@ -6,7 +6,10 @@
   when: load_cluster.sandbox and load_cluster.running_managers | length == 0
 
 - name: Clean the cluster
-  when: not load_cluster.sandbox or load_cluster.running_managers | length > 0
+  when:
+    - not load_cluster.sandbox or load_cluster.running_managers | length > 0
+    # The cluster of a power cut may have no manager, and is removed with its hosts.
+    - load_cluster.found.loop_disk | default('') == ''
   vars:
     ansible_python_interpreter: "{{ load_cluster.python }}"
     load_live: "{{ load_found.claims | selectattr('goes_on') if not load_cluster.confirm else [] }}"

@@ -1,0 +1,38 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about the fault `power_loss`. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+
+from .evidence import NOTICE, Evidence, Finding, about
+
+
+@about("writes")
+def unsynced_writes(evidence: Evidence) -> Iterator[Finding]:
+    only_cuts = {fault.get("kind") for fault in evidence.table("faults.faults")} == {POWER_LOSS}
+    if only_cuts and evidence.count("audit_writes.lost"):
+        yield Finding(
+            "writes-unsynced",
+            "problem",
+            "The power cut left only what the manager had synced to its disk",
+            advice="Check that the manager syncs its Raft log before it acknowledges a write.",
+        )
+
+
+@about(role=NOTICE)
+def untested_cut(evidence: Evidence) -> Iterator[Finding]:
+    spoiled = any(lookup(fault, "evidence.miss") for fault in evidence.table("faults.faults"))
+    if evidence.get("audit_writes.files.tested") is False and not spoiled:
+        yield Finding(
+            "power-cut-untested",
+            "problem",
+            "The power cut was not tested: the manager's files show no id from the last second before it",
+            advice="A build that does not store ids as text must restart on its data for this test, with "
+            "manager-restart in warren_load_fixed.",
+        )

@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Arrange the steps around the fault `power_loss`. A cut after which the manager stays down is called final."""
+
+from __future__ import annotations
+
+import copy
+import dataclasses
+from collections.abc import Callable, Iterator, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_RESTART
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
+from ansible_collections.warren.load.plugins.plugin_utils._phases.audit_writes import WriteCheck
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan
+
+from .fault_steps import WATCHERS, Planned, faults_of, is_steady
+from .files import Entry, Scenario
+
+PlanOf = Callable[[Entry], FaultPlan]
+
+
+def after_the_creates(scenario: Scenario, plan_of: PlanOf) -> Scenario:
+    """Move a final cut from beside the first create to after it, since no create could follow the cut."""
+    fault = next((entry for entry in faults_of(scenario) if not is_steady(scenario, entry)), None)
+    if fault is None or not plan_of(fault).get("final"):
+        return scenario
+    moved = dataclasses.replace(fault, source=copy.copy(fault.source))
+    create = moved.source.pop("beside")
+
+    def rearranged(entries: list[Entry]) -> Iterator[Entry]:
+        for entry in entries:
+            if entry.steps:
+                if steps := list(rearranged(entry.steps)):
+                    yield dataclasses.replace(entry, steps=steps)
+            elif entry.id == create:
+                yield from (entry, moved)
+            elif entry is not fault and not (entry.beside == create and entry.phase in WATCHERS):
+                yield entry
+
+    return dataclasses.replace(scenario, steps=list(rearranged(scenario.steps)))
+
+
+def with_write_check(scenario: Scenario, order: Sequence[Planned], plan_of: PlanOf) -> list[Planned]:
+    """Add the write check if none follows the last cut. Raises ScenarioError if a final cut is not the last step."""
+    faults = (index for index, step in enumerate(order) if step.entry is step.fault)
+    cuts = [index for index in faults if plan_of(order[index].entry).get("kind") == POWER_LOSS]
+    if not cuts:
+        return list(order)
+    first, later = order[cuts[0]], order[cuts[0] + 1 :]
+    others = [step.entry for step in later if step.entry.phase not in (*WATCHERS, WriteCheck.name)]
+    if plan_of(first.entry).get("final") and (first.beside or others):
+        raise scenario.error(
+            first.entry.source,
+            None,
+            f"the manager stays down after the fault `power_loss`, so step {(first.beside or others[0]).id} could not "
+            f"finish: make the fault the last step, once and with nothing beside it. {MANAGER_RESTART.assumption}",
+        )
+    if any(step.entry.phase == WriteCheck.name for step in order[cuts[-1] :]):
+        return list(order)
+    end = next((index for index in range(cuts[-1] + 1, len(order)) if not order[index].beside), len(order))
+    return [*order[:end], Planned(Entry({}, WriteCheck.name, WriteCheck.name), None), *order[end:]]

@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide whether a run can cut its manager's power. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import sys
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_RESTART
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
+from ansible_collections.warren.load.plugins.module_utils.node import loop_disk, state_folder
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_sudo
+
+from .model import FaultPlan, Settings
+
+FINAL_SECONDS = 0.1  # nothing waits for a manager that stays down
+_OTHER_FAULT = "choose another warren_load_fault"
+
+
+class Obstacle(t.NamedTuple):
+    """What a power cut needs and does not have, and how to provide it."""
+
+    need: str
+    remedy: str
+
+    @property
+    def refusal(self) -> str:
+        return f"Fault `power_loss` needs {self.need}: {self.remedy}"
+
+
+def final_unless_restartable(fault: FaultPlan, fixed: t.Collection[str]) -> FaultPlan:
+    """Return the plan of a fault. A power loss is final if the build cannot start on its data."""
+    if fault["kind"] != POWER_LOSS or MANAGER_RESTART.id in fixed:
+        return fault
+    ask = {**fault["ask"], "_final": True}
+    return fault | {"final": True, "ask": ask, "seconds": FINAL_SECONDS, "last": fault["after"], "noticed": False}
+
+
+def obstacle(settings: Settings) -> Obstacle | None:
+    """Return why no run on this inventory, program and machine can cut the power, or None. Leaves nothing behind."""
+    if not settings["_embedded"]:
+        return Obstacle("the sandbox", f"leave out the inventory and warren_load_endpoint, or {_OTHER_FAULT}.")
+    if settings["simulated"]:
+        return Obstacle("a real Warren, since the simulator stores nothing", "give its path in warren_load_binary.")
+    return machine_obstacle()
+
+
+def machine_obstacle() -> Obstacle | None:
+    if sys.platform != "linux":
+        return Obstacle("Linux", f"run the playbook in a Linux VM, or {_OTHER_FAULT}.")
+    if not state_folder.is_root():
+        return Obstacle("root", f"run the playbook with sudo:\n{with_sudo()}")
+    if error := loop_disk.mount_error():
+        return Obstacle(
+            f"ext4 on a loop device, which this machine cannot mount ({error})",
+            "install e2fsprogs and util-linux, and run the playbook outside of a container.",
+        )
+    return None
+
+
+def setting_obstacle(settings: Settings) -> Obstacle | None:
+    """Return which setting keeps this run from having a throw-away cluster with one manager, or None."""
+    if len(settings["manager_hosts"]) > 1:
+        return Obstacle("a single manager, since others would replace what it loses", "leave out warren_load_managers.")
+    if settings["keep"]:
+        return Obstacle("a cluster that is thrown away afterwards", "leave out warren_load_keep.")
+    return None
