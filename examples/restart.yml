@@ -4,8 +4,8 @@ description: Does the leader come back with the whole state when it restarts fro
 steps:
   - phase: create
   - phase: await
-  # Warren v1.6.0 takes a snapshot once its log has 8192 new entries. These 9000 writes get there without any heartbeat.
-  - {phase: latency, with: {latency_methods: UpdateService, latency_rate: 100, latency_seconds: 90}}
+  # Warren v1.6.0 takes a snapshot once its log has 8192 new entries. These writes get there as fast as its disk allows.
+  - {phase: latency, with: {latency_methods: UpdateService, latency_calls: 9000, latency_concurrency: 4, latency_seconds: 300, probe_services: 0}}
   # Each manager checks that number every 2 to 4 minutes.
   - {phase: hold, with: {hold: 240}}
   - {phase: faults, with: {fault_target: leader, fault: restart}}

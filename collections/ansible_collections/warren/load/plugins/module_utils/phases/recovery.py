@@ -103,7 +103,7 @@ class Measurements(_Effects):
     resolution: float
     settled: bool
     why: str
-    restarts: t.NotRequired[list[CatchUp]]
+    restarts: list[CatchUp]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -292,8 +292,6 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         restarts = RestartWatch(cluster, options.run_id, folder) if options.restarts else None
         async with restarts or contextlib.nullcontext():
             found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over, restarts)
-        if restarts:
-            found["restarts"] = list(restarts.results.values())
         if episode := fault_marks.read_episode(folder):
             until = time.time() if found["settled"] else None
             # After a short fault, the longest silence may be an ordinary one from before it.
@@ -388,6 +386,7 @@ async def _watch(
         "resolution": slowest,
         "settled": settled,
         "why": "" if settled else why,
+        "restarts": list(restarts.results.values()) if restarts else [],
         **_measurements(sightings, sizes, over),
     }
 

@@ -106,7 +106,8 @@ def _failover_entries(measured: Measurements) -> Iterator[Entry]:
     if election := read(found, "election"):
         text, first = f"{found['leader']}, {election:.2f}s after the fault began", read(found, "first_write")
         yield main_fact("New Leader", text, f"; its first write after {first:.2f}s" if first else "")
-    name = "Write Outage After the Fault" if found.get("imposed") else "Write Outage"
+    since = "Start-up" if lookup(measured, "loss.restart") else "the Fault"
+    name = f"Write Outage After {since}" if found.get("imposed") else "Write Outage"
     yield fact(name, _outage_text(read(found, "write_outage"), recovered=bool(found["recovered"])))
     reads = {name: read(outage) for name, outage in tree_at(found, "reads").items()}
     texts = (f"{name} {outage:.2f}s" if outage else f"{name} not measured" for name, outage in reads.items())

@@ -135,7 +135,8 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
     election = evidence.value("failover.election")
     if evidence.get("failover.imposed"):
         if seconds is not None and evidence.get("probe.writes.recovered"):
-            sentence = f"Writes were back {seconds:.2f} s after the end of the fault on {evidence.get('failover.was')}"
+            since = "the start-up of" if evidence.get("loss.restart") else "the end of the fault on"
+            sentence = f"Writes were back {seconds:.2f} s after {since} {evidence.get('failover.was')}"
             yield Finding("write-outage", "note", sentence)
     elif seconds:
         elected = "" if election is None else f"; a new leader was elected after {election:.2f} s"

@@ -179,7 +179,8 @@ def _brief_value(entry: Judgement, document: Results) -> str:
 def _fault_remark(entry: Judgement, document: Results) -> str:
     """Say what an objective counts where the lines about the fault would seem to contradict it."""
     if entry["id"] == "write-outage" and lookup(document, "measurements.failover.imposed"):
-        return "counted from the fault's end"
+        restarted = lookup(document, "measurements.loss.restart")
+        return "counted from the end of start-up" if restarted else "counted from the fault's end"
     if entry["id"] == "containers-stable" and entry.get("value") and lookup(document, "measurements.loss.missing"):
         return "also counts stopped containers"
     return ""

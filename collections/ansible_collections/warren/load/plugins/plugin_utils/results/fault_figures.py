@@ -99,7 +99,9 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
     write_outage = number(outage, "s", len(caused), max(0.0, outage - 2 * finest), outage)
     imposed = fault["end"] is not None and not _can_take_over(probe, fault)
     if imposed:
-        over = max((one["start"] + one["seconds"] - (fault["end"] or 0.0) for one in caused), default=None)
+        # The start-up of a restarted manager grows with its log, and has an objective of its own.
+        back = (fault["end"] or 0.0) + (value_at(fault, "evidence.start_up") or 0.0)
+        over = max((one["start"] + one["seconds"] - back for one in caused), default=None)
         # If the manager answered throughout a fault that should have silenced it, the fault proves nothing.
         missed = over is None and fault["kind"] in UNRESPONSIVE_KINDS
         write_outage = _duration_with_bounds(

@@ -291,3 +291,10 @@ def test_all_workers_must_be_back_after_a_fault_on_the_only_manager(second, expe
     recovery |= {"back": {"worker-1": 1051.0, "worker-2": second}, "ended": 1140.0, "resolution": 1.0}
     found = fault_figures.loss(one_clock(), recovery, ["manager-1"])["returned"]
     assert (found["value"], found.get("at_least", False)) == expected
+
+
+def test_the_start_up_of_the_only_manager_is_not_judged_as_a_write_outage():
+    seen = probe(writes=[outage(1030.0, 1067.5)])
+    seen["managers"][0]["name"] = "manager-1"
+    fault = one_clock()[0] | {"kind": "restart", "evidence": {"start_up": 17.0}}
+    assert fault_figures.failover(fault, seen, "leader")["write_outage"]["value"] == 0.5
