@@ -546,7 +546,7 @@ def test_the_time_that_a_host_was_suspended_is_no_remnant(clock):
 
 
 def test_a_kind_that_does_not_exist_is_a_sentence():
-    with pytest.raises(FaultError, match=r"^warren_load_fault is 'flood': choose one of kill, pause, cut"):
+    with pytest.raises(FaultError, match=r"^warren_load_fault is 'flood': choose one of kill, restart, "):
         watchdog.create_kind("flood")
 
 
