@@ -1,5 +1,6 @@
 ---
-# sudo .venv/bin/ansible-playbook playbooks/scenario.yml -e scenario_file=examples/restart.yml -e warren_load_binary=bin/warren -e warren_load_fixed=manager-restart
+# sudo .venv/bin/ansible-playbook playbooks/scenario.yml -e scenario_file=examples/restart.yml \
+#   -e warren_load_binary=bin/warren -e warren_load_fixed=manager-restart
 description: Does the leader come back with the whole state when it restarts from a snapshot?
 steps:
   - phase: create
