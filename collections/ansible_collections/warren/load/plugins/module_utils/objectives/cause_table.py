@@ -91,6 +91,11 @@ CAUSES = (
     Cause("missed crash", ("workers-kept",), same_node=True),
     Cause(START_CRASH, ("phase bring-up", "phase preflight", "phase round")),
     Cause("missed writes", (PHASE, UNDECIDED, "replies", "cleanup", "leaked-services")),
+    Cause(
+        "missed writes",
+        (*_KEEP_RUNNING, "containers-stable", "containers-stopped"),
+        (ev.counted("invariants.creates_lost"),),
+    ),
     Cause("missed replies", ("calls", "reads"), (ev.has(TIMED_OUT), ev.enough_wrong_replies)),
     Cause("missed calls", ("reads",)),
     Cause("missed calls", _NEED_THE_API, (ev.calls_went_unanswered,)),

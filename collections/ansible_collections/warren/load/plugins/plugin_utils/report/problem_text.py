@@ -191,6 +191,7 @@ def _symptoms(group: Group) -> list[Finding]:
     return sorted(
         found,
         key=lambda one: (
+            causes.blocks_later_steps(lead) and causes.family(lead) not in one.families,
             not one.objective,
             not one.phase,
             one.severity != "problem",

@@ -68,3 +68,9 @@ def test_late_starts_are_blamed_on_the_node_that_took_the_time(process, started,
     }
     site = {"process": process, "share": 90.0, "total": 1.0}
     assert Causes(measurements).explains("profile cpu", {"id": "start-p99"}, site) == explained
+
+
+@pytest.mark.parametrize(("lost", "blocks"), [(0, 2), (1, 1)])
+def test_a_lost_service_explains_its_missing_containers(lost, blocks):
+    missed = [{"id": "writes-applied", "family": "writes"}, {"id": "replicas-missing", "family": "workers"}]
+    assert len(group_by_cause(missed, "", {"invariants": {"creates_lost": lost}})) == blocks
