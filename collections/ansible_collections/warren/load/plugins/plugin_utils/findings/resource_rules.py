@@ -104,7 +104,7 @@ def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
 def _logged(kind: str, severity: str, noun: str, found: list[_Lines], because: str = "") -> Iterator[Finding]:
     totals = sum((Counter({lines.process: lines.total}) for lines in found), Counter[str]())
     for name, most in totals.most_common(1):
-        amount, first = many(totals.total(), noun), next(lines.first for lines in found if lines.process == name)
+        amount, first = many(totals.total(), noun), next((lines.first for lines in found if lines.process == name), "")
         who = f"{name} logged {amount}; the first was"
         if len(totals) > 1:
             who = f"{len(totals)} processes logged {amount}; {name} logged the most ({most}), starting with"

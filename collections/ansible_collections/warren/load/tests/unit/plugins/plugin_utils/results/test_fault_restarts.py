@@ -15,12 +15,12 @@ LACKING = SERVED | {"result": "failed", "served_at": None, "lacking": 6, "exampl
 CRASH = {"node": "manager-1", "code": 1, "stack": [], "last_lines": ["Error: no bootstrap"], "known": False}
 
 
-def measured(polls=SERVED, restarts=1, ended=False, **evidence):
+def measured(polls=None, restarts=1, ended=False, **evidence):
     fault = {"kind": "restart", "target": "manager-1", "start": 100.0, "end": 120.0, "uncertainty": 0.25}
     fault |= {"outcome": "started", "evidence": {"started": True, "snapshot": True, **evidence}}
     found = {
         "faults": {"faults": [fault]},
-        "recovery": {"restarts": [polls | {"manager": "manager-1"}]},
+        "recovery": {"restarts": [(SERVED if polls is None else polls) | {"manager": "manager-1"}]},
         "resources": {"managers": [{"name": "manager-1", "restarts": restarts, "ended": ended}]},
     }
     return found | start_crashes.counted(found, [])
