@@ -98,7 +98,7 @@ def test_wrong_settings(sandbox: Sandbox) -> None:
         "warren_load_services_file /nowhere.yml is not a file on the controller: give a file with a list of services, "
         "such as - {image: docker.io/library/nginx:alpine, replicas: 3}.",
     ]
-    assert fault.startswith("warren_load_fault is 'explode': choose one of kill, pause, cut, ")
+    assert fault.startswith("warren_load_fault is 'explode': choose one of kill, restart, power_loss, pause, ")
 
 
 @pytest.mark.long
