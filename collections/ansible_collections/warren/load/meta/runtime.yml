@@ -12,6 +12,7 @@ action_groups:
     - fault_target
     - preflight
     # The modules of the phases, by `make format`
+    - _replacements
     - audit_writes
     - await_containers
     - capacity
@@ -30,6 +31,7 @@ action_groups:
 plugin_routing:
   modules:
     # The action of the phases, by `make format`
+    _replacements: {action_plugin: warren.load._phase}
     audit_writes: {action_plugin: warren.load._phase}
     await_containers: {action_plugin: warren.load._phase}
     capacity: {action_plugin: warren.load._phase}
@@ -48,9 +50,11 @@ plugin_routing:
     _edits: {action_plugin: warren.load._framed}
     _join_token: {action_plugin: warren.load._framed}
     _joined: {action_plugin: warren.load._framed}
+    _kill_containers: {action_plugin: warren.load._framed}
     _kill_step: {action_plugin: warren.load._framed}
     _remove_nodes: {action_plugin: warren.load._framed}
     _round_host: {action_plugin: warren.load._framed}
+    _victims: {action_plugin: warren.load._framed}
     containers: {action_plugin: warren.load._framed}
     fault_target: {action_plugin: warren.load._framed}
     footprint: {action_plugin: warren.load._framed}

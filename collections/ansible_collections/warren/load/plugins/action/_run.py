@@ -33,6 +33,7 @@ SPEC = documented_spec(__name__)
 MODULES_NEEDING_LIBRARIES = (
     "_edits",
     "_share",
+    "_victims",
     "cleanup",
     "cluster_info",
     "fault_target",

@@ -59,7 +59,8 @@ RETURN:
       - If a host was not watched throughout, Warren's records fill the gap, and the counts have C(coverage) and C(complete=false).
       - C(died) counts the containers that exited before their service was deleted, except those that an injected fault
         stopped. C(deaths) has a row for each host and exit code.
-      - C(unnoticed) counts the containers that Warren still reported as running more than 10 s after they had ended.
+      - C(unnoticed) counts the containers that Warren still reported as running 30 s after they had ended. The
+        time around a failed heartbeat does not count.
       - C(left_running) and C(left_stopped) count the containers that Warren left on the hosts. C(left) counts those
         that remain after the cleanup.
       - C(silent) lists the periods in which containerd did not answer, and C(silent_hosts) counts the affected hosts.

@@ -1,7 +1,14 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The log in which hollow workers record when their containers start and stop. It lies beside their statistics.
+"""The files beside the statistics of hollow workers: the log of their containers, and the request to kill some.
+
+A line of the log has a time and one of these events:
+
+    start ID        the worker reports the container as running from now on
+    stop ID         it no longer does
+    exit ID NODE    the container ended, although Warren had not asked for that
+    miss NODE       a heartbeat failed
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 """
@@ -12,14 +19,15 @@ import contextlib
 import os
 import re
 import time
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 
 NAME = "containers.log"
-_LINE = re.compile(r"(\d{1,12}\.\d+) (start|stop) (\S+)\n")
+KILL_REQUEST = "kill"  # has one container id on each line
+_LINE = re.compile(r"(\d{1,12}\.\d+) (start|stop|exit|miss) (\S+)(?: (\S+))?\n")
 
 
-def path_beside(stats_file: str) -> str:
-    return os.path.join(os.path.dirname(stats_file), NAME)
+def path_beside(stats_file: str, name: str = NAME) -> str:
+    return os.path.join(os.path.dirname(stats_file), name)
 
 
 class Writer:
@@ -33,6 +41,12 @@ class Writer:
     def add(self, container_id: str, runs: bool) -> None:
         self._lines.append(f"{time.time():.3f} {'start' if runs else 'stop'} {container_id}\n")
 
+    def add_exit(self, container_id: str, node_id: str) -> None:
+        self._lines.append(f"{time.time():.3f} exit {container_id} {node_id}\n")
+
+    def add_miss(self, node_id: str) -> None:
+        self._lines.append(f"{time.time():.3f} miss {node_id}\n")
+
     def flush(self) -> None:
         """Write the collected events. Raises OSError, in which case the next call writes them."""
         if self._lines or self._is_new:
@@ -44,8 +58,38 @@ class Writer:
 def read_stops(stats_file: str, ids: Collection[str]) -> dict[str, float | None]:
     """Return when each of these containers stopped, or None if it still runs. Those that never ran are left out."""
     found: dict[str, float | None] = {}
-    with contextlib.suppress(OSError), open(path_beside(stats_file), encoding="utf-8", errors="replace") as stream:
-        for event in filter(None, map(_LINE.fullmatch, stream if ids else ())):
-            if event[3] in ids:
-                found[event[3]] = float(event[1]) if event[2] == "stop" else None
+    for at, event, subject, _node in _events(stats_file) if ids else ():
+        if event in ("start", "stop") and subject in ids:
+            found[subject] = at if event == "stop" else None
     return found
+
+
+def read_exits(stats_file: str, since: float) -> tuple[dict[str, tuple[str, float]], dict[str, list[float]]]:
+    """Return the node and time of each container's exit, and when the heartbeats of those nodes failed."""
+    exits: dict[str, tuple[str, float]] = {}
+    misses: dict[str, list[float]] = {}
+    for at, event, subject, node in _events(stats_file):
+        if event == "start":  # Warren may have a worker start the same container again
+            exits.pop(subject, None)
+        elif event == "exit" and at >= since:
+            exits.setdefault(subject, (node, at))
+        elif event == "miss" and at >= since:
+            misses.setdefault(subject, []).append(at)
+    return exits, {node: misses[node] for node, _at in exits.values() if node in misses}
+
+
+def take_kill_request(stats_file: str) -> list[str]:
+    """Remove the request to kill containers, and return their ids."""
+    path = path_beside(stats_file, KILL_REQUEST)
+    try:
+        with open(path, encoding="utf-8", errors="replace") as stream:
+            os.unlink(path)
+            return stream.read().split()
+    except OSError:
+        return []
+
+
+def _events(stats_file: str) -> Iterator[tuple[float, str, str, str]]:
+    with contextlib.suppress(OSError), open(path_beside(stats_file), encoding="utf-8", errors="replace") as stream:
+        for line in filter(None, map(_LINE.fullmatch, stream)):
+            yield float(line[1]), line[2], line[3], line[4] or ""

@@ -39,6 +39,9 @@ HIT = "hit"
 BACK = "back"
 # The journal event at the end of a user's step, which began at ``since`` and changed the services in ``ids``.
 EDITED = "edited"
+# The journal event for the containers that a step kills from ``since`` on. It is repeated with ``until`` once their
+# services are whole again.
+KILLED = "killed"
 CREATING_PHASES = ("create", "hold")  # their options describe the services
 
 
@@ -70,6 +73,7 @@ _FIELDS: dict[object, dict[str, Check]] = {
     **{kind: {"services": _by_name(_text)} for kind in (LOST, UNDELETED)},
     CANARY: {**dict.fromkeys(("step", "kind", "name", "id", "manager", "outcome"), _text), "time": _time},
     EDITED: {"since": _time, "ids": _ids},
+    KILLED: {"since": _time, "until": _optional(_time), "ids": _ids},
     HIT: {"node": _text, "since": _time, "until": _optional(_time), "back": _optional(_time)},
     BACK: {"since": _time, "at": _by_name(_optional(_time))},
     EXCUSED: {"since": _time, "until": _optional(_time)},

@@ -8,6 +8,7 @@ An action excuses only its own direct effects:
 
 - A fault: the containers on the worker that it hit may end, and each may be replaced once. A fault on a manager hits
   no container, and it makes no difference which nodes Warren marks as down.
+- A kill of containers: those may end, and each may be replaced once.
 - The removal of a node: the containers of global services on it may end.
 - A delete, a rollout or a user's task: the containers of the services that it changed may change. A rollout that
   finished excuses only the stops that it asked for.
@@ -28,7 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.workload import
 from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import EVENT as CAME
 from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import MOVED, RECORDS
 
-from .events import BACK, EDITED, EXCUSED, HIT, LOST, UNDELETED, intact
+from .events import BACK, EDITED, EXCUSED, HIT, KILLED, LOST, UNDELETED, intact
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -77,6 +78,7 @@ class History:
         self.services: dict[str, Service] = {}
         self.containers: dict[str, Container] = {}
         self.writes: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}  # lost creates and deletes: id to name
+        self.killed: dict[str, Period] = {}  # by container id, until its service was whole again
         self._nodes = nodes
         self._creates: dict[str, Mapping[str, t.Any]] = {}
         self._retired: set[str] = set()
@@ -87,7 +89,9 @@ class History:
             self._apply(event)
 
     def fault_period(self, container: Container) -> Period | None:
-        """Return the period in which the container may end because of what happened to its node, if there is one."""
+        """Return the period in which the container may end because the run hit it or its node, if there is one."""
+        if container.id in self.killed:
+            return self.killed[container.id]
         if container.service.is_global and self._nodes is not None and container.node not in self._nodes:
             return container.came, math.inf
         periods = (one for one, back in self._hits.get(container.node, ()) if container.came <= min(back, one[1]))
@@ -95,7 +99,7 @@ class History:
         return next((one for one in periods if ended is None or one[0] <= ended <= one[1]), None)
 
     def may_be_replaced(self, container: Container) -> bool:
-        """Return whether the container ended because of what happened to its node."""
+        """Return whether the container ended because the run hit it or its node."""
         return container.ended is not None and self.fault_period(container) is not None
 
     def may_end(self, container: Container) -> bool:
@@ -120,7 +124,7 @@ class History:
         return sorted([*self._silences.get(node, ()), *self._overloads])
 
     def excused_periods(self) -> dict[str, tuple[float, float | None]]:
-        """Return the period in which a container may be missing, for those that a fault or a user's task can end.
+        """Return the period in which a container may be missing, for those that the run or a user's task can end.
 
         The end is None if nothing need take the container's place.
         """
@@ -153,6 +157,8 @@ class History:
         elif kind == HIT:
             period = float(event["since"]), float(event.get("until") or math.inf)
             self._hits[event["node"]].append((period, float(event.get("back") or math.inf)))
+        elif kind == KILLED:
+            self.killed |= dict.fromkeys(event["ids"], (float(event["since"]), float(event.get("until") or math.inf)))
         elif kind == BACK:
             for node, back in event["at"].items():
                 self._silences[node].append((float(event["since"]), float(back or math.inf)))

@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.retries import 
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import agreement, defect_signs, failing_services, invariants, lost_writes, read_checks, retirements
+from . import agreement, defect_signs, failing_services, invariants, lost_writes, read_checks, reported, retirements
 from .events import read_intact
 from .excuses import History
 from .placement import Spread
@@ -141,6 +141,11 @@ class FinalChecks:
                 reporter.progress(0, 0, "records", "giving the workers time to stop the retired containers")
                 await reporter.pause(min(left, FOLLOW_INTERVAL))
         return {name: one for name, one in found.items() if one["due"] <= time.time()}
+
+    def reported_running(self, *, hollow: bool) -> reported.Reported:
+        """Return until when Warren reported the run's containers as running. Call this after before_deletes()."""
+        events = read_intact(self._reporter.journal.path, Tally())
+        return reported.running_until(events, self._records, self.polled_at, hollow=hollow)
 
     async def _check_global_services(self, services: list[ServiceRecord], changes: Changes) -> None:
         """Find out where the containers of the global services are, and give them time to follow the ready nodes."""

@@ -37,7 +37,9 @@ def retired(
     found: dict[str, Retired] = {}
     for one in history.containers.values():
         service = one.service
-        if one.last_ended is None or one.id in active or one.node not in ready or service.failing:
+        if one.last_ended is None or one.id in active or one.node not in ready:
+            continue
+        if service.failing or one.id in history.killed:  # it had ended before Warren retired it
             continue
         if service.id not in listed and service.deleted == math.inf:  # deleted by a user's task, at an unknown time
             continue

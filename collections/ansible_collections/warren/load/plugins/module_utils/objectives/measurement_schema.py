@@ -491,7 +491,7 @@ _CONTAINERS = Fields(
     {
         **dict.fromkeys(("started", "exited", "never_ended", "probes"), Leaf("containers")),
         **{name: Items(Leaf()) for name in ("hosts", "cold", "warm")},
-        **{name: Leaf("containers") for name in ("running", "died", "came", "unnoticed")},
+        **{name: Leaf("containers") for name in ("running", "died", "came", "noticed", "unnoticed")},
         **{name: Leaf("containers") for name in ("left_running", "left_stopped", "left")},
         "deaths": Items(Fields({**_DEATH})),
         "silent": Items(Fields({"host": Leaf(), "seconds": Leaf("s"), "reason": Leaf()})),
@@ -603,7 +603,16 @@ MEASUREMENTS = Fields(
         "capture_errors": Items(Leaf()),
         "leaks": _LEAKS,
         "scale": Fields(_ROLLOUT),
-        "rolling_update": Fields({**_ROLLOUT, "images": Items(Leaf()), "same_image": Leaf()}),
+        "rolling_update": Fields(
+            {**_ROLLOUT, "images": Items(Leaf()), "same_image": Leaf(), "old_image": Leaf("services")}
+        ),
+        "kill_containers": Fields(
+            {
+                **dict.fromkeys(("killed", "unreplaced", "still_running"), Leaf("containers")),
+                **dict.fromkeys(("time", "duration"), Leaf("s")),
+                "started": Leaf(),
+            }
+        ),
         "settle": Fields(
             {
                 "seconds": Leaf("s"),

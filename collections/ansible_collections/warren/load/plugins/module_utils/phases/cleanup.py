@@ -144,6 +144,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             )
     if options.tell_containers:
         reporter.returned["containers"] = _container_history(cleanup, reporter, checks)
+    if counting:
+        reporter.returned["_reported"] = checks.reported_running(hollow=not options.tell_containers)
     vanished = cleanup.vanished
     if vanished and not options.losses_judged:
         reporter.end_early(
@@ -242,6 +244,7 @@ def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks
         "services": service_histories(events),
         "records": container_times(events),
         "excused": history.excused_periods(),
+        "killed": list(history.killed),
         "unreadable": damaged.rows(),
     }
 

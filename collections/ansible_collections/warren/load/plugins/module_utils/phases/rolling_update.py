@@ -63,5 +63,6 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     )
     return measured | {
         "images": sorted({one.image for one in targets}),
+        "old_image": sum(target.outdated for target in targets),
         "same_image": any(options.image_after(one.image) == one.image for one in services),
     }

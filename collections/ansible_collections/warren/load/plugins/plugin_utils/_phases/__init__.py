@@ -20,6 +20,7 @@ from .create import Create
 from .faults import Faults
 from .footprint import Footprint
 from .hold import Hold
+from .kill_containers import KillContainers
 from .latency import Latency
 from .probe import OutagePolls
 from .recovery import Recovery
@@ -40,6 +41,7 @@ PHASES: dict[str, Phase] = {
         Capacity(),
         Resize(),
         RollingUpdate(),
+        KillContainers(),
         Hold(),
         Settle(),
         Footprint(),

@@ -31,6 +31,8 @@ class Observations:
     # The run's containers as Warren's API reported them.
     containers: Measurements = dataclasses.field(default_factory=dict)
     retired: Measurements = dataclasses.field(default_factory=dict, kw_only=True)  # those that had to stop, by id
+    # Until when Warren reported them as running. See module_utils/checks/reported.py.
+    reported: Measurements = dataclasses.field(default_factory=dict, kw_only=True)
     hosts: Sequence[Measurements] = ()  # each with its name and clock_offset
     generator: str = ""
     workers: Sequence[str] = ()  # the hosts that run containers

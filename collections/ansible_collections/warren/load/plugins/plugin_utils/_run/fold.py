@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import dataclasses
 import itertools
+import typing as t
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -38,6 +39,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     rpcs,
     start_crashes,
     stops,
+    unnoticed,
     waste,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -50,6 +52,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import merge_rounds
 
 from . import peaks
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.module_utils.checks.reported import Reported
 
 STAGES_BEFORE_STEPS = ("lock", "bring-up", "preflight", "plan")  # the stages that precede a run's steps, in order
 
@@ -123,17 +128,7 @@ def fold(
             *observations.capture_errors,
             *(error for result in observations.samplers for error in texts_at(result, "capture_errors")),
         ],
-        "containers": container_lives.from_converted(
-            observations.samplers,
-            observations.containers,
-            measurements,
-            observations.removed,
-            observations.has_hollow_workers,
-            observations.uncertainties,
-            observations.generator,
-            observations.workers,
-            mixed=observations.has_both_kinds,
-        ),
+        "containers": _containers(observations, measurements),
         "retired": stops.retired_metrics(
             observations.retired, observations.samplers, observations.resources, observations.uncertainties
         ),
@@ -199,6 +194,25 @@ def _reported(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> di
         measured = [result for result in own if "measurements" in result]
         results[name] = measured if merge and measured else (measured or own or [Record()])[-1:]
     return results | {"cleanup": [records.get("cleanup", {})]}
+
+
+def _containers(seen: Observations, measurements: Measurements) -> Measurements:
+    found = container_lives.from_converted(
+        seen.samplers,
+        seen.containers,
+        measurements,
+        seen.removed,
+        seen.has_hollow_workers,
+        seen.uncertainties,
+        seen.generator,
+        seen.workers,
+        mixed=seen.has_both_kinds,
+    )
+    if seen.reported and ("hosts" in found or seen.hollow):
+        speed_up = value_at(seen.hollow, "clock_factor") or 1.0
+        reported = t.cast("Reported", seen.reported)
+        found |= unnoticed.notice_metrics(seen.samplers, reported, seen.uncertainties, speed_up)
+    return found
 
 
 def _defect_signs(run: FoldInput) -> Measurements:

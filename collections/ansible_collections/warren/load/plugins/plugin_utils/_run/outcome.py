@@ -145,6 +145,7 @@ class Outcome:
             removed=list(map(run.clocks.convert, self.removals)),
             containers=state.cleanup.get("containers") or state.release.get("containers", {}),
             retired=retired_containers(run),
+            reported=state.cleanup.get("_reported") or state.release.get("_reported", {}),
             hosts=run.timed_hosts,
             generator=run.settings["generator"],
             workers=self.container_hosts(),

@@ -17,6 +17,7 @@ from . import (
     conclude,
     faults,
     generators,
+    kills,
     node_starts,
     prepare,
     sandbox_hosts,
@@ -138,6 +139,8 @@ STEP_STAGES: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "announce_fault": faults.announce,
     "keep_fault": faults.hold_fault,
     "finish_faults": faults.finish,
+    "choose_victims": kills.choose,
+    "await_replacements": kills.await_replacements,
     "finish_task_file": steps.finish_task_file,
     "join_step": steps.join,
 }
@@ -145,6 +148,7 @@ STEP_STAGES: dict[str, Callable[[Run, Host, Step], Result | None]] = {
 HOST_STAGES: dict[str, Callable[[Run, Host, str], None]] = {
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,
+    "kill_victims": kills.kill,
     "request_capture": captures.request_capture,
     "signal_steady_load": captures.signal_steady_load,
     "collect": collect,

@@ -262,6 +262,7 @@ class State:
         self.worker_answers = FileMapping[dict[str, Result]](load / "worker-answers")  # by step, then by host
         self.worker_lines = FileMapping[list[str]](load / "worker-lines")  # what a step last printed of those
         self.faults = FileMapping[Fault](load / "faults")
+        self.kills = FileMapping[Result](load / "kills")  # by step, the containers that it chose
         self.errors = FileMapping[Error](load / "errors")
         self.capture_errors = FileMapping[str](load / "capture-errors")  # errors from forwarding profiling requests
 

@@ -197,7 +197,8 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
     given = run.variables.get("load_step_measurements")
     if step["phase"] != TASKS:
         run.state.records.setdefault(step["key"], {"measurements": given})
-        _write_journal_event(run, host, step, event=ENDED, result={})
+        if not phase_of(step).module:
+            _write_journal_event(run, host, step, event=ENDED, result={})
         return
     try:
         duration = round(time.monotonic() - run.state.began[step["key"]], 3)

@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 )
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import UNRESPONSIVE_KINDS
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.kills import kills
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
     read,
@@ -157,9 +158,25 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "deaths-unnoticed",
             "problem",
-            f"Warren reported {many(unnoticed, 'container')} as still running more than 10 s after the container had "
-            "exited",
+            f"Warren still reported {many(unnoticed, 'dead container')} as running, long after the exit",
+            "The workers' heartbeats succeeded meanwhile.",
+            objective="containers-noticed",
         )
+
+
+@about("containers")
+def unreplaced(evidence: Evidence) -> Iterator[Finding]:
+    for key, step in kills(evidence.measurements).items():
+        if step["unreplaced"]:
+            listed = int(require(step, "still_running"))
+            yield Finding(
+                f"unreplaced-{key}",
+                "problem",
+                f"Step {key}: {step['unreplaced']} of {many(int(require(step, 'killed')), 'killed container')} had no "
+                f"running replacement after {read(step, 'time')} s",
+                f"Warren still listed {listed} as running." if listed else "Warren had noticed their end.",
+                objective="containers-replaced",
+            )
 
 
 @about("placement")

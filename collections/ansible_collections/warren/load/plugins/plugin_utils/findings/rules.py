@@ -137,6 +137,7 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     rollout_rules.not_stopped,
     container_rules.clocks,
     container_rules.containers_died,
+    container_rules.unreplaced,
     leftover_rules.containers_left,
     container_rules.heartbeats,
     call_rules.wrong_replies,

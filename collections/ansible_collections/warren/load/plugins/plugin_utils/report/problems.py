@@ -178,8 +178,6 @@ class _Unsorted:
         rows = [
             row
             for row in self._document["judgement"]["objectives"]
-            if row.get("required")
-            and row["verdict"] == "not judged"
-            and causes.family(row) not in map(causes.family, told)
+            if row.get("required") and row["verdict"] == "not judged" and not self._follows(told, row)
         ]
         return [self._group("not judged", rows)] if rows and not any(map(causes.blocks_later_steps, told)) else []

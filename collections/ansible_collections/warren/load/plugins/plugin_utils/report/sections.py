@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
     main_fact,
     percentiles,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.kills import kills
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     lookup,
@@ -266,7 +267,7 @@ def _steps(document: Results) -> Iterator[Entry]:
 
     The report's Results section lacks this detail: it sums all create steps and shows only the last step's latency.
     """
-    shown_apart = rollouts.rollouts(document["measurements"])
+    shown_apart = rollouts.rollouts(document["measurements"]) | kills(document["measurements"])
     recorded = tree_at(document["measurements"], "steps")
     steps = {key: tree_at(one) for key, one in recorded.items() if key not in shown_apart}
     if steps:

@@ -18,7 +18,7 @@ from .model import Measurements
 
 Row = Mapping[str, object]
 
-# Where the results of the modules sampler, containers and profile have Unix times. `*` is any key or index.
+# Where the results of the modules that run on nodes have Unix times. `*` is any key or index.
 TIME_PATHS = (
     "sampler.began",
     "sampler.ended",
@@ -36,6 +36,9 @@ TIME_PATHS = (
     "containerd.silent.*.0",
     "containerd.silent.*.1",
     "_stops.*",
+    "_exits.*.1",
+    "_missed_heartbeats.*.*",
+    "_killed.*",
     "_running_at.*",
 )
 _TIME_IN_SERIES = re.compile(r"(?<![^ |@])\d+(?:\.\d+)?")  # a series has the points TIME:VALUE and @TIME

@@ -21,6 +21,7 @@ from itertools import accumulate, pairwise
 from statistics import median
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.checks.reported import Reported
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import number, some
 
@@ -35,13 +36,14 @@ from .measurement import (
     value_at,
 )
 from .model import Measurements
+from .unnoticed import notice_metrics
 
 Told = t.Mapping[str, object]
 Step = tuple[float, int]  # (Unix time, container count), or (Unix time, change in the container count)
 
 REPORTED = "as Warren reports"
 STATUS_CHECK = 5.0  # a worker polls the state of its containers at this interval, in seconds
-MAX_NOTICE_DELAY = STATUS_CHECK + HEARTBEAT  # maximum seconds that Warren takes to notice a dead container
+MAX_NOTICE_DELAY = STATUS_CHECK + HEARTBEAT  # maximum seconds that v1.6.0 takes to notice a dead container
 
 
 @dataclasses.dataclass(frozen=True)
@@ -102,10 +104,16 @@ def container_metrics(
         mixed: Whether there are real workers besides the hollow ones.
     """
     measured = Clocks(clocks, generator)
-    converted = map(measured.convert, seen)
-    return from_converted(
+    converted = list(map(measured.convert, seen))
+    found = from_converted(
         converted, run, measurements, removed, hollow, measured.uncertainties, generator, workers, mixed=mixed
     )
+    if "hosts" not in found:
+        return found
+    known = t.cast("RunContainers", run)
+    last_seen = known["records"]["ran"] | dict.fromkeys(known["running"], known["time"])
+    reported = Reported(containers={name: ("", at, None) for name, at in last_seen.items()}, silences={})
+    return found | {"unnoticed": notice_metrics(converted, reported, measured.uncertainties)["unnoticed"]}
 
 
 def from_converted(
@@ -120,7 +128,7 @@ def from_converted(
     *,
     mixed: bool,
 ) -> Measurements:
-    """Do the work of container_metrics(), for samples that are on the generator's clock."""
+    """Do the work of container_metrics() except ``unnoticed``, for samples that are on the generator's clock."""
     hosts = {_host(result): t.cast("Watch", result["containerd"]) for result in seen if result.get("containerd")}
     if not run or (hollow and not mixed and not hosts):
         return {}
@@ -188,11 +196,10 @@ def from_converted(
         "running": _annotated_count(running, missed),
         "died": _annotated_count(len(deaths) + len(recorded & unseen), missed),
         "deaths": _deaths(deaths, _replacement_delays(lives, services), ended),
-        "exited": len(deaths) + _count_exits(hosts, failing),
+        "exited": len(deaths) + _count_exits(hosts, failing | set(known.get("killed", ()))),
         "started": None if missed or silent or hollow else _count_starts(lives, value_at(measurements, "await.ended")),
         "never_ended": None if missed else sum(life.end is None for life in lives),
         "probes": probes,
-        "unnoticed": _count_unnoticed_deaths(lives, deaths, known),
         "silent": silent,
         "silent_hosts": _annotated_count(len({row["host"] for row in silent}), unwatched, "nodes"),
         "cold": sorted(host for host, at_hand in used.items() if at_hand is False),
@@ -449,13 +456,6 @@ def _pop_next_start(starts: list[float], end: float) -> float | None:
     if later is not None:
         starts.remove(later)
     return later
-
-
-def _count_unnoticed_deaths(lives: list[Life], deaths: list[Life], run: RunContainers) -> int:
-    """Count the containers that Warren still reported as running after it should have noticed that they had ended."""
-    reported = {life.id: run["records"]["ran"].get(life.id, 0.0) for life in deaths}
-    reported |= dict.fromkeys(run["running"], run["time"])
-    return sum(life.end is not None and life.end < reported.get(life.id, 0.0) - MAX_NOTICE_DELAY for life in lives)
 
 
 def _containerd_outages(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:

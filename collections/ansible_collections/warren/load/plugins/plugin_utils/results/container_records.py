@@ -39,6 +39,7 @@ class RunContainers(t.TypedDict):
     records: dict[str, dict[str, float]]  # times by event, then by container id
     # The period in which a container may end and be missing, by id. Its end is None if the container may stay missing.
     excused: t.NotRequired[dict[str, tuple[float, float | None]]]
+    killed: t.NotRequired[list[str]]  # the containers that a step killed
     unreadable: t.NotRequired[list[Measurements]]
 
 

@@ -35,7 +35,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.owed import Ow
 from .schedule import Schedule
 
 CALLING = ("latency", "throughput")
-FINAL_CHECKS = ("writes-applied", "containers-stable", "containers-running", "containers-died", "containerd-answers")
+FINAL_CHECKS = (
+    *("writes-applied", "containers-stable", "containers-running", "containers-died", "containers-noticed"),
+    "containerd-answers",
+)
 ELECTION_WITHIN = 10.0  # seconds of a leader's silence after which there must be a new one: the acceptable limit
 
 
@@ -190,12 +193,20 @@ def _running(plan: _Planned) -> Terms | bool:
     return plan.awaits_containers and _needing(_containers(plan), "containers.running")
 
 
+def _observes_containers(plan: _Planned) -> bool:
+    return _sees_every_containerd(plan) if plan.schedule.run["real_workers"] else plan.hosts.hollow_logs
+
+
+def _ends_containers(plan: _Planned) -> bool:
+    ends = plan.has("kill_containers") or (bool(plan.schedule.run["failing"]) and plan.has("hold"))
+    return ends and _observes_containers(plan)
+
+
 def _retires_containers(plan: _Planned) -> bool:
     """Return whether a step retires containers that can be observed. A `settle` may delete them before they are due."""
     resizes = (rollout_options(plan.schedule.options(step)) for step in plan.steps("scale"))
     retires = plan.has("rolling_update") or any(size["containers"] < size["containers_before"] for size in resizes)
-    observed = _sees_every_containerd(plan) if plan.schedule.run["real_workers"] else plan.hosts.hollow_logs
-    return retires and observed and not plan.has("settle", "faults")
+    return retires and _observes_containers(plan) and not plan.has("settle", "faults")
 
 
 # Calls
@@ -314,6 +325,7 @@ _RULES: dict[str, Callable[[_Planned], Terms | bool]] = {
     "containers-stable": lambda plan: plan.awaits_containers and Terms(needs=plan.checks("invariants")),
     "containers-running": _running,
     "containers-died": lambda plan: plan.awaits_containers and _containers(plan),
+    "containers-noticed": _ends_containers,
     "containers-stopped": _retires_containers,
     "containerd-answers": _containerds,
     "left-on-hosts": lambda plan: plan.cleans_up and not plan.schedule.run.get("endpoint") and _containerds(plan),

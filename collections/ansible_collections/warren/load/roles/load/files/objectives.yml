@@ -670,6 +670,49 @@
   if_missing: "neither the workers' hosts nor Warren's records provided data"
   advice: *lives
 
+- id: containers-noticed
+  label: Exits not noticed
+  family: containers
+  folded: true
+  if_missed: "Warren did not notice the end of {value}"
+  sentence: Warren soon notices that a container has ended, if its worker's heartbeats succeed.
+  junit_name: Warren notices that a container has ended.
+  source: "an invariant of every run; Warren's worker checks its containers every 5 s, and sends a heartbeat every 5 s"
+  statistic: count
+  # The path gives no value if no container ended, because zero would then prove nothing.
+  path: "[@][?containers.noticed > `0` || containers.unnoticed > `0`].containers.unnoticed | [0]"
+  unit: containers
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  marks: [hollow]
+  if_missing: no container ended by itself on a worker that could be observed
+  advice:
+    - Check that the worker's heartbeats report the exit, and that the manager commits that report.
+
+- id: containers-replaced
+  label: Time to replace
+  family: containers
+  if_missed: "Replacing the killed containers took {value}, and the limit is {limit}"
+  sentence: The service of a killed container soon has all its replicas again.
+  junit_name: The service of a killed container soon has all its replicas again.
+  source: "Warren's timers: up to 10 s to notice, 5 s to schedule, 3 s for the worker's poll and 5 s for its heartbeat"
+  statistic: max
+  path: kill_containers.time
+  samples: containers
+  timers: 23
+  unit: s
+  direction: below
+  inclusive: true
+  limits: {target: 25, acceptable: 60}
+  exact: true
+  timed: false
+  marks: [hollow]
+  scenarios: &rollouts [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
+  if_missing: no container was killed
+  advice:
+    - Check that the scheduler replaces a container that has failed or exited.
+
 - id: failed-records
   label: Records of failures
   family: leaks
@@ -1033,7 +1076,7 @@
   limits: {target: 0}
   timed: false
   marks: [hollow]
-  scenarios: &rollouts [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
+  scenarios: *rollouts
   promised: scale
   if_missing: no service was resized
   advice: &replicas

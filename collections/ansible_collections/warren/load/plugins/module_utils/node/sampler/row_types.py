@@ -158,4 +158,6 @@ class SamplerResults(TypedDict, total=False):
     capture_errors: list[str]
     hollow: list[dict[str, object]]
     _stops: dict[str, float | None]
+    _exits: dict[str, tuple[str, float]]  # the node and the time, for each container that ended on a hollow worker
+    _missed_heartbeats: dict[str, list[float]]  # by those nodes
     _worker_logs: list[WorkerLog]

@@ -266,6 +266,11 @@ def collect(
     result["hollow"] = [
         fleet_stats.stats_between(settings["stats"][name], found) for name, found in stats.items() if found
     ]
+    for path in filter(None, (target.stats_file for target in targets)):
+        exits, misses = hollow_log.read_exits(path, own.times[0] if own.times else now)
+        if exits:
+            result["_exits"] = {**result.get("_exits", {}), **exits}
+            result["_missed_heartbeats"] = {**result.get("_missed_heartbeats", {}), **misses}
     if retired:
         logs = (hollow_log.read_stops(target.stats_file, set(retired)) for target in targets if target.stats_file)
         result["_stops"] = {name: at for log in logs for name, at in log.items()}

@@ -140,6 +140,7 @@ class Fleet:
         self._log = hollow_log.Writer(options.stats_file) if options.stats_file else None
         for worker in self.workers:
             worker.on_change = self._log.add if self._log else None
+            worker.on_exit = self._log.add_exit if self._log else None
         self._started = time.monotonic()
         self._deadline = max(MIN_CALL_TIMEOUT, CALL_DEADLINE / options.clock_factor)
         self._address = options.manager
@@ -191,7 +192,8 @@ class Fleet:
         """
         _allow_open_files(len(self.workers))
         dialect = await self._connect(self._address, self.options.dialect)
-        tasks = [asyncio.create_task(self._stats_loop())] if self.options.stats_file else []
+        stats_file = self.options.stats_file
+        tasks = [asyncio.create_task(self._stats_loop(stats_file))] if stats_file else []
         try:
             await self._register_all(dialect)
             if not self._stop.is_set():
@@ -382,6 +384,8 @@ class Fleet:
         worker.advance(self.now())
         for beat in worker.heartbeats_to_send(self.quiet):
             if await self._call("Heartbeat", beat.request, "heartbeats", worker.node_id) is None:
+                if self._log:
+                    self._log.add_miss(worker.node_id)
                 return
             worker.mark_acknowledged(beat)
 
@@ -416,8 +420,11 @@ class Fleet:
             text = "other errors"
         self.errors[text] = self.errors.get(text, 0) + 1
 
-    async def _stats_loop(self) -> None:
+    async def _stats_loop(self, stats_file: str) -> None:
         while True:
+            for container_id in hollow_log.take_kill_request(stats_file):
+                for worker in self.workers:
+                    worker.kill(container_id, self.now())
             self.write_stats()
             await asyncio.sleep(STATS_INTERVAL)
 

@@ -85,8 +85,8 @@ class LocalContainer:
 
     ``stopped`` means that the container was shut down at the manager's request. ``stopping`` means that it is still
     shutting down. ``sent`` means that a heartbeat has carried the current state, and ``reported`` that the manager has
-    acknowledged it. ``exits`` means that the container belongs to a service that is expected to fail. ``due`` is the
-    time of its next change, if one is scheduled.
+    acknowledged it. ``exits`` means that the container was killed, or belongs to a service that is expected to fail.
+    ``due`` is the time of its next change, if one is scheduled.
     """
 
     state: str
@@ -114,6 +114,7 @@ class HollowWorker:
         self.foreign: list[ForeignContainer] = []  # as of the last poll
         self.rejected_replies = 0
         self.on_change: Callable[[str, bool], None] | None = None  # gets a container's id, and whether it runs now
+        self.on_exit: Callable[[str, str], None] | None = None  # gets the ids of a container and of this worker
         self.forgotten_stops = 0  # stopped containers that were forgotten before any heartbeat carried them
         self.kept_without_record = 0
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
@@ -222,11 +223,24 @@ class HollowWorker:
                 self._finish_stop(container_id, due)
             elif held.state == PENDING:
                 self._set_state(container_id, state := self._state_after_start(held.image))
-                # However soon a container exits, the worker calls it running until the first tick of its monitor.
                 if held.exits and state == RUNNING:
-                    self._schedule(container_id, due + MONITOR_TICK)
+                    self._exit(container_id, due)
             else:
                 self._set_state(container_id, FAILED)
+
+    def kill(self, container_id: str, now: float) -> None:
+        """End a container, if it runs on this worker."""
+        self.advance(now)
+        held = self.held.get(container_id)
+        if held is not None and held.state == RUNNING and not (held.stopping or held.exits):
+            held.exits = True
+            self._exit(container_id, now)
+
+    def _exit(self, container_id: str, now: float) -> None:
+        """However soon a container exits, the worker calls it running until the next tick of its monitor."""
+        self._schedule(container_id, now + MONITOR_TICK)
+        if self.on_exit:
+            self.on_exit(container_id, self.node_id)
 
     def _set_state(self, container_id: str, state: str) -> None:
         """Set a container's state, unless the container has been stopped or forgotten."""

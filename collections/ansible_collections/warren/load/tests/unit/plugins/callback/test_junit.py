@@ -153,9 +153,17 @@ def test_every_module_is_of_a_phase_or_known_to_be_of_none():
     assert {name for name, phase in PHASES.items() if phase.reported} <= set(junit.PHASE_OF.values())
     # _share sends a part of another step's calls, and that step's case fails with it.
     # _edits lists the services around the user's tasks, which are no phase of ours.
+    # _victims and _replacements run within the step kill_containers, which gets its case from the results.
     # _admit and _join* run while nodes start, and _remove_nodes after they stop, which are no phases.
     callers = {name for name in no_phase if re.search(r"\brun_(phase|query)\(", sources[name])}
-    assert callers == {"_share", "_edits", "_admit", "_join_token", "_joined", "_remove_nodes"}
+    assert callers - {"_victims", "_replacements"} == {
+        "_share",
+        "_edits",
+        "_admit",
+        "_join_token",
+        "_joined",
+        "_remove_nodes",
+    }
 
 
 @pytest.mark.parametrize(

@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Dead
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES, PURGE_MARK
+from ansible_collections.warren.load.plugins.module_utils.node import container_kills
 from ansible_collections.warren.load.tests.support import http2_server
 from warren_simulator import connection
 from warren_simulator import fleet as fleet_module
@@ -715,3 +716,29 @@ def test_a_connection_pings_after_each_reply_as_grpc_go_does():
     between_calls = [(http2.WINDOW_UPDATE, (8).to_bytes(4)), (http2.PING, connection.BDP_PING)]
     requests = [index for index, (kind, _payload) in enumerate(heard) if kind == http2.HEADERS]
     assert [heard[index - 2 : index] for index in requests[1:]] == [between_calls] * 3
+
+
+def test_a_killed_container_is_logged_and_then_reported_as_failed(tmp_path, monkeypatch):
+    monkeypatch.setattr(container_kills, "TIMEOUT", 3.0)
+    stats_file = str(tmp_path / "stats.json")
+
+    def reported(manager):
+        beats = map(message("HeartbeatRequest").FromString, manager.of("Heartbeat"))
+        return {status.actual_state for beat in beats for status in beat.container_statuses}
+
+    async def scenario():
+        async with Manager() as manager:
+            kill = []
+
+            def until(_fleet):
+                if "running" in reported(manager) and not kill:
+                    kill.append(
+                        asyncio.create_task(asyncio.to_thread(container_kills.kill_hollow, stats_file, ["a", "b"]))
+                    )
+                return kill and kill[0].done() and "failed" in reported(manager)
+
+            await drive(manager, until, node_ids=("w-1",), stats_file=stats_file)[0]()
+            return kill[0].result()
+
+    assert list(asyncio.run(scenario())) == ["a"]  # no worker has the other
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["containers.log", "stats.json"]

@@ -65,7 +65,7 @@ def test_a_death_between_await_and_cleanup():
     assert "1 container on w1 ended with exit code 1, 38 s after it began." in sentences
     because = "Warren replaced it after 12.5 s. Warren's records showed the exit after 7 s."
     assert because in [finding.because for finding in found]
-    assert "Warren reported 1 container as still running more than 10 s after the container had exited." in sentences
+    assert "Warren still reported 1 dead container as running, long after the exit." in sentences
 
 
 def test_an_image_that_ends_at_once_never_ran():
@@ -162,7 +162,7 @@ def test_what_was_seen_in_part_can_fail_but_not_pass(other):
     assert verdicts(AWAITED, found, "load") == ("fail", "fail")
 
 
-@pytest.mark.parametrize(("ran", "late"), [(39.0, 0), (41.0, 1)])
+@pytest.mark.parametrize(("ran", "late"), [(59.0, 0), (61.0, 1)])
 def test_a_death_that_warren_noticed_late(ran, late):
     records = {"ended": {"a": 80.0}, "ran": {"a": ran}}
     assert (

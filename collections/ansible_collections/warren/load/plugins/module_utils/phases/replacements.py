@@ -1,0 +1,129 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Poll until Warren has replaced the containers that a step killed. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import time
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.checks.events import KILLED
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+from .await_pace import STANDSTILL
+from .observing import Observer, check_positive, check_run_id, is_active, is_running
+from .record_watch import Changes, watched_records
+from .retries import Retries
+from .victims import Victim
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+    from .messages import ContainerRecord
+
+POLL_INTERVAL_FACTOR = 10  # polling uses at most a tenth of the time
+
+
+class Killed(Victim):
+    at: float  # the Unix time of the kill
+
+
+@dataclasses.dataclass(frozen=True)
+class Options:
+    """The options of the ``_replacements`` module, whose documentation describes each one."""
+
+    run_id: str
+    killed: list[Killed]
+    since: float
+    interval: float = 0.25
+
+    def __post_init__(self) -> None:
+        check_run_id(self.run_id)
+        check_positive(interval=self.interval, killed=len(self.killed))
+
+
+class Tracker:
+    """What the polls say of the killed containers. Times are Unix times."""
+
+    def __init__(self, killed: Sequence[Killed]) -> None:
+        self._killed = killed
+        self._whole: dict[str, tuple[float, float]] = {}  # by container, the polls between which it was replaced
+        self._states: set[tuple[str, str, str]] = set()
+        self.still_running = len(killed)
+        self.polled = self.changed = max(victim["at"] for victim in killed)
+
+    @property
+    def unreplaced(self) -> int:
+        return len(self._killed) - len(self._whole)
+
+    def take(self, records: Sequence[ContainerRecord], now: float) -> None:
+        ids, services = ({victim[key] for victim in self._killed} for key in ("id", "service"))
+        records = [record for record in records if record.service_id in services]
+        running = Counter(record.service_id for record in records if is_running(record) and record.id not in ids)
+        for victim in self._killed:
+            if running[victim["service"]] >= victim["replicas"]:
+                self._whole.setdefault(victim["id"], (self.polled, now))
+            else:
+                self._whole.pop(victim["id"], None)
+        self.still_running = sum(record.id in ids and is_active(record) for record in records)
+        states = {(record.id, record.desired_state, record.actual_state) for record in records}
+        if states != self._states:
+            self._states, self.changed = states, now
+        self.polled = now
+
+    def longest_time(self) -> dict[str, object]:
+        """Return the longest time from a kill until the service was whole, which is a lower bound if one is not."""
+        spans = [
+            [max(0.0, moment - victim["at"]) for moment in self._whole.get(victim["id"], (self.polled, self.polled))]
+            for victim in self._killed
+        ]
+        low, high = (max(ends) for ends in zip(*spans, strict=True))
+        if self.unreplaced:
+            return {**number(high, "s", low=low), "n": None, "at_least": True}
+        return {**number(high, "s", low=low, high=high), "n": None}
+
+
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, object]:
+    """Poll the leader until every service is whole or nothing changes any more, and return the measurements."""
+    leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
+    tracker, retries, changes = Tracker(options.killed), Retries(reporter), Changes(reporter)
+    total = len(options.killed)
+    while True:
+        try:
+            records = watched_records(await leader.containers(), options.run_id)
+        except WarrenError as error:
+            retries.failed(error)
+        else:
+            retries.answered()
+            tracker.take(records, time.time())
+            changes.take(records, tracker.polled)
+        idle = tracker.polled - tracker.changed
+        stalled = f"no container has changed for {idle:.0f} s" if idle >= STANDSTILL else None
+        reason = reporter.stopped() or retries.gone() or stalled
+        done = total - tracker.unreplaced
+        text = f"{done} of {many(total, 'killed container')} replaced"
+        reporter.progress(done, total, "containers", text, now=bool(reason) or not tracker.unreplaced)
+        if not tracker.unreplaced:
+            ids = [victim["id"] for victim in options.killed]
+            reporter.event(KILLED, since=options.since, until=time.time(), ids=ids)
+            break
+        if reason:
+            reporter.end_early(reason)
+            break
+        await reporter.pause(max(options.interval, (POLL_INTERVAL_FACTOR - 1) * leader.last_time))
+    return {
+        "killed": total,
+        "unreplaced": tracker.unreplaced,
+        "still_running": tracker.still_running,
+        "time": tracker.longest_time(),
+        "started": options.since,
+        "duration": time.time() - options.since,
+    }

@@ -1,0 +1,79 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Kill containers on a host."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _kill_containers
+short_description: Kill containers on a host, and check that they ended
+version_added: 0.7.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the collection. It can change in any release.
+extends_documentation_fragment:
+  - warren.load.attributes
+attributes:
+  check_mode:
+    description: The module is skipped in check mode.
+    support: none
+options:
+  ids:
+    description: The containers to kill.
+    type: list
+    elements: str
+    required: true
+  stats_file:
+    description: The statistics file of the hollow workers that have the containers. Without it, they are real.
+    type: path
+  sockets:
+    description: The sockets of the containerds that the tested nodes use.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Kill a container
+  warren.load._kill_containers:
+    ids: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e]
+"""
+
+RETURN = r"""
+_killed:
+  description: The Unix time of the kill, for each container that ran before and has ended.
+  returned: success
+  type: dict
+  sample: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 1795435262.5}
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.warren.load.plugins.module_utils.node import container_kills, containerd
+
+ARGUMENTS: dict[str, dict[str, object]] = {
+    "ids": {"type": "list", "elements": "str", "required": True},
+    "stats_file": {"type": "path"},
+    "sockets": {"type": "list", "elements": "str", "default": []},
+}
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec=ARGUMENTS)
+    ids, killed = module.params["ids"], {}
+    try:
+        if module.params["stats_file"]:
+            killed = container_kills.kill_hollow(module.params["stats_file"], ids)
+        else:
+            for address in module.params["sockets"] or [containerd.socket_path()]:
+                killed.update(container_kills.kill_real(address, ids))
+    except (containerd.ContainerdError, OSError) as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=bool(killed), _killed=killed)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,70 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `kill_containers`: kill a few of the run's containers, and time their replacement. See _run/kills.py."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.phases import victims
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import STATUS_CHECK
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, main_fact
+from ansible_collections.warren.load.plugins.plugin_utils.results.kills import kills
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, read
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import timing
+from .base import Arguments, Lines, Options, Phase, Span, Step
+from .load import Load, StepError
+
+POLL, MIN_POLL = 0.25, 0.05  # seconds between polls; the first shrinks when the simulator's clock is sped up
+
+
+def _section(document: Results) -> Iterator[Entry]:
+    if steps := kills(document["measurements"]):
+        yield "Killed Containers"
+    for key, step in steps.items():
+        killed, left = count_at(step, "killed") or 0, count_at(step, "unreplaced") or 0
+        when = f"{'after' if left else 'within'} {read(step, 'time')}s"
+        yield main_fact(key if len(steps) > 1 else "Replaced", f"{killed - left} of {killed} {when}")
+
+
+class KillContainers(Phase):
+    name = victims.PHASE
+    title = "Kill containers and wait for their replacements"
+    module = "_replacements"
+    tasks = "run/kill_containers.yml"
+    settings = ("await_deadline",)
+    beside = "never"
+    resume = "never"
+    needs_services = exclusive = after_failure = True
+    sections = {"kills": _section}
+    comparable = (Measure("replace-time", "Time to replace", "s", paths=("kill_containers.time",), row=150),)
+
+    def arguments(self, options: Options) -> Arguments:
+        return {"interval": max(MIN_POLL, POLL / timing.speed_up(options))}
+
+    def deadline(self, options: Options) -> float:
+        return options["await_deadline"]
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        if load.awaited < len(load.batches):
+            raise StepError(f"`{self.name}` needs running containers: add an `await` step before it.")
+        if settings.get("endpoint") and not settings["hollow_workers"]:
+            raise StepError(
+                f"`{self.name}` acts on the workers' hosts, which are only read with warren_load_endpoint: list the "
+                "managers and workers in an inventory, and leave out the endpoint."
+            )
+
+    def estimate(self, options: Options) -> Span:
+        noticed, speed_up = STATUS_CHECK + HEARTBEAT, timing.speed_up(options)
+        return STATUS_CHECK / speed_up, (noticed + timing.MAX_START_SECONDS) / speed_up
+
+    def describe(self, options: Options) -> Lines:
+        count = min(victims.COUNT, options["services"])
+        yield "Kills", f"{many(count, 'container')} of the load, each of another service"

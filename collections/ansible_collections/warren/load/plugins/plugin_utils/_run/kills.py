@@ -1,0 +1,92 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stages of the step `kill_containers`: choose on the generator, kill on the workers' hosts, and then poll."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
+
+from . import steps
+from .host import Host, StageError, require_success
+from .run import Run
+from .state import Result
+from .watch import sockets_on
+
+
+class Place(t.NamedTuple):
+    """Where the containers of a worker can be killed."""
+
+    host: str
+    stats_file: str | None = None  # of a hollow worker
+
+
+def places(run: Run) -> dict[str, Place]:
+    """Return the workers on which the run can kill a container, by node id."""
+    settings = run.settings
+    real = () if settings["endpoint"] else run.nodes.hosts.items()
+    found = {node: Place(host) for node, host in real if host in settings["container_hosts"]}
+    hollow = {
+        process["name"]: Place(sampler["host"], process["stats_file"])
+        for sampler in settings["samplers"]
+        for process in sampler["processes"]
+        if "stats_file" in process
+    }
+    processes = {name: name for name in settings["workers_apart"]}
+    processes |= {host: host if host in hollow else f"{host}-worker" for host in settings["hollow_hosts"]}
+    for fleet in settings["fleets"].values():
+        numbers = range(fleet["first"], fleet["first"] + fleet["count"])
+        processes |= {f"{settings['hollow_prefix']}{number}": fleet["name"] for number in numbers}
+    return found | {node: hollow[process] for node, process in processes.items() if process in hollow}
+
+
+def choose(run: Run, host: Host, step: Step) -> Result:
+    """Choose the containers, and return the hosts that have them.
+
+    An earlier failure may have left none to kill. The step is then skipped, as other steps are after a failure.
+    """
+    where = places(run)
+    arguments = {**run.settings["connection"], "run_id": run.id, "run_dir": run.work_dir, "nodes": list(where)}
+    chosen = host.call("_victims", arguments)
+    if run.errors and not chosen.get("victims"):
+        return {"hosts": []}
+    with run.phase(step["id"]):
+        if not require_success(chosen)["victims"]:
+            raise StageError(
+                "No service has all its replicas running, with one on a worker whose host the run can reach: list the "
+                "workers in the inventory, and log in as root."
+            )
+    run.state.kills[step["key"]] = {"victims": chosen["victims"], "since": chosen["since"], "errors": []}
+    return {"hosts": sorted({where[victim["node"]].host for victim in chosen["victims"]})}
+
+
+def kill(run: Run, host: Host, name: str) -> None:
+    """Kill the chosen containers on host ``name``, and note when each ended."""
+    key, where = run.variables.get("load_step")["key"], places(run)
+    state = run.state.kills[key]
+    for place in {where[victim["node"]] for victim in state["victims"] if where[victim["node"]].host == name}:
+        own = {victim["id"]: victim for victim in state["victims"] if where[victim["node"]] == place}
+        arguments = {"ids": list(own), "stats_file": place.stats_file, "sockets": sockets_on(run, name)}
+        result = host.call("_kill_containers", arguments)
+        if result.get("failed"):
+            state["errors"].append(f"{name}: {str(result.get('msg')).rstrip('.')}")
+        for container, at in tree_at(run.clocks.convert(result | {"item": {"host": name}}), "_killed").items():
+            own[container]["at"] = at
+    run.state.kills[key] = state
+
+
+def await_replacements(run: Run, host: Host, step: Step) -> Result:
+    state = run.state.kills[step["key"]]
+    with run.phase(step["id"]):
+        if alive := [f"{victim['id']} on {victim['node']}" for victim in state["victims"] if "at" not in victim]:
+            why = next(iter(state["errors"]), "it did not run there, or did not end")
+            raise StageError(f"The container {some(alive, 1)} could not be killed ({why}).")
+        arguments = {**steps.arguments(run, step), "killed": state["victims"], "since": state["since"]}
+        result = host.run_phase(phase_of(step).module, arguments, step["id"], lambda _status: None)
+        result = run.state.records[step["key"]] = result | {"step": step["id"]}
+        return require_success(result)

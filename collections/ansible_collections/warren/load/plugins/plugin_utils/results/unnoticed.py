@@ -1,0 +1,81 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Count the containers whose end Warren did and did not notice. PRIVATE to the collection.
+
+containerd's events, or the log of hollow workers, say when a container ended. Warren can learn of that only from a
+heartbeat, so the time around a failed one does not count against it, and nor does a fault that silenced the worker.
+"""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+
+from .measurement import lookup, rows_at, text_at, tree_at
+from .model import Measurements
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.module_utils.checks.reported import Reported
+
+    from .container_records import Watch
+
+# v1.6.0 needs up to 10 s: one tick of the worker's monitor, and one heartbeat.
+TIMEOUT = 30.0
+MIN_TIMEOUT = 5.0  # on hollow workers whose clock is sped up
+
+
+class Exit(t.NamedTuple):
+    container: str
+    at: float
+    missed_heartbeats: Sequence[float]  # when those of its worker failed
+    speed_up: float = 1.0
+
+
+def notice_metrics(
+    samplers: Iterable[Mapping[str, object]],
+    reported: Reported,
+    uncertainties: Mapping[str, float],
+    hollow_speed_up: float = 1.0,
+) -> Measurements:
+    """Return the counts ``noticed`` and ``unnoticed``. A container that ended just before the last poll is neither."""
+    noticed = unnoticed = 0
+    for result in samplers:
+        within = uncertainties.get(text_at(result, "item.host"), 0.0)
+        for end in _exits(result, hollow_speed_up):
+            if end.container not in reported["containers"]:
+                continue
+            node, ran, ended = reported["containers"][end.container]
+            margin = HEARTBEAT / end.speed_up
+            silences = [(at - margin, at + margin) for at in end.missed_heartbeats]
+            silences += [(since, until or math.inf) for since, until in reported["silences"].get(node, ())]
+            if _in_contact(end.at + within, ran or 0.0, silences) > max(MIN_TIMEOUT, TIMEOUT / end.speed_up):
+                unnoticed += 1
+            elif ended is not None and end.at - within <= ended:
+                noticed += 1
+    return {"noticed": noticed, "unnoticed": unnoticed}
+
+
+def _exits(result: Mapping[str, object], hollow_speed_up: float) -> Iterator[Exit]:
+    misses = t.cast("Mapping[str, Sequence[float]]", tree_at(result, "_missed_heartbeats"))
+    for name, (node, at) in t.cast("Mapping[str, tuple[str, float]]", tree_at(result, "_exits")).items():
+        yield Exit(name, at, misses.get(node, ()), hollow_speed_up)
+    if watch := t.cast("Watch | None", lookup(result, "containerd")):
+        logs = (counters.decode(text_at(row, "counters.heartbeats_failed")) for row in rows_at(result, "rows"))
+        failed = [at for log in logs for series in log for at, _count in series]
+        for name, start, end, _code, _out_of_memory in watch["lives"]:
+            if end is not None and end >= (start or 0.0):  # or else the worker started it again
+                yield Exit(name, end, failed)
+
+
+def _in_contact(since: float, until: float, silences: Iterable[tuple[float, float]]) -> float:
+    """Return the seconds between two times that no silence covers."""
+    seconds = 0.0
+    for start, end in sorted(silences):
+        seconds += max(0.0, min(start, until) - since)
+        since = max(since, end)
+    return seconds + max(0.0, until - since)
