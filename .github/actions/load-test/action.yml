@@ -7,7 +7,8 @@ inputs:
   base-binary:
     description: Path of a second binary. If set, the action compares the two, and fails if `binary` is slower.
   playbook:
-    description: The load test, such as `load-medium`, or the path of your own. By default `load-small`, or a shorter load in a comparison.
+    description: >-
+      `qualify`, a load test such as `load-medium`, or the path of your own. By default `load-small`, or a shorter load in a comparison.
   inventory:
     description: "`sandbox`, `netns`, `lima`, or the path of an inventory. The action creates and removes the hosts of `netns` and `lima`."
     default: sandbox

@@ -88,6 +88,10 @@ class Inputs:
         playbook = self._playbook()
         if not self.binary and (self.base_binary or self.inventory in ("sandbox", *PROVIDERS)):
             raise ActionError(f"The input binary is empty: give the path of a Warren binary, or {SIMULATOR}.")
+        if self.base_binary and playbook == ROOT / "playbooks/qualify.yml":
+            raise ActionError(
+                "The playbook qualify tests one binary: leave out base-binary, or compare in another job."
+            )
         _make_executable("binary", self.binary)
         _make_executable("base-binary", self.base_binary)
         variables = {"warren_load_binary": self.binary}
@@ -102,7 +106,7 @@ class Inputs:
         settings = self._settings(host_counts=playbook == "hosts-up")
         if playbook == "hosts-up" and self.inventory == "lima" and (scale := self._scale()):
             settings.insert(0, _extra_vars(scale=scale))  # the VMs are sized for the load
-        # With load_series, a playbook ignores the options of ab.yml, also those in a file of settings.
+        # With load_series, a playbook ignores the options of a series, also those in a file of settings.
         variables |= {"load_series": "ab" if self.base_binary else ""}
         own = _extra_vars(**variables, warren_load_binary="" if playbook == "hosts-down" else self.binary)
         return [str(ROOT / f"playbooks/{playbook}.yml"), self.inventory_option(), *settings, own]
@@ -128,7 +132,7 @@ class Inputs:
         known = {
             path.stem: path
             for path in sorted(ROOT.glob("playbooks/*.yml"))
-            if path.stem.startswith("load-") or path.stem == "scenario" or (SCENARIOS / path.name).exists()
+            if path.stem.startswith("load-") or path.stem in ("qualify", "scenario") or (SCENARIOS / path.name).exists()
         }
         name = self.playbook.removeprefix("playbooks/").removesuffix(".yml") or "load-small"
         if name not in known:

@@ -1,5 +1,5 @@
 ---
-# Private. Runs one load test several times, each time in a separate ansible-playbook process.
+# Private. Runs several load tests, each in a separate ansible-playbook process.
 - name: Begin the series
   hosts: localhost
   strategy: ansible.builtin.linear
@@ -30,6 +30,7 @@
               new_sha256: "{{ new_binary_sha256 | default(omit) }}"
               playbook: "{{ query('warren.load._argument', 'playbook') | first | default(omit) }}"
               runs: "{{ query('warren.load._argument', 'runs') | first | default(omit) }}"
+              part: "{{ query('warren.load._argument', 'part') | first | default(omit) }}"
               threshold: "{{ query('warren.load._argument', 'threshold') | first | default(omit) }}"
             check_only: true
       rescue: &refuse

@@ -1,7 +1,7 @@
 ---
-# Compares each pull request with its base, and fails if it is slower. It uses no variable or secret, so it also works for forks.
+# Fails a pull request that is slower than its base, or that is not sound. It uses no variable or secret, so it also works for forks.
 # Copy this file into .github/workflows, complete the job `build`, and replace OWNER/REPOSITORY and COMMIT with those of warren.load.
-name: Compare with the base
+name: Compare and qualify
 on:
   pull_request:
     paths: ["**.go", go.mod, go.sum]
@@ -46,3 +46,15 @@ jobs:
           binary: new/warren
           settings: |
             threshold=5
+
+  qualify:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+        with: {name: warren-new, path: new}
+      - uses: OWNER/REPOSITORY/.github/actions/load-test@COMMIT
+        with:
+          playbook: qualify
+          binary: new/warren

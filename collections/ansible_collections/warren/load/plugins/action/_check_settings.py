@@ -40,7 +40,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
 
-WORKER_STARTING_PLAYBOOKS = ("run", "repeat", "ab", "cluster-up")  # playbooks that start simulated workers
+WORKER_STARTING_PLAYBOOKS = ("run", "repeat", "ab", "qualify", "cluster-up")  # those that start simulated workers
 # In these playbooks, an invalid setting causes a warning instead of an error.
 READ_ONLY_PLAYBOOKS = ("report", "compare", "history", "profile-view")
 NEVER_REFUSED = ("report", "compare", "profile-view")  # history is refused, because a typo would turn its gate green
@@ -120,7 +120,7 @@ class _Check:
         typed = {name: value for name, value in self.typed.items() if name in names}
         given = {name: self.public.given(name) for name in SETTINGS}
         critical = {"objectives_file", "fail_at", "all_targets"}
-        if self.playbook in ("run", "repeat", "cluster-up") and not given["endpoint"]:
+        if self.playbook in ("run", "repeat", "qualify", "cluster-up") and not given["endpoint"]:
             critical |= {"binary", "endpoint"} if self.public.get("sandbox") else {"binary"}
         yield from mistyped.dropped_words(context.CLIARGS.get("extra_vars") or ())
         yield from mistyped.wrong_prefixes(names, self.used)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run a load test several times, and report on all runs. Documented in plugins/modules/_series.py."""
+"""Run several load tests, and report on all of them. Documented in plugins/modules/_series.py."""
 
 from __future__ import annotations
 
@@ -10,12 +10,11 @@ import contextlib
 import dataclasses
 import fcntl
 import functools
-import json
 import os
 import typing as t
 from pathlib import Path
 
-from ansible import constants, context
+from ansible import context
 
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
@@ -32,8 +31,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report i
     write_all,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
-from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import COLUMNS, show
 from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
@@ -42,18 +42,21 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     write,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
-from ansible_collections.warren.load.plugins.plugin_utils.series import launch, method, request, supervisor
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch, method, parts, request, scorecard
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress, RunSpec
 from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
 from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import ROUNDS, SIZES, LargeRounds
+from ansible_collections.warren.load.plugins.plugin_utils.series.launch import Launcher
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
     DEFAULT_RUNS,
     MAX_ROUNDS,
     MAX_RUNS,
+    PARTS,
     SEQUENTIAL,
     SIDE_BY_SIDE,
     SIDES,
+    Attempt,
     Series,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.series.round_host import Result, RoundHost
@@ -63,7 +66,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterator, Mapping
 
 
 class ActionModule(ControllerAction):
@@ -78,6 +81,7 @@ class ActionModule(ControllerAction):
         ):
             options_instead = all_of([wrong.replace("warren_load", side) for side in SIDES[kind]])
             raise ResultsError(f"{wrong} has no effect here: give {options_instead} instead.")
+        only = parts.parse_name(options["part"]) if kind == "qualify" else ""
         runs, threshold = request.parse_runs(options["runs"]), gate.parse_threshold(options["threshold"])
         programs = {
             side: request.Program(f"{side}_binary", text_at(options, f"{side}_binary"), options[f"{side}_sha256"])
@@ -92,6 +96,9 @@ class ActionModule(ControllerAction):
         if cluster["_network"]["kept"]:
             running.append({"node": "sandbox", "name": "sandbox", "pid": 0, "labels": {}})
         request.check_cluster(kind, cluster, running)
+        left_behind = {node.get("labels", {}).get("run") for node in running} == {"yes"}
+        if kind == "qualify":
+            return self._qualify(cluster, only, left_behind=left_behind, task_vars=task_vars)
         playbook, variables = request.resolve_playbook(text_at(options, "playbook"), cluster)
         identity |= inputs(kind, playbook, task_vars, self._templar, self._loader)
         series = _series(kind, cluster, runs, identity)
@@ -105,7 +112,6 @@ class ActionModule(ControllerAction):
         seen = (task_vars | limit, self._templar, self._loader)
         limited = cluster_lookup.derive(*seen)
         host = RoundHost(functools.partial(self._call, task_vars), limited, programs, seen)
-        left_behind = {node.get("labels", {}).get("run") for node in running} == {"yes"}
         obstacles: list[method.Obstacle] = []
         with reporting_damaged_results(series.folder):
             needs_host = series.method == SIDE_BY_SIDE and has_pending_rounds(series, threshold)
@@ -126,38 +132,53 @@ class ActionModule(ControllerAction):
         if self._task.check_mode:
             return {"changed": False, "green": True}
 
-        variables |= dict.fromkeys(typed.keys() & {"resume", "warren_load_resume"}, "")
-        disposable = cluster["sandbox"] and not (cluster["kept_nodes"] or cluster["_network"]["kept"])
-        if not cluster["resume"]:
-            series.save()
-        display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
-        with _lock_series(series, display) as lock, contextlib.closing(display):
-
-            def job(name: str, own: dict[str, object], log: Path) -> supervisor.Job:
-                return supervisor.Job(
-                    playbook=name,
-                    arguments=[*arguments, f"--extra-vars={json.dumps(variables | own)}"],
-                    log=str(log),
-                    own_cluster=kind == "ab" or disposable,
-                    collections=constants.COLLECTIONS_PATHS,
-                )
-
-            def play(starts: list[RunSpec], progress: Progress) -> int:
-                _side, own, log = starts[0]
-                return launch.run(job(playbook, own, log), functools.partial(display.on_output, progress), [lock])
-
-            # Remove the nodes left behind by a killed run, because the next run would otherwise reuse them.
+        with _launcher(series, cluster, display, arguments, variables | _not_resuming(typed)) as launcher:
             if left_behind:
-                display.say("removing the nodes that a killed run left")
-                base = programs["base"].variables() if programs else {}
-                launch.run(job(supervisor.CLEANUP, base, series.folder / "cleanup.log"), lambda _line: None, [lock])
+                launcher.remove_left_nodes(programs["base"].variables() if programs else {})
             if series.method == SIDE_BY_SIDE:
                 with raise_on_signals(), contextlib.closing(host):
                     stopped = SideBySide(series, programs, Rounds(host, programs, seen), display, threshold).run()
             else:
-                stopped = Driver(series, programs, play, display.say).run()
+                stopped = Driver(series, programs, functools.partial(launcher.play, playbook), display.say).run()
         with reporting_damaged_results(series.folder):
-            return _publish(series, _build_report(series, threshold, stopped))
+            report = _build_report(series, threshold, stopped, programs.get("new"))
+            show(printed_lines(report, display_path(series.folder / PAGE)))
+            write_all(report, series.folder)
+            return _publish(series, report)
+
+    def _qualify(
+        self, cluster: Settings, only: str, *, left_behind: bool, task_vars: dict[str, object]
+    ) -> dict[str, object]:
+        seen = (task_vars, self._templar, self._loader)
+        if cluster["binary"] and not self._task.check_mode:  # the parts depend on the program's API, so download it
+            program = request.Program("warren_load_binary", cluster["binary"], cluster["binary_sha256"])
+            program.files(Path(cluster["programs_dir"]))
+        plan = parts.Planner(*seen).plan(only)
+        own = {part.name: part.variables for part in plan.parts}
+        series = _series("qualify", cluster, None, inputs("qualify", "warren.load.qualify", *seen) | {PARTS: list(own)})
+        display, arguments = SeriesDisplay(series.kind), launch.inherited_arguments(context.CLIARGS)
+        for line in parts.plan_lines(plan, len(series.attempts)):
+            display.say(line)
+        if self._task.check_mode:
+            return {"changed": False, "green": True}
+
+        with _launcher(series, cluster, display, arguments, _not_resuming(load_extra_vars(self._loader))) as launcher:
+
+            def play(starts: list[RunSpec], progress: Progress) -> int:
+                specs = [spec._replace(variables={**own[spec.side], **spec.variables}) for spec in starts]
+                return launcher.play("warren.load.scenario", specs, progress)
+
+            def judge(attempt: Attempt) -> str:
+                return scorecard.outcome_text(scorecard.read_part(series, attempt))
+
+            if left_behind:
+                launcher.remove_left_nodes({})
+            Driver(series, {}, play, display.say, judge=judge).run()
+        with reporting_damaged_results(series.folder):
+            card = scorecard.report(series, plan)
+            show(scorecard.lines(card, display_path(series.folder / PAGE), COLUMNS))
+            scorecard.write_all(card, series.folder)
+            return _publish(series, card)
 
     def _call(
         self,
@@ -226,6 +247,24 @@ def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterat
         yield f"to compare side by side, which is faster and finds more, {method.remedy(obstacles)}"
 
 
+def _not_resuming(typed: Mapping[str, object]) -> dict[str, object]:
+    """Return the variables that keep a run from taking the `resume` of its series for its own."""
+    return dict.fromkeys(typed.keys() & {"resume", "warren_load_resume"}, "")
+
+
+@contextlib.contextmanager
+def _launcher(
+    series: Series, cluster: Settings, display: SeriesDisplay, arguments: list[str], variables: dict[str, object]
+) -> Iterator[Launcher]:
+    """Store and lock a series, and yield what starts its runs."""
+    disposable = cluster["sandbox"] and not (cluster["kept_nodes"] or cluster["_network"]["kept"])
+    if not cluster["resume"]:
+        series.save()
+    display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
+    with _lock_series(series, display) as lock, contextlib.closing(display):
+        yield Launcher(series.folder, arguments, variables, series.kind != "repeat" or disposable, display, lock)
+
+
 @contextlib.contextmanager
 def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
     """Lock the folder of a series of runs during the ``with`` block, and reload the series' run history from disk.
@@ -245,7 +284,7 @@ def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
         os.close(lock)
 
 
-def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
+def _build_report(series: Series, threshold: float, stopped: str, new: request.Program | None = None) -> SetReport:
     sides = [series.results(side) for side in SIDES[series.kind]]
     if series.kind == "repeat":
         return one_set.report(sides[0], error=stopped)
@@ -258,14 +297,13 @@ def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
         series=series.folder.name,
         method=_method_text(series),
         traces=series.folder / TRACES,
+        new_program=new.settings() if new else {},
         sizes=[sizes.judge(one.results(), threshold) for one in LargeRounds.of(series) if one.batch.series.attempts],
     )
 
 
-def _publish(series: Series, report: SetReport) -> dict[str, object]:
-    """Print and write the report, and return the task's result."""
-    show(printed_lines(report, display_path(series.folder / PAGE)))
-    write_all(report, series.folder)
+def _publish(series: Series, report: Report) -> dict[str, object]:
+    """Hand the written report over to the user and to CI, and return the task's result."""
     sudo_owner.hand_over(series.folder)
     if not (junit.MISSING or junit.callback_writes()):
         write(series.folder.parent / "junit.xml", junit.render(report.suite))

@@ -13,7 +13,7 @@ short_description: Repeat a load test and report on all runs
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Private to the playbooks C(ab) and C(repeat).
+  - Private to the playbooks C(ab), C(repeat) and C(qualify).
   - Starts each run as a new ansible-playbook, with the inventory and variables of the current command line.
   - The rounds of a side-by-side comparison run on the task's host instead.
 extends_documentation_fragment:
@@ -25,9 +25,9 @@ attributes:
     support: full
 options:
   kind:
-    description: V(ab) compares two programs, side by side if possible, and V(repeat) runs one.
+    description: V(ab) compares two programs, V(repeat) runs one several times, and V(qualify) gives one a scorecard.
     type: str
-    choices: [ab, repeat]
+    choices: [ab, repeat, qualify]
     required: true
   base_binary:
     description: The baseline Warren program, as a path or URL. It takes the same values as C(warren_load_binary).
@@ -49,6 +49,9 @@ options:
     type: raw
   threshold:
     description: Percentage by which a measurement must be worse to fail the comparison.
+    type: raw
+  part:
+    description: The only part of V(qualify) to run.
     type: raw
   running:
     description: >-

@@ -88,6 +88,7 @@ def assert_error(job, use, reason):
         ({"base-binary": "old/warren-{arch}"}, "The input base-binary is 'old/warren-{arch}', which is not a file"),
         ({"playbook": "hosts-down"}, "The input playbook is 'hosts-down': give the path of a load test, or one of"),
         ({"playbook": 'a/b:"c'}, "load-medium"),
+        ({"playbook": "qualify", "base-binary": "simulator"}, "The playbook qualify tests one binary"),
         ({"timeout-minutes": "1h"}, "The input timeout-minutes is '1h'"),
         ({"worker-kind": "true"}, "The input worker-kind is 'true': give real or hollow."),
         ({"inventory": "nets"}, "The input inventory is 'nets'"),
@@ -263,6 +264,11 @@ def test_the_time_limit_stops_the_run_and_still_cleans_up(job):
 def test_the_options_of_a_comparison_do_not_stop_the_other_playbooks(job):
     _use, calls = use_with_fake(job, {"base-binary": "simulator", "settings": "runs=2"})
     assert calls["hosts-up"]["load_series"] == calls["hosts-down"]["load_series"] == "ab"
+
+
+def test_qualify_gets_the_binary_and_the_fixed_defects(job):
+    _use, calls = use_with_fake(job, {"playbook": "qualify", "fixed": "records"})
+    assert (calls["qualify"]["warren_load_binary"], calls["qualify"]["warren_load_fixed"]) == ("simulator", "records")
 
 
 def test_setup_python_is_used_only_if_the_runner_s_python_is_too_old(job, tmp_path):

@@ -167,6 +167,11 @@ def detect_dialect(path: str) -> str:
     return next((dialect for dialect, name in LIST_RPCS.items() if _contains(path, name)), "")
 
 
+def serves_rpc(path: str, method: str) -> bool:
+    """Return whether a Warren binary has the full name of an RPC, which gRPC's generated code contains."""
+    return _contains(path, f"/{method}".encode())
+
+
 def _contains(path: str, text: bytes) -> bool:
     if not os.path.getsize(path):  # mmap refuses an empty file
         return False

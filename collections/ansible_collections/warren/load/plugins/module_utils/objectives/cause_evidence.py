@@ -14,6 +14,7 @@ MIN_BUSY_CORES = 0.5  # a process that uses less is mostly waiting, so its CPU p
 # A periodic scheduler's longest wait is about twice its median. One of this many times the median has another cause.
 OUTLIER_FACTOR = 4
 _SCHEDULING = ("scheduler-latency", "schedule-p95", "schedule-rate")
+MAX_OLD_IMAGES = 3
 _RPCS = {"reads": "ListServices", "creates": "CreateService", "cleanup": "DeleteService"}
 
 
@@ -85,6 +86,14 @@ def unless(need: Need) -> Need:
 
 def has(*traits: str) -> Need:
     return lambda case: not case.miss.traits.isdisjoint(traits)
+
+
+def few_got_the_old_image(case: Case) -> bool:
+    """An update that meets a pass of the scheduler gets the old image, but a pass reaches few services in that time."""
+    services, unfinished, outdated = (
+        case.number(f"rolling_update.{name}") for name in ("services", "unconverged", "old_image")
+    )
+    return 0 < unfinished == outdated <= MAX_OLD_IMAGES and 2 * outdated < services
 
 
 def counted(*paths: str) -> Need:

@@ -49,6 +49,7 @@ class Cause(t.NamedTuple):
 _NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
 _NEED_WORKERS = (
     *("containers-running", "containers-stable", "containers-stopped", "containers-died", "containerd-answers"),
+    *("containers-noticed", "containers-replaced"),
     *("start-p99", "load-held", "replicas-missing", "replicas-restored", "workers-back", "worker-spread"),
     *("rollout", "capacity", "no-leftover", "left-on-hosts", "leaked-containers", "leaked-records", "failed-records"),
 )
@@ -101,6 +102,7 @@ CAUSES = (
     Cause("missed calls", _NEED_THE_API, (ev.calls_went_unanswered,)),
     Cause("missed replicas-missing", ("containers",)),
     Cause("missed workers-kept", ("containers",)),
+    Cause("missed containers-noticed", ("failed-records",)),
     Cause("missed containers", _NEED_THE_API, (ev.overloaded,)),
     # Warren's known defects.
     Cause("defect placement", ("worker-spread",)),
@@ -121,11 +123,12 @@ CAUSES = (
     Cause("defect forgotten-containers", ("leaked-containers", "left-on-hosts")),
     Cause("defect early-stops", ("containers-stopped",)),
     Cause("defect rolling-update", ("update-available", "update-one-by-one")),
+    Cause("defect rolling-update", ("update-finished", "phase rolling_update"), (ev.few_got_the_old_image,)),
     Cause("defect data-folder", ("containers-running", "containers-stable"), shown_by="start-reason"),
     Cause("defect manager-restart", ("restart-state", "restart-time", "managers-agree"), shown_by="restart-failed"),
     Cause("defect manager-restart", ("crash",), (ev.exited_at_restart,)),
     Cause("defect manager-restart", (SYMPTOM, PHASE), (ev.exited_at_restart, ev.counted("failover.imposed"))),
-    Cause("defect manager-outage", ("containers-stable",)),
+    Cause("defect manager-outage", ("containers-stable", "containers-running", "containers-died")),
     Cause("defect failover", ("replicas-missing", "containers-stable", "containers-running")),
     # Slowness. It makes a count wrong only through a timeout.
     Cause(SLOW_MANAGER, (AMOUNT,), _DELAYED),

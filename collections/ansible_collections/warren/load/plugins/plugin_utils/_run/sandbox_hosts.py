@@ -19,7 +19,7 @@ from .run import Run
 from .state import Result
 
 STARTING_PLAYBOOKS = ("run", "cluster-up")
-SERIES = ("ab", "repeat")  # each of their runs is a playbook of its own
+SERIES = ("ab", "repeat", "qualify")  # each of their runs is a playbook of its own
 
 
 def to_add(run: Run) -> list[dict[str, object]]:

@@ -12,6 +12,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import qualify_command
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
@@ -48,7 +49,7 @@ from .sizes import SKIPPED, TOLERANCE_FACTOR, WRITE_FACTOR, SizeOutcome
 from .story import tell
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
     from pathlib import Path
 
     from .sets import RunSet
@@ -85,6 +86,7 @@ def report(
     method: str = "",
     traces: Path | None = None,
     sizes: Sequence[SizeOutcome] = (),
+    new_program: Mapping[str, object] | None = None,
 ) -> SetReport:
     """Return the report that compares two sets of runs.
 
@@ -94,6 +96,7 @@ def report(
     ``method`` is a phrase for the report that says how the programs were run, and why.
     ``traces`` is the folder with the profiles of the RPCs that got slower, or else faster.
     ``sizes`` are the outcomes of the large rounds.
+    ``new_program`` has the variables that name the new build, if this playbook started its runs.
     """
     documents = [*base.documents, *new.documents]
     differing = condition_differences(documents)
@@ -139,6 +142,12 @@ def report(
     else:
         story = tell(gate, sides, sizes, gains, defects, error=error, series=series)
         story.caveats += [*differing, *caveats]
+    if gate.verdict == FASTER:
+        offer = Note(f"  {qualify_command(new.documents[0]['run'], new_program or {})}")
+        story.sections = [
+            *story.sections,
+            Section("qualify", "Doing less is faster too. To rule that out", notes=[offer]),
+        ]
     if gate.green and any("hollow" in (one["run"].get("marks") or ()) for one in documents):
         story.postscript = HOLLOW
     state = "passed" if gate.green else "error" if gate.verdict == ERROR else "failure"

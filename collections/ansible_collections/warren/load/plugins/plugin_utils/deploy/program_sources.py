@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     ANY,
     binary_architecture,
     detect_dialect,
+    serves_rpc,
     sha256,
 )
 
@@ -92,6 +93,22 @@ def dialect_of(source: str, digests: object = None, folder: Path | None = None) 
     Nothing is downloaded or executed. For a URL, the dialect is read from an already downloaded copy in ``folder``, or
     else derived from the version in the URL.
     """
+    if found := _readable_copy(source, digests, folder):
+        return found[1]
+    if is_url(source) and (release := RELEASE_URL.search(source)):
+        return "containers" if (int(release[1]), int(release[2])) >= (1, 1) else "tasks"
+    return ""
+
+
+def has_rpc(source: str, digests: object, folder: Path, method: str) -> bool:
+    """Return whether a binary's API has an RPC of the dialect "containers". True if that cannot be told yet."""
+    if found := _readable_copy(source, digests, folder):
+        return serves_rpc(str(found[0]), method)
+    return dialect_of(source) != "tasks"
+
+
+def _readable_copy(source: str, digests: object, folder: Path | None) -> tuple[Path, str] | None:
+    """Return a file of the binary on this machine that shows its dialect, and that dialect."""
     with contextlib.suppress(SourceError, OSError):  # find() reports these errors
         if not is_url(source):
             paths = [_local_path(source, name) for name in ARCHITECTURES]
@@ -101,10 +118,8 @@ def dialect_of(source: str, digests: object = None, folder: Path | None = None) 
             paths = []
         for path in paths:
             if path.is_file() and (dialect := _cached_dialect(path, path.stat().st_mtime_ns)):
-                return dialect
-    if is_url(source) and (release := RELEASE_URL.search(source)):
-        return "containers" if (int(release[1]), int(release[2])) >= (1, 1) else "tasks"
-    return ""
+                return path, dialect
+    return None
 
 
 @functools.cache

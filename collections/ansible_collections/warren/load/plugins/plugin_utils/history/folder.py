@@ -105,6 +105,8 @@ def _run_folders(home: Path, found: Runs) -> Iterator[Path]:
     A/B tests run unreleased code, so their runs are included only if ``home`` is the A/B test's own folder.
     """
     for folder in _folders(home):
+        if folder.name.startswith("qualify-"):  # its parts are judged by other rules than single runs
+            continue
         repeated = folder.name.startswith("repeat-") or (
             os.path.lexists(folder / "series.json") and not any(os.path.lexists(folder / side) for side in _SIDES)
         )

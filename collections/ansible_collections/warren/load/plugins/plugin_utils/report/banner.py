@@ -104,6 +104,8 @@ def problem_lines(problem: Problem, columns: int = WIDTH, most: int | None = Non
         yield from ([(line, "")] for line in wrap(text, columns, lead, "    "))
     if problem.advice:
         yield from with_command(problem.advice, problem.command, "  Next: ", columns)
+    if problem.repeat:
+        yield from with_command("To repeat only this part", problem.repeat, "  ", columns)
 
 
 def figure_lines(document: Results) -> list[Line]:

@@ -120,6 +120,19 @@ def real_workers_command(run: RunInfo) -> str:
     return _seeded(after.setting(warren_load_worker_kind="real"), run).text(sudo=sudo)
 
 
+def qualify_command(run: RunInfo, program: t.Mapping[str, object]) -> str:
+    """Return the command that qualifies a run's build. The user fills in WARREN, if it is unknown.
+
+    ``program`` has the variables that name the build, if this playbook started the run.
+    """
+    before = command_line.typed() if program else _recorded(run)
+    after = with_only(before, _SETUP - {"endpoint", "managers"}).setting(**program)
+    if "binary" not in map(setting_of, after.variables) and "simulator" not in texts_at(run, "marks"):
+        after = after.setting(warren_load_binary="WARREN")
+    after = dataclasses.replace(after, playbooks=[shell.playbook("qualify")])
+    return after.text(sudo=None if program else _needs_root(run))
+
+
 def offered(finding: Finding, run: RunInfo) -> Finding:
     """Return a finding with the command that it offers, formatted for the present shell."""
     if finding.offer == CLEANUP:

@@ -139,6 +139,7 @@ def _problems(problems: t.Sequence[Problem]) -> list[str]:
         texts += [f"Next: {problem.advice}{':' * bool(problem.command)}"] if problem.advice else []
         lines += [f"  - {escaped(text)}" for text in texts]
         lines += _nested(clean(problem.command), "sh") if problem.command else []
+        lines += ["  - To repeat only this part:", *_nested(clean(problem.repeat), "sh")] if problem.repeat else []
     return ["**What went wrong**", "", *lines, ""] if lines else []
 
 

@@ -72,6 +72,8 @@ class Problem:
     objectives: Sequence[str] = ()
     findings: Sequence[Finding] = ()
     """The findings that it covers, whether or not it quotes them."""
+    repeat: str = ""
+    """The command that repeats only the run that had it, in a report on several kinds of run."""
 
     def offers(self, offer: str) -> bool:
         """Return whether the next step is that of a finding with this offer."""

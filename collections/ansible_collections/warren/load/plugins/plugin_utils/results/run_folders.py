@@ -104,12 +104,12 @@ def _time_and_id(folder: Path) -> tuple[str, str]:
 
 
 def series_folder(home: Path, name: str) -> Path:
-    """Return ``home / name``. For ``latest-ab`` or ``latest-repeat``, that must be the newest such series.
+    """Return ``home / name``. For a link such as ``latest-ab``, that must be the newest such series.
 
     An artifact store turns the link into a copy, which later series do not replace.
     """
     folder = home / name
-    if name in ("latest-ab", "latest-repeat") and not folder.is_symlink():
+    if name in ("latest-ab", "latest-repeat", "latest-qualify") and not folder.is_symlink():
         return max(home.glob(f"{name.removeprefix('latest-')}-[0-9]*"), default=folder)
     return folder
 

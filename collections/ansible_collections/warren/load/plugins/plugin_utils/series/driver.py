@@ -77,6 +77,7 @@ class Driver:
     """Executes a series of runs. The ``play`` callback executes a run or a round, and returns its exit code.
 
     ``label`` tells these rounds from others in the output. The series ends early once ``is_decided`` returns true.
+    ``judge`` returns the outcome to announce for a run, if that is not the run's own verdict.
     """
 
     series: Series
@@ -85,6 +86,7 @@ class Driver:
     say: Callable[[str], None]
     label: str = ""
     is_decided: Callable[[], bool] = lambda: False
+    judge: Callable[[Attempt], str] | None = None
 
     def run(self) -> str:
         """Execute the runs. Return the reason if the series stopped early, else ""."""
@@ -149,6 +151,7 @@ class Driver:
 
     def _announce(self, progress: Progress, ended: list[tuple[Attempt, str]]) -> None:
         name = progress._replace(total=len(self.series.order()) // len(ended)).name()
+        ended = [(attempt, self.judge(attempt) if self.judge else text) for attempt, text in ended]
         texts = sorted(f"{attempt.side} {text}" if len(ended) > 1 else text for attempt, text in ended)
         coming = self._progress()
         self.say(
@@ -163,6 +166,8 @@ class Driver:
             return None
         if series.method == SIDE_BY_SIDE:
             return Progress((total - len(pending)) // 2 + 1, total // 2, self.label, now, each and 2 * each, "round")
+        if series.kind == "qualify":  # the time of one part says nothing about the next
+            return Progress(total - len(pending) + 1, total, pending[0], now, None, "part")
         return Progress(total - len(pending) + 1, total, pending[0], now, each)
 
 

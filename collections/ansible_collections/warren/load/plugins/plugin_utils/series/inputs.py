@@ -45,7 +45,7 @@ def inputs(
     digests = {PREFIX + name: digest for name, digest in run["digests"].items()}
     if own:
         digests |= recorded.digests_of({"playbook": playbook})
-    if kind == "repeat" and cluster["ours"] and cluster["binary"]:
+    if kind != "ab" and cluster["ours"] and cluster["binary"]:
         program = Program(f"{PREFIX}binary", cluster["binary"], cluster["binary_sha256"])
         digests[program.option] = program.identity()
     settings = plain({name: value for name, value in run["settings"].items() if name not in _MAY_DIFFER})

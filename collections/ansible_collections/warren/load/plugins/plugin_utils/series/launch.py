@@ -7,6 +7,8 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
+import functools
 import json
 import os
 import select
@@ -14,6 +16,8 @@ import subprocess
 import sys
 import typing as t
 from pathlib import Path
+
+from ansible import constants
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import for_child, options_of
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
@@ -24,6 +28,9 @@ from . import supervisor
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
+
+    from .display import SeriesDisplay
+    from .driver import Progress, RunSpec
 
 _PROMPTS = {
     "ask_vault_pass": "--vault-password-file",
@@ -42,6 +49,36 @@ def inherited_arguments(options: Mapping[str, object]) -> list[str]:
     if prompts:
         raise ResultsError(f"Each run is a new ansible-playbook, which cannot ask for a password: use {prompts[0]}.")
     return options_of(options)
+
+
+@dataclasses.dataclass(frozen=True)
+class Launcher:
+    """Starts the playbooks of the series in ``folder``. Each holds its ``lock`` until it has cleaned up."""
+
+    folder: Path
+    arguments: list[str]
+    variables: dict[str, object]
+    own_cluster: bool
+    display: SeriesDisplay
+    lock: int
+
+    def play(self, playbook: str, starts: list[RunSpec], progress: Progress) -> int:
+        _side, own, log = starts[0]
+        return run(self._job(playbook, own, log), functools.partial(self.display.on_output, progress), [self.lock])
+
+    def remove_left_nodes(self, variables: dict[str, object]) -> None:
+        """Remove the nodes of a killed run, because the next run would otherwise reuse them."""
+        self.display.say("removing the nodes that a killed run left")
+        run(self._job(supervisor.CLEANUP, variables, self.folder / "cleanup.log"), lambda _line: None, [self.lock])
+
+    def _job(self, playbook: str, own: dict[str, object], log: Path) -> supervisor.Job:
+        return supervisor.Job(
+            playbook=playbook,
+            arguments=[*self.arguments, f"--extra-vars={json.dumps(self.variables | own)}"],
+            log=str(log),
+            own_cluster=self.own_cluster,
+            collections=constants.COLLECTIONS_PATHS,
+        )
 
 
 def run(job: supervisor.Job, on_output: Callable[[str], None], keep_open_fds: Sequence[int] = ()) -> int:

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, read_set
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import series_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
@@ -29,7 +30,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations 
 SCHEMA = 1
 FILE = "series.json"
 LARGE = "large"  # the folder of a comparison that has a series for each size of its large rounds
-SIDES = {"ab": ("base", "new"), "repeat": ("",)}
+SIDES = {"ab": ("base", "new"), "repeat": ("",), "qualify": ()}
+PARTS = "the parts"  # the input of qualify.yml that lists its runs
 SEED_LIMIT = int(SETTINGS["seed"].maximum) + 1  # exclusive upper bound of warren_load_seed
 DEFAULT_RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MAX_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
@@ -178,6 +180,8 @@ class Series:
         reorder the earlier ones. In side-by-side mode, each pair runs at the same time.
         """
         sides = SIDES[self.kind]
+        if not sides:
+            return list(texts_at(self.identity, PARTS))
         chance = random.Random(self.seed)
         order: list[str] = []
         while len(order) < self.runs * len(sides):
@@ -187,7 +191,7 @@ class Series:
 
     def next_seed(self) -> int:
         """Return the next run's random seed. Both runs of an A/B pair share a seed, so their call schedules match."""
-        return (self.seed + len(self.counted()) // len(SIDES[self.kind])) % SEED_LIMIT
+        return (self.seed + len(self.counted()) // (len(SIDES[self.kind]) or 1)) % SEED_LIMIT
 
     def log(self, index: int, side: str) -> Path:
         """Return the file for the output of the attempt that has this index."""

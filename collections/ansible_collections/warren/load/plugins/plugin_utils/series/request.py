@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validate the options of ab.yml and repeat.yml before the first run. PRIVATE to the collection."""
+"""Validate the options of a series before the first run. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -39,10 +39,13 @@ class Program:
     source: str
     sha256: object = None
 
-    def variables(self) -> dict[str, object]:
+    def settings(self) -> dict[str, object]:
         checksum = {"warren_load_binary_sha256": self.sha256} if self.sha256 else {}
+        return {"warren_load_binary": self.source, **checksum}
+
+    def variables(self) -> dict[str, object]:
         # Both sides get warren_load_fixed, so that their clusters are alike, but it judges only the new build.
-        return {"warren_load_binary": self.source, **checksum, "_load_is_base": self.option == "base_binary"}
+        return {**self.settings(), "_load_is_base": self.option == "base_binary"}
 
     def identity(self) -> str:
         """Return the checksums of the program's files. Raises ResultsError if the program cannot be found."""
@@ -111,13 +114,20 @@ def check_cluster(kind: str, cluster: Settings, running: Sequence[RunningNode]) 
     """Raise ResultsError if one run could affect the next, for example by leaving services or a cluster behind."""
     if cluster["keep"]:
         raise ResultsError("warren_load_keep would carry each run's services over to the next run: remove the setting.")
-    if kind == "ab" and not cluster["ours"]:
-        raise ResultsError(
-            "ab.yml starts a new cluster for each run, so it cannot test a running one: leave out "
-            "warren_load_endpoint, or use repeat.yml and compare.yml."
+    if kind == "repeat":
+        return
+    if not cluster["ours"]:
+        remedy = (
+            "leave out warren_load_endpoint"
+            if cluster["endpoint"] or kind == "ab"
+            else "give the program in warren_load_binary"
         )
-    if kind == "ab" and any(node.get("labels", {}).get("run") != "yes" for node in running):
+        other = "repeat.yml and compare.yml" if kind == "ab" else "load-small.yml"
         raise ResultsError(
-            f"Cluster {cluster['name']} is up, and ab.yml needs a new one for each run. Remove it first:\n"
+            f"{kind}.yml starts a new cluster for each run, so it cannot test a running one: {remedy}, or use {other}."
+        )
+    if any(node.get("labels", {}).get("run") != "yes" for node in running):
+        raise ResultsError(
+            f"Cluster {cluster['name']} is up, and {kind}.yml needs a new one for each run. Remove it first:\n"
             + follow_up("cluster-down").setting(wipe="true").text()
         )

@@ -17,14 +17,15 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
-from .public_variables import SERIES_ARGUMENTS
+from .public_variables import AB_ARGUMENTS
 from .values import EMPTY, closest
 
 ARGUMENTS = {
     "report": ("run",),
     "compare": ("base", "new", "threshold"),
     "history": ("gate", "accept"),
-    "ab": SERIES_ARGUMENTS,
+    "ab": AB_ARGUMENTS,
+    "qualify": ("part",),
     "repeat": ("runs", "playbook"),
     "profile-view": ("file", "view", "function", "base", "diff_base", "sample_type", "rows"),
 }

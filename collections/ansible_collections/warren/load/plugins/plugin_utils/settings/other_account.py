@@ -28,7 +28,7 @@ from .values import Public
 
 # Matches the command line of a manager or of hollow workers, in every release.
 NODE = re.compile(r" --(?:data-dir|stats-file) (?P<folder>/.*?)/(?P<node>[^/ ]+)/(?:data|stats\.json)(?: --|$)")
-STARTING = ("run", "repeat", "ab", "cluster-up")
+STARTING = ("run", "repeat", "ab", "qualify", "cluster-up")
 STOPPING = ("cluster-down", "cleanup")
 NO_LOGIN = 2**32 - 1  # the login uid of a process outside any session
 

@@ -25,10 +25,11 @@ from .values import EMPTY, Public
 
 # The settings that size the latency test. Any two of them determine the third.
 LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}
-SERIES_ARGUMENTS = (
+AB_ARGUMENTS = (
     *(f"{side}_binary{suffix}" for side in ("base", "new") for suffix in ("", "_sha256")),
     *("runs", "threshold", "playbook"),
 )
+SERIES_ARGUMENTS = (*AB_ARGUMENTS, "part")
 PYTHON = "ansible_python_interpreter"
 # Ansible options that break a run and that a play cannot override, as (constant name, ansible.cfg key, reason).
 INCOMPATIBLE_OPTIONS = (
@@ -44,7 +45,7 @@ def known_setting_names() -> frozenset[str]:
 
 
 def typed_variables(loader: DataLoader, variables: Variables) -> dict[str, object]:
-    """Return the variables given with -e. During a series, the arguments of ab.yml and repeat.yml are excluded."""
+    """Return the variables given with -e. During a series, the arguments of its playbook are excluded."""
     own = SERIES_ARGUMENTS if "load_series" in variables else ()
     return {name: value for name, value in load_extra_vars(loader).items() if name not in own}
 

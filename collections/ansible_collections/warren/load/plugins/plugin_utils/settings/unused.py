@@ -34,9 +34,13 @@ SIZING_SETTINGS = in_sections("Size of the load") | {
     "container_memory",
     "fixed",
 }
+_OF_A_RUN = ALL - HOST_CREATION - {"orphans"} | {"ssh_public_key"}
 # The settings that each playbook reads. The keys are the values of the `settings_playbook` variable.
 USED: dict[str, Collection[str]] = {
-    **dict.fromkeys(("run", "ab", "repeat"), ALL - HOST_CREATION - {"orphans"} | {"ssh_public_key"}),
+    **dict.fromkeys(("run", "ab", "repeat"), _OF_A_RUN),
+    "qualify": _OF_A_RUN
+    - in_sections("Faults", "Capacity search", "Soak and leak detection")
+    - {"scenario_file", "scale_to"},
     "cluster-up": CLUSTER | {"image_archive", "fault_target", "memory_profile_rate"},
     "cluster-down": CLUSTER | {"image_archive", "fault_target"},
     "cluster-status": CLUSTER - {"wipe"},

@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gain
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import STOPPED
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
+from ansible_collections.warren.load.plugins.plugin_utils.series.request import Program
 
 CASES = Path(__file__).with_name("comparisons")
 
@@ -41,7 +42,7 @@ def test_summary(name, tmp_path, monkeypatch):
     series = Series.find(home, "ab", next(home.glob("ab-*")).name)
 
     stopped = STOPPED.format(2) if series.pending() else ""
-    report = _build_report(series, THRESHOLD, stopped)
+    report = _build_report(series, THRESHOLD, stopped, Program("new_binary", "bin/warren"))
     text = render(set_report.summary(report, f"results/{series.id}/report.html")) + "\n"
     if os.environ.get("UPDATE_GOLDEN"):
         (CASES / f"{name}.txt").write_text(text, encoding="utf-8")

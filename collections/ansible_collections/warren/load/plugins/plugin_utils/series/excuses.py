@@ -1,0 +1,71 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Judge a part of qualify.yml without the misses that Warren's known defects explain. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, SEEN
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import conclude_with_reason
+from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, texts_at, tree_at
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+
+# The targets of Warren's load testing guide. No defect excuses them.
+TARGETS = (
+    *("manager-memory", "worker-memory", "api-latency-p50", "api-latency-p99", "service-creation", "scheduler-latency"),
+    *("cluster-size", "services-per-cluster", "containers-per-cluster"),
+)
+
+
+class Excused(t.NamedTuple):
+    document: Results
+    """The run's results without the excused misses, and with the verdict of the rest."""
+    misses: list[tuple[Judgement, str]]
+    """Each excused miss, with the id of its defect."""
+    defects: list[str]
+    """The known defects that the run saw, except those that are listed as fixed."""
+
+
+def excuse(document: Results) -> Excused:
+    measurements, fixed = document["measurements"], texts_at(document, "run.fixed")
+    sightings = tree_at(measurements, "defects")
+    defects = [name for name in DEFECTS if text_at(sightings.get(name), "state") == SEEN and name not in fixed]
+    kept: list[Judgement] = []
+    misses = []
+    for row in document["judgement"]["objectives"]:
+        explaining = (name for name in defects if _may_be_excused(row) and causes.defect_explains(name, row, document))
+        if defect := next(explaining, ""):
+            misses.append((row, defect))
+        else:
+            kept.append(row)
+    table = causes.Causes(measurements)
+    failed = [phase["name"] for phase in document["run"]["phases"] if phase["status"] == "failed"]
+    broken = [
+        phase
+        for phase in failed
+        if not any(table.explains(f"defect {defect}", causes.failed_phase(phase)) for _row, defect in misses)
+    ]
+    if not misses or document["run"].get("incomplete"):
+        return Excused(document, [], defects)
+    conclusion, reason = conclude_with_reason(kept, document.get("audit"), broken, "", leading_objective(measurements))
+    gone = {causes.objective(row) for row, _defect in misses} - set(map(causes.objective, kept))
+    findings = [
+        finding
+        for finding in document["findings"]
+        if finding.get("objective") not in gone and finding.get("phase") not in set(failed).difference(broken)
+    ]
+    judgement = {**document["judgement"], **conclusion, "reason": reason, "objectives": kept}
+    return Excused(t.cast("Results", {**document, "judgement": judgement, "findings": findings}), misses, defects)
+
+
+def _may_be_excused(row: Judgement) -> bool:
+    """An `invalid` miss is not Warren's, so it stays."""
+    missed = row["verdict"] in ("fail", "inconclusive") or (row["verdict"] == "not judged" and row.get("required"))
+    return bool(missed) and causes.objective(row) not in TARGETS

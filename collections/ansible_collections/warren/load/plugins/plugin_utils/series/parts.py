@@ -1,0 +1,241 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The parts of qualify.yml: what each runs, and whether it can run here. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import shutil
+import sys
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
+from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import span_text
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
+from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan
+from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, unused
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import truncated_text
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from ansible.template import Templar
+
+    from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
+    from ansible_collections.warren.load.plugins.plugin_utils._phases.base import Span
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+NAMES = LOAD, SERVICES, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT = (
+    *("load", "services", "worker-loss", "leader-loss", "outage", "restart", "power-cut"),
+)
+FILES = Path(COLLECTION, "roles/load/files")
+SMALL_LOAD: dict[str, object] = {"scale": "small", "services": 10, "replicas": 3, "services_file": ""}
+SANDBOX_WORKERS = 2
+SPREAD_WORKERS = 10  # with fewer, a scheduler that uses only some of them can look even
+QUORUM_MANAGERS = 3
+SET_UP_SECONDS = (10.0, 30.0)  # to start and remove a cluster
+# The defects that each part can find absent.
+_TESTS = {
+    LOAD: (known.PLACEMENT, known.HEARTBEATS, known.RECORDS, known.ORPHANS),
+    SERVICES: (known.ROLLING_UPDATE, known.FORGOTTEN_CONTAINERS),
+    LEADER_LOSS: (known.MANAGER_JOIN, known.FAILOVER),
+    OUTAGE: (known.MANAGER_OUTAGE,),
+    RESTART: (known.MANAGER_RESTART,),
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class Part:
+    """One run on a new cluster."""
+
+    name: str
+    does: str
+    variables: Mapping[str, object] = dataclasses.field(default_factory=dict)
+    seconds: Span = (0.0, 0.0)
+    tests: tuple[str, ...] = ()
+    """The ids of the known defects that it can find absent."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Qualification:
+    """The plan of qualify.yml."""
+
+    parts: list[Part]
+    obstacles: Mapping[str, str]
+    """Why a part cannot run, by its name. The key UPDATE says why no part updates services."""
+    fixed: list[str]
+    only: str = ""
+    """The part that the user chose, if any."""
+
+    @property
+    def untested_ids(self) -> list[str]:
+        """The defects that are listed as fixed, and that no part tests."""
+        return [name for name in self.fixed if not any(name in part.tests for part in self.parts)]
+
+
+def parse_name(given: object) -> str:
+    """Return the name of the chosen part, or "". Raises ResultsError."""
+    if given not in (None, "", *NAMES):
+        raise ResultsError(f"part is {truncated_text(given)!r}: give one of {', '.join(NAMES)}, or leave it out.")
+    return str(given or "")
+
+
+class Planner:
+    """Derives the parts from the user's settings."""
+
+    def __init__(self, variables: Mapping[str, object], templar: Templar, loader: DataLoader) -> None:
+        self._variables, self._templar, self._loader = variables, templar, loader
+        self._public = public_variables(templar, loader, variables)
+        ignored = set(unused.USED["run"]).difference(unused.USED["qualify"])
+        self._unset: dict[str, object] = {name: "" for name in sorted(ignored) if self._public.given(name) is not None}
+        self._cluster = cluster = cluster_lookup.derive(variables, templar, loader)
+        self._real = bool(cluster["_network"]["workers"] or not (cluster["hollow_workers"] or cluster["hollow_hosts"]))
+        self._small = SMALL_LOAD | ({"workers": SANDBOX_WORKERS} if cluster["_embedded"] else {})
+        # As many as a fault on the leader would get: the sandbox starts three if they can join.
+        self._managers = len(self._derive(self._small | {"fault_target": "leader"})["manager_hosts"])
+
+    def plan(self, only: str = "") -> Qualification:
+        """Return the plan for all parts, or for the one named. Raises ResultsError or ScenarioError."""
+        obstacles = {name: reason for name, reason in self._obstacles() if reason}
+        if only in obstacles:
+            raise ResultsError(f"part is {only}, which cannot run, because {obstacles[only]}: choose another part.")
+        chosen = {name: own for name, own in self._settings(obstacles).items() if only in ("", name)}
+        parts = [self._part(name, own, obstacles) for name, own in chosen.items() if name not in obstacles]
+        return Qualification(parts, obstacles, self._cluster["fixed"], only)
+
+    def _settings(self, obstacles: Mapping[str, str]) -> dict[str, dict[str, object]]:
+        """Return the settings that each part overrides."""
+        cluster = self._cluster
+        single, replicated = self._small | {"managers": 1}, self._small | {"managers": self._managers}
+        load: dict[str, object] = {"scenario_file": LOAD}
+        if known.PLACEMENT.id in cluster["fixed"] and cluster["hollow_workers"] and not self._real:
+            load["workers"] = max(SPREAD_WORKERS, cluster["hollow_workers"])
+        services = single if cluster["simulated"] else replicated  # simulated managers that can update cannot join
+        if UPDATE in obstacles:
+            services = services | {"scenario_file": _file("services-without-update")}
+        settings = {
+            LOAD: load,
+            SERVICES: services,
+            WORKER_LOSS: replicated,
+            LEADER_LOSS: replicated,
+            OUTAGE: single,
+            # Restarting the leader would also test the failover.
+            RESTART: replicated | {"fault_target": "follower" if self._managers > 1 else "leader"},
+            POWER_CUT: single,
+        }
+        if not self._real and self._managers > 1:
+            self._unset["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], known.FAILOVER.id]))
+        return {name: self._unset | {"scenario_file": _file(name)} | own for name, own in settings.items()}
+
+    def _obstacles(self) -> Iterator[tuple[str, str]]:
+        cluster = self._cluster
+        if cluster["simulated"]:
+            updates = self._public.get("dialect") != Dialect.TASKS
+        else:
+            updates = program_sources.has_rpc(
+                cluster["binary"], cluster["binary_sha256"], Path(cluster["programs_dir"]), UPDATE
+            )
+        yield UPDATE, "" if updates else f"the API has no {UPDATE}"
+        if not cluster["_embedded"] and len(cluster["worker_hosts"]) < 2:
+            yield WORKER_LOSS, "it needs two worker hosts"
+        if self._managers < QUORUM_MANAGERS:
+            yield LEADER_LOSS, self._why_too_few_managers()
+        yield OUTAGE, _cut_obstacle() if cluster["_embedded"] else ""
+        if cluster["simulated"]:
+            yield from ((name, "the simulator stores nothing") for name in (RESTART, POWER_CUT))
+            return
+        if known.MANAGER_RESTART.id not in cluster["fixed"]:
+            yield RESTART, _not_listed(known.MANAGER_RESTART)
+        if obstacle := power_loss.obstacle(cluster):
+            yield POWER_CUT, f"it needs {obstacle.need}"
+
+    def _why_too_few_managers(self) -> str:
+        if self._public.given("managers") is not None:
+            return f"{PREFIX}managers is {self._managers}"
+        hosts = t.cast("Mapping[str, list[str]]", self._variables["groups"]).get("managers", ())
+        if not self._cluster["_embedded"] and len(hosts) < QUORUM_MANAGERS:
+            return "it needs three manager hosts"
+        return "it needs the dialect `tasks`" if self._cluster["simulated"] else _not_listed(known.MANAGER_JOIN)
+
+    def _part(self, name: str, settings: Mapping[str, object], obstacles: Mapping[str, str]) -> Part:
+        variables = self._variables_for(settings)
+        role = {"load_scenario": "", "load_built_in_objectives": str(FILES / "objectives.yml")}
+        run = Run(Variables({**self._variables, **variables, **role}, self._templar, self._loader))
+        if errors := run.settings["errors"]:
+            raise ResultsError(errors[0])
+        managers, workers = len(run.settings["manager_hosts"]), run.workers.hollow + run.workers.real
+        low, high = Plan(run.schedule, "", managers, workers, "", {}, ()).durations()["total"]
+        tests = [defect.id for defect in _TESTS.get(name, ()) if self._can_rule_out(defect, workers, obstacles)]
+        seconds = low + SET_UP_SECONDS[0], high + SET_UP_SECONDS[1]
+        return Part(name, _describe(name, run.settings, obstacles), variables, seconds, tuple(tests))
+
+    def _can_rule_out(self, defect: known.Defect, workers: int, obstacles: Mapping[str, str]) -> bool:
+        needs = {
+            known.PLACEMENT: workers > 1,
+            known.ROLLING_UPDATE: UPDATE not in obstacles,
+            known.MANAGER_JOIN: self._cluster["tls"] != "plaintext",
+        }
+        simulated = self._cluster["simulated"] and defect.switch != "simulator"
+        return needs.get(defect, True) and not simulated and (self._real or not defect.of_worker)
+
+    def _variables_for(self, settings: Mapping[str, object]) -> dict[str, object]:
+        """Return the variables that override these settings, also if the user gave them by their short names."""
+        short = {SETTINGS[name].short: "" for name in settings if SETTINGS[name].short in self._variables}
+        return {**short, **{PREFIX + name: value for name, value in settings.items()}}
+
+    def _derive(self, settings: Mapping[str, object]) -> Settings:
+        variables = {**self._variables, **self._variables_for({**self._unset, **settings})}
+        return cluster_lookup.derive(variables, self._templar, self._loader)
+
+
+def _file(name: str) -> str:
+    return str(FILES / "qualify" / f"{name}.yml")
+
+
+def _not_listed(defect: known.Defect) -> str:
+    return f"{defect.id} is not listed as fixed"
+
+
+def _cut_obstacle() -> str:
+    if sys.platform != "linux":
+        return "it needs Linux"
+    return "it needs root" if os.geteuid() else "" if shutil.which("ip") else "it needs iproute2"
+
+
+def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> str:
+    steps = ["resizes", *["updates"] * (UPDATE not in obstacles), "kills containers"]
+    return {
+        LOAD: f"the guide's test, with {settings['services']} services",
+        SERVICES: all_of(steps),
+        WORKER_LOSS: "kills a worker",
+        LEADER_LOSS: f"kills the leader of {len(settings['manager_hosts'])} managers",
+        OUTAGE: "cuts the only manager off",
+        RESTART: "restarts a manager on its data",
+        POWER_CUT: "cuts the only manager's power",
+    }[name]
+
+
+def plan_lines(plan: Qualification, done: int) -> Iterator[str]:
+    total = [sum(ends) for ends in zip(*(part.seconds for part in plan.parts), strict=True)]
+    yield f"{many(len(plan.parts), 'part')}, each on a new cluster: {span_text(total)}" + f", {done} done" * bool(done)
+    for part in plan.parts:
+        yield f"  {part.name:<12} {span_text(part.seconds):>12}  {part.does}"
+    if plan.only:
+        return
+    for name, reason in plan.obstacles.items():
+        yield f"not tested: {'update' if name == UPDATE else name}, because {reason}"
+    if plan.untested_ids:
+        yield f"listed as fixed, but tested by no part: {', '.join(plan.untested_ids)}"

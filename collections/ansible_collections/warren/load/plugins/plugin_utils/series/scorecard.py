@@ -1,0 +1,339 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The report of qualify.yml. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANUAL
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, clock, many
+from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
+    WIDTH,
+    Line,
+    clean,
+    pad,
+    width,
+    with_command,
+    wrap,
+)
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import GATE, SCHEMA, with_blocks
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports, wording
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import problem_lines, render
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
+from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem, Report
+from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text import MAX_EVIDENCE
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, encode, load, write
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import RISKY, setting_of
+
+from .excuses import excuse
+from .parts import LOAD
+from .scores import FAILED, GUIDE, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, Score, scores, untested_defects
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+    from pathlib import Path
+
+    from .parts import Qualification
+    from .record import Attempt, Series
+
+ROWS = "warren.load.scorecard"  # the JUnit class of the rows
+_WORST_FIRST = ("fail", "invalid", "error", "not judged", "inconclusive", "pass")
+_SIGNS = {PASSED: "✓", FAILED: "✗", KNOWN_DEFECT: "~", NOT_TESTED: "–"}
+_STYLES = {PASSED: "pass", FAILED: "fail", KNOWN_DEFECT: "warning", NOT_TESTED: "not judged"}
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Scorecard(Report):
+    rows: Sequence[Score]
+    caveats: Sequence[str]
+    summary: dict[str, object]
+    """The content of summary.json."""
+
+
+def read_part(series: Series, attempt: Attempt) -> PartResult:
+    """Judge a part by its results. If it has none that can be read, it is an error."""
+    folder, error = series.folder / attempt.side / attempt.run, attempt.error
+    try:
+        if attempt.run:
+            run = excuse(load(folder / "results.json"))
+            judgement = run.document["judgement"]
+            problems = run_problems(run.document)
+            if not (problems or judgement["green"]):
+                problems = (Problem(judgement["verdict"], wording.sentence(wording.verdict_parts(run.document)[1])),)
+            return PartResult(
+                attempt.side, judgement["verdict"], judgement["green"], attempt.seconds, problems, run, folder
+            )
+    except ResultsError as damage:
+        error = error or str(damage)
+    title, command = shell.split_error(error)
+    log = series.log(series.attempts.index(attempt), attempt.side)
+    problem = Problem("error", title, effects=[f"Its output is in {display_path(log)}."])
+    if command:
+        problem = dataclasses.replace(problem, advice="Run", command=command)
+    return PartResult(attempt.side, "error", False, attempt.seconds, [problem])
+
+
+def outcome_text(part: PartResult) -> str:
+    """Return a part's verdict, with the known defects that it saw."""
+    defects = part.run.defects if part.run else []
+    return part.verdict + f", with {many(len(defects), 'known defect')}" * bool(defects and part.green)
+
+
+def report(series: Series, plan: Qualification) -> Scorecard:
+    parts = [read_part(series, attempt) for attempt in series.attempts]
+    rows = scores(plan, parts)
+    problems = [_of_part(problem, part.name) for part in parts for problem in part.problems]
+    problems += _gaps(plan, parts, rows)
+    problems.sort(key=lambda problem: _WORST_FIRST.index(problem.verdict))
+    verdicts = [part.verdict for part in parts] + [problem.verdict for problem in problems]
+    verdict = min(verdicts, key=_WORST_FIRST.index)
+    green = verdict in ("pass", "inconclusive") and all(part.green for part in parts)
+    defects = [name for name in DEFECTS if any(part.run and name in part.run.defects for part in parts)]
+    headline = verdict.upper() + f", with {many(len(defects), 'known defect')}" * bool(defects and green)
+    reason = " ".join(_reason(verdict, plan, parts, rows, problems))
+    caveats = list(_caveats(parts, defects))
+    gate = Case(
+        GATE, "The build is sound", "passed" if green else "failure" if verdict == "fail" else "error", kind=verdict
+    )
+    return Scorecard(
+        title="Warren Scorecard",
+        subject=_subject(parts),
+        verdict=verdict,
+        green=green,
+        style=verdict if green or verdict != "inconclusive" else "fail",
+        headline=f"{wording.SIGNS[verdict]} {headline}",
+        sentence=reason,
+        problems=tuple(problems),
+        sections=_sections(rows, parts, caveats),
+        suite=current_suite([*map(_case, rows), with_blocks(gate, reason, problems)], verdict=verdict),
+        rows=rows,
+        caveats=caveats,
+        summary={
+            "schema": SCHEMA,
+            "verdict": verdict,
+            "green": green,
+            "summary": reason,
+            "known_defects": defects,
+            "untested_fixed": [*plan.untested_ids, *untested_defects(plan, parts)],
+            "rows": [_row_data(row, series.folder) for row in rows],
+            "parts": [_part_data(part, series.folder) for part in parts],
+        },
+    )
+
+
+def _of_part(problem: Problem, part: str) -> Problem:
+    typed = command_line.typed().without_secrets()
+    variables = {name: value for name, value in typed.variables.items() if setting_of(name) not in RISKY}
+    again = dataclasses.replace(typed, variables=variables).setting(part=part)
+    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=again.text())
+
+
+def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score]) -> Iterator[Problem]:
+    """Yield the problems that no part has by itself."""
+    green = {part.name for part in parts if part.green}
+    for row in rows:
+        if row.owed and (row.part is None or row.part.green):
+            problem = Problem("not judged", f"The row “{row.check.label}” was not tested, because {row.reason}.")
+            yield _of_part(problem, row.part.name if row.part else row.check.parts[0])
+    for defect, (part, note) in untested_defects(plan, parts).items():
+        if part in green:
+            title = f"The defect {defect} is listed as fixed, but was not tested: {note}."
+            advice = f"See {DEFECTS[defect].reference} for what shows it, or remove it from warren_load_fixed."
+            yield _of_part(Problem("not judged", title, advice=advice), part)
+    if len({text_at(part.run.document, "environment.program.sha256") for part in parts if part.run} - {""}) > 1:
+        yield Problem("error", "The program changed between the parts.", advice="Run again, and leave its file alone.")
+
+
+def _reason(
+    verdict: str, plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score], problems: Sequence[Problem]
+) -> Iterator[str]:
+    def labels(state: str) -> list[str]:
+        return [row.check.id for row in rows if row.state == state]
+
+    names = [part.name for part in parts if part.verdict == verdict]
+    if failed := labels(FAILED):
+        yield f"{many(len(failed), 'row')} failed: {', '.join(failed)}."
+    elif verdict == "invalid":
+        yield f"Something other than Warren disturbed the part{'s' * (len(names) > 1)} {all_of(names)}."
+    elif problems and verdict != "inconclusive":
+        yield problems[0].title
+    else:
+        yield f"No row failed, and {len(labels(PASSED))} of {len(rows)} passed."
+        if verdict == "inconclusive":
+            yield f"There were too few samples to be sure in {all_of(names)}."
+    if plan.only:
+        yield f"Only the part {plan.only} ran."
+    if untested := labels(NOT_TESTED):
+        yield f"Not tested: {', '.join(untested)}."
+    if plan.untested_ids and not plan.only:
+        yield f"Listed as fixed, but tested by no part: {', '.join(plan.untested_ids)}."
+
+
+def _subject(parts: Sequence[PartResult]) -> str:
+    documents = [part.run.document for part in parts if part.run]
+    program = next(
+        (wording.program_text(run["environment"]) for run in documents if run["environment"].get("program")), ""
+    )
+    took = f"{many(len(parts), 'part')} in {clock(sum(part.seconds for part in parts))}"
+    loads = (part.run.document["run"] for part in parts if part.run and part.name == LOAD)
+    size = next((f"{run.get('services')} services of {run.get('replicas')}" for run in loads), "")
+    return "; ".join(filter(None, (program, size, took)))
+
+
+def _caveats(parts: Sequence[PartResult], defects: Sequence[str]) -> Iterator[str]:
+    if defects:
+        yield f"Known defects are explained in {MANUAL}."
+    marks = {mark for part in parts if part.run for mark in part.run.document["run"].get("marks") or ()}
+    if "simulator" in marks:
+        yield wording.MARK_SENTENCES["simulator"]
+    elif "hollow" in marks:
+        yield f"The workers are hollow (simulated). To test your build's worker, add {wording.REAL_WORKERS}."
+
+
+def _target_cells(row: Score) -> tuple[str, str]:
+    """Return the value and the target of one of the guide's rows."""
+    if row.judgement is None:
+        return "", ""
+    return wording.value_text(row.judgement), wording.limit_text(row.judgement, "target")
+
+
+def _result_text(row: Score) -> str:
+    """Return a row's state with its reason, or the level of a target that was judged."""
+    if row.judgement and row.state in (PASSED, FAILED):
+        return str(row.judgement["level"])
+    return ": ".join(filter(None, (row.state, row.reason)))
+
+
+def _sections(rows: Sequence[Score], parts: Sequence[PartResult], caveats: Sequence[str]) -> list[Section]:
+    def label(row: Score) -> Note:
+        return Note(row.check.label, link=(row.part and row.part.folder) or "")
+
+    def state(row: Score) -> Note:
+        return Note(f"{_SIGNS[row.state]} {row.state}", _STYLES[row.state])
+
+    targets = [
+        (label(row), state(row), *_target_cells(row), row.reason if row.state == NOT_TESTED else _result_text(row))
+        for row in rows
+        if row.check in GUIDE
+    ]
+    checks = [(label(row), state(row), row.reason) for row in rows if row.check not in GUIDE]
+    runs = [(Note(part.name, link=part.folder or ""), outcome_text(part), clock(part.seconds)) for part in parts]
+    excused = [
+        Fact(part.name, f"{miss['label']}, because of {defect}")
+        for part in parts
+        for miss, defect in (part.run.misses if part.run else ())
+    ]
+    tables = {
+        ("targets", "The guide's targets"): Table(
+            ("", "Result", "Value", "Target", "Level"), targets, labeled=True, numeric=(2,)
+        ),
+        ("checks", "Checks"): Table(("", "Result", "Reason"), checks, labeled=True),
+    }
+    footnote = "A part's own page does not excuse known defects, so it can say FAIL." * bool(excused)
+    return [
+        *(Section(*names, tables=[table]) for names, table in tables.items() if table.rows),
+        Section(
+            "parts",
+            "Parts",
+            tables=[Table(("", "Verdict", "Time"), runs, labeled=True, numeric=(2,))],
+            notes=list(map(Note, caveats)),
+            items=[Note(f"Excused in {fact.name}: {fact.text}.") for fact in excused],
+            footnote=footnote,
+            folded=True,
+        ),
+    ]
+
+
+def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
+    """Return the scorecard for a terminal."""
+    blocks = [
+        *(list(problem_lines(problem, columns, MAX_EVIDENCE)) for problem in card.problems),
+        list(_target_lines([row for row in card.rows if row.check in GUIDE], columns)),
+        list(_check_lines([row for row in card.rows if row.check not in GUIDE], columns)),
+        [line for text in card.caveats for line in with_command(text, "", "", columns, "mark")],
+        [[("Verdict: ", ""), (card.headline, card.style)], *with_command(card.sentence, "", "  ", columns)],
+    ]
+    title: Line = [(f"━━ {card.title} ".ljust(columns, "━"), "title")]
+    body = [line for block in blocks if block for line in ([], *block)]
+    return [title, *with_command(card.subject, "", "", columns), *body, [(f"Report: {clean(path)}", "")]]
+
+
+def _target_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
+    cells = [("The guide's targets:", "value", "target")] * bool(rows)
+    cells += [(f"{_SIGNS[row.state]} {row.check.label}", *_target_cells(row)) for row in rows]
+    sizes = [max(map(width, column)) for column in zip(*cells, strict=True)]
+    for (name, value, target), row in zip(cells, (None, *rows), strict=False):
+        numbers = f"  {pad(value, sizes[1], right=True)}  {pad(target, sizes[2])}  "
+        result = "level" if row is None else row.reason if row.state == NOT_TESTED else _result_text(row)
+        yield from _aligned(pad(name, sizes[0]), numbers, result, _STYLES[row.state] if row else "", columns)
+
+
+def _check_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
+    size = max((width(row.check.label) for row in rows), default=0)
+    for row in rows:
+        text = FAILED if row.state == FAILED else _result_text(row)  # its block has the reason
+        yield from _aligned(
+            f"{_SIGNS[row.state]} {pad(row.check.label, size)}", "  ", text, _STYLES[row.state], columns
+        )
+
+
+def _aligned(name: str, middle: str, text: str, style: str, columns: int) -> Iterator[Line]:
+    """Yield a row whose last cell wraps within its column."""
+    indent = width(name + middle)
+    first, *more = wrap(text, max(20, columns - indent))
+    yield [(name, style), (middle, ""), (first, style)]
+    yield from ([(" " * indent + part, style)] for part in more)
+
+
+def _case(row: Score) -> Case:
+    state = {PASSED: "passed", FAILED: "failure"}.get(row.state, "error" if row.owed else "skipped")
+    case = Case(ROWS, f"{row.check.id}: {row.check.label}", state, kind=row.state)
+    message = "" if row.state == PASSED else f"{row.state}: {row.reason}"
+    red = row.part.problems if row.part and state in ("failure", "error") else ()
+    case = with_blocks(case, message, [_of_part(problem, row.part.name) for problem in red if row.part])
+    return dataclasses.replace(case, output=", target ".join(filter(None, _target_cells(row))))
+
+
+def _page(part: PartResult | None, home: Path) -> str | None:
+    return os.path.relpath(part.folder / reports.PAGE, home) if part and part.folder else None
+
+
+def _row_data(row: Score, home: Path) -> dict[str, object]:
+    data = {"id": row.check.id, "label": row.check.label, "state": row.state, "reason": row.reason}
+    measured = row.judgement and {
+        "value": row.judgement["value"],
+        "unit": row.judgement["unit"],
+        "target": row.judgement["limits"].get("target"),
+        "level": row.judgement["level"] if row.state != NOT_TESTED else None,
+    }
+    source = {"defects": list(row.defects), "part": row.part and row.part.name, "page": _page(row.part, home)}
+    return {**data, **(measured or {}), **source}
+
+
+def _part_data(part: PartResult, home: Path) -> dict[str, object]:
+    excused = {miss["id"]: defect for miss, defect in part.run.misses} if part.run else {}
+    return {
+        "name": part.name,
+        "verdict": part.verdict,
+        "seconds": part.seconds,
+        "excused": excused,
+        "page": _page(part, home),
+    }
+
+
+def write_all(card: Scorecard, folder: Path) -> None:
+    """Write the scorecard in every format. Raises ResultsError."""
+    files = reports.text_files(card, render(lines(card, display_path(folder / reports.PAGE))))
+    files |= {"summary.json": encode(card.summary), reports.PAGE: report_page(card, folder)}
+    for name, content in files.items():
+        write(folder / name, content)

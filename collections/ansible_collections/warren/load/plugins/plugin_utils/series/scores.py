@@ -1,0 +1,230 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rows of a scorecard, and the state that the parts of qualify.yml give each. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
+
+from .excuses import TARGETS, Excused
+from .parts import LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER_LOSS, Qualification
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+    from pathlib import Path
+
+    from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+    from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+
+PASSED, FAILED, KNOWN_DEFECT, NOT_TESTED = "passed", "failed", "known defect", "not tested"
+
+
+class Check(t.NamedTuple):
+    """A promise of an orchestrator. It is kept if all the objectives of ``proof`` pass in one of ``parts``."""
+
+    id: str
+    label: str
+    parts: tuple[str, ...]
+    proof: tuple[str, ...]
+    defects: tuple[known.Defect, ...] = ()
+    also: tuple[str, ...] = ()
+    """The other objectives and families whose misses fail it."""
+
+
+REPLIES = Check("replies", "Replies are right", (LOAD, SERVICES), ("wrong-replies",), also=("refusals",))
+UPDATES = Check(
+    "update",
+    "An update keeps replicas available",
+    (SERVICES,),
+    ("update-finished", "update-available", "update-one-by-one"),
+    (known.ROLLING_UPDATE,),
+)
+DELETES = Check(
+    "delete",
+    "Deleted services are gone",
+    (LOAD, SERVICES),
+    ("no-leftover",),
+    (known.ORPHANS, known.RECORDS, known.REVIVED_RECORDS, known.EARLY_STOPS, known.FORGOTTEN_CONTAINERS),
+    ("cleanup",),
+)
+WRITES = Check("writes", "Acknowledged writes survive", (LEADER_LOSS, OUTAGE, RESTART), ("lost-writes",))
+OTHERS = Check("others", "All other checks pass", NAMES, ("process-stability",))
+_RECOVERY = ("writes-recovered", "replicas-missing", "containers-stable")
+CHECKS = (
+    REPLIES,
+    Check("scale", "Services scale up and down", (SERVICES,), ("scale-converged",), also=("containers-stopped",)),
+    UPDATES,
+    DELETES,
+    Check("dead-container", "A dead container is replaced", (SERVICES,), ("containers-noticed", "containers-replaced")),
+    Check(WORKER_LOSS, "A dead worker's containers move", (WORKER_LOSS,), ("worker-undetected", "replicas-missing")),
+    Check(
+        LEADER_LOSS,
+        "It survives the leader's loss",
+        (LEADER_LOSS,),
+        ("failover-election", *_RECOVERY),
+        (known.FAILOVER, known.MANAGER_JOIN),
+    ),
+    Check(OUTAGE, "It survives the only manager's outage", (OUTAGE,), _RECOVERY, (known.MANAGER_OUTAGE,)),
+    Check(RESTART, "A manager restarts on its data", (RESTART,), ("restart-state",), (known.MANAGER_RESTART,)),
+    WRITES,
+    Check(POWER_CUT, "Writes survive a power cut", (POWER_CUT,), ("lost-writes",)),
+    OTHERS,
+)
+_LABELS = (
+    *("Manager memory", "Worker memory", "API latency p50", "API latency p99", "Service creation", "Scheduler latency"),
+    *("Cluster size", "Services per cluster", "Containers per cluster"),
+)
+GUIDE = tuple(Check(name, label, (LOAD,), (name,)) for name, label in zip(TARGETS, _LABELS, strict=True))
+_BY_ID = {check.id: check for check in CHECKS}
+
+
+@dataclasses.dataclass(frozen=True)
+class PartResult:
+    """What a part found. Without ``run``, it left no results."""
+
+    name: str
+    verdict: str
+    green: bool
+    seconds: float
+    problems: Sequence[Problem]
+    run: Excused | None = None
+    folder: Path | None = None
+
+    @property
+    def judgements(self) -> list[Judgement]:
+        """Those that no known defect excuses."""
+        return self.run.document["judgement"]["objectives"] if self.run else []
+
+
+@dataclasses.dataclass(frozen=True)
+class Score:
+    check: Check
+    state: str
+    reason: str = ""
+    part: PartResult | None = None
+    """The part that decided the state."""
+    defects: Sequence[str] = ()
+    owed: bool = False
+    """Whether it was not tested, although it was meant to be."""
+    judgement: Judgement | None = None
+    """That of a target of the guide."""
+
+
+def scores(plan: Qualification, parts: Sequence[PartResult]) -> list[Score]:
+    """Return the rows. If the user chose one part, those that it says nothing about are left out."""
+    failures: dict[Check, tuple[PartResult, Judgement]] = {}
+    for part in parts:
+        for check, miss in _failures(part):
+            failures.setdefault(check, (part, miss))
+    found = [_score(check, plan, parts, failures.get(check)) for check in (*GUIDE, *CHECKS)]
+    return [score for score in found if not plan.only or plan.only in score.check.parts or score.state == FAILED]
+
+
+def _failures(part: PartResult) -> Iterator[tuple[Check, Judgement]]:
+    """Yield each failed check with its miss. An effect fails a check of its own only if it was to prove that."""
+    effects = {name for problem in part.problems for name in problem.objectives[1:]}
+    misses = [row for row in part.judgements if row["verdict"] == "fail"]
+    for miss in sorted(misses, key=lambda row: row["id"] in effects):
+        check = _owner(part.name, miss)
+        is_proof = check is not OTHERS and part.name in check.parts and causes.objective(miss) in check.proof
+        if is_proof or "defect" in miss or miss["id"] not in effects:
+            yield check, miss
+
+
+def _owner(part: str, miss: Judgement) -> Check:
+    if "defect" in miss:
+        return _check_of(miss["defect"])
+    name, family = causes.objective(miss), causes.family(miss)
+    own = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check is not OTHERS]
+    for check in own:
+        if name in check.proof or name in check.also or family in check.also:
+            return check
+    if part != POWER_CUT and family in ("writes", "replies"):
+        return WRITES if family == "writes" else REPLIES
+    return _BY_ID.get(part, OTHERS)
+
+
+def _check_of(defect: str) -> Check:
+    return next((check for check in CHECKS if known.DEFECTS[defect] in check.defects), OTHERS)
+
+
+def _score(
+    check: Check, plan: Qualification, parts: Sequence[PartResult], failure: tuple[PartResult, Judgement] | None
+) -> Score:
+    own = [part for part in parts if part.name in check.parts]
+    target = next((row for part in own for row in part.judgements if row["id"] == check.id and check in GUIDE), None)
+    if failure:
+        return Score(check, FAILED, miss_text(failure[1]), failure[0], judgement=target)
+    if obstacle := _obstacle(check, plan):
+        return Score(check, NOT_TESTED, obstacle)
+    gaps = [(part, _gap(check, part)) for part in own]
+    proving = next((part for part, gap in gaps if gap is None), None)
+    if proving is None:
+        part, (reason, owed) = next(((part, gap) for part, gap in gaps if gap), (None, ("its part did not run", True)))
+        return Score(check, NOT_TESTED, reason, part, owed=owed, judgement=target)
+    seen = {
+        defect: part
+        for part in reversed(parts)
+        for defect in (part.run.defects if part.run else ())
+        if _check_of(defect) is check
+    }
+    if defects := [name for name in known.DEFECTS if name in seen]:
+        return Score(check, KNOWN_DEFECT, ", ".join(defects), seen[defects[0]], defects)
+    return Score(check, PASSED, "", proving, judgement=target)
+
+
+def _obstacle(check: Check, plan: Qualification) -> str:
+    if all(name in plan.obstacles for name in check.parts):
+        return plan.obstacles[OUTAGE if check is WRITES else check.parts[0]]
+    return plan.obstacles.get(UPDATE, "") if check is UPDATES else ""
+
+
+def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
+    """Return why a part did not decide a check, and whether it should have. Return None if it did."""
+    if part.run is None:
+        return f"the part {part.name} broke off", True
+    excused = {causes.objective(miss) for miss, _defect in part.run.misses}
+    for name in check.proof:
+        rows = [row for row in part.judgements if causes.objective(row) == name]
+        row = next((row for row in rows if row["verdict"] != "pass"), None)
+        if row is None and (rows or name in excused):
+            continue
+        if row is None:
+            return f"the part {part.name} did not measure {name}", True
+        if row.get("disabled"):
+            return f"{name} is disabled", False
+        if row["verdict"] == "invalid":
+            return f"the part {part.name} was disturbed", True
+        if row["verdict"] == "inconclusive":
+            return "there were too few samples to be sure", False
+        if check in GUIDE:
+            return _why_not_judged(row, part.run), bool(row.get("required"))
+        return row["note"] if part.green else f"the part {part.name} could not show it", True
+    return None
+
+
+def _why_not_judged(row: Judgement, run: Excused) -> str:
+    if causes.family(row) == "capacity" and 0 < (row["value"] or 0) < row["limits"].get("target", 0):
+        return "that size was not tried"
+    if row["id"] == "worker-memory" and "hollow" in run.document["run"].get("marks", ()):
+        return "the workers are hollow"
+    return row["note"]
+
+
+def untested_defects(plan: Qualification, parts: Sequence[PartResult]) -> Mapping[str, tuple[str, str]]:
+    """Return the part and the reason for each listed defect that a part was to test, and that none did."""
+    judged = {row.get("defect") for part in parts for row in part.judgements if row["verdict"] in ("pass", "fail")}
+    notes = {(part.name, row.get("defect")): row["note"] for part in parts for row in part.judgements}
+    return {
+        defect: (part.name, notes.get((part.name, defect), "the part broke off"))
+        for part in plan.parts
+        for defect in part.tests
+        if defect in plan.fixed and defect not in judged
+    }

@@ -1,0 +1,11 @@
+---
+# yaml-language-server: $schema=../../../../docs/scenario.schema.json
+name: qualify-services
+description: Resizes and updates the services, and then kills a few of their containers.
+steps:
+  - phase: create
+  - phase: await
+  - {id: up, phase: scale}
+  - {id: down, phase: scale, with: {scale_to: initial}}
+  - phase: rolling_update
+  - phase: kill_containers

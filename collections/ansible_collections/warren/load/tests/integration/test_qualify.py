@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""qualify.yml, with real runs below it."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+
+import pytest
+
+from ansible_collections.warren.load.tests.support.plays import ROOT, Place
+from ansible_collections.warren.load.tests.support.worlds import free_ports
+
+
+@pytest.fixture
+def place(tmp_path):
+    place = Place(tmp_path, ROOT / "inventories/sandbox", {"warren_load_port_base": free_ports(30)})
+    yield place
+    place.kill_all()
+
+
+def scorecard(place):
+    summary = json.loads((place.results / "latest-qualify/summary.json").read_bytes())
+    return summary, {row["id"]: row["state"] for row in summary["rows"]}
+
+
+def test_one_part_on_the_simulator(place):
+    play = place.start("qualify", part="services", scale="massive", warren_load_clock_factor=3)
+    assert play.wait() == 0, play.output
+    place.wait_until_gone()
+    summary, rows = scorecard(place)
+    assert [rows[name] for name in ("scale", "dead-container", "update")] == ["passed", "passed", "known defect"]
+    assert set(summary["parts"][0]["excused"].values()) == {"rolling-update"}
+    assert (place.results / "latest-qualify" / summary["parts"][0]["page"]).is_file()
+    assert "dead-container: A dead container is replaced" in (place.results / "junit.xml").read_text()
+    assert "WARNING" not in play.output
+
+
+@pytest.mark.long
+def test_ctrl_c_leaves_nothing_and_the_rest_can_be_resumed(place):
+    play = place.start("qualify", warren_load_clock_factor=3)
+
+    def second_part_loads():
+        return any("\ncreate " in log.read_text() for log in place.results.glob("latest-qualify/logs/02*.log"))
+
+    play.until(second_part_loads, "the creates of the second part")
+    assert play.strike(signal.SIGINT) != 0
+    place.wait_until_gone()
+    assert place.locks() == []
+
+    play = place.start("qualify", warren_load_clock_factor=3, resume="latest")
+    assert play.wait() == 0, play.output
+    assert "(load)" not in play.output
+    _summary, rows = scorecard(place)
+    assert [rows[name] for name in ("worker-loss", "leader-loss", "power-cut")] == ["passed", "passed", "not tested"]
+    assert (rows["outage"] == "not tested") == (os.geteuid() != 0)

@@ -1,0 +1,122 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.series import parts
+from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss
+from ansible_collections.warren.load.tests.support.runs import make_run
+
+PROGRAMS = {
+    "tls": b"/warren.v1.WarrenAPI/ListContainers /warren.v1.WarrenAPI/UpdateServiceImage",
+    "tls-without-update": b"/warren.v1.WarrenAPI/ListContainers",
+    "plaintext": b"/warren.v1.WarrenAPI/ListTasks",
+}
+ALWAYS = ["load", "services", "worker-loss", "outage", "power-cut"]
+
+
+@pytest.fixture
+def plan(tmp_path, monkeypatch):
+    monkeypatch.setattr(power_loss, "machine_obstacle", lambda: None)
+    monkeypatch.setattr(parts, "_cut_obstacle", lambda: "")
+
+    def plan(program="tls", only="", facts=None, **settings):
+        if program:
+            settings["binary"] = str(tmp_path / program)
+            (tmp_path / program).write_bytes(PROGRAMS[program])
+        variables, templar, loader = make_run(tmp_path, "load", facts, **settings).variables.context
+        own = ("load_cluster", "load_scenario", "warren_load_scenario_file")
+        return parts.Planner({name: variables[name] for name in variables if name not in own}, templar, loader).plan(
+            only
+        )
+
+    return plan
+
+
+def setting(plan, name):
+    return {part.name: part.variables.get(f"warren_load_{name}") for part in plan.parts}
+
+
+def names(plan):
+    return [part.name for part in plan.parts]
+
+
+def test_only_two_ids_add_parts(plan):
+    assert names(plan(fixed="placement,records,failover,manager-outage")) == ALWAYS
+    assert names(plan(fixed="manager-join,manager-restart")) == list(parts.NAMES)
+
+
+def test_the_outage_and_the_power_cut_always_have_one_manager(plan):
+    managers = setting(plan(fixed="manager-join,manager-restart"), "managers")
+    assert managers == {"load": None, "outage": 1, "power-cut": 1} | dict.fromkeys(
+        ("services", "worker-loss", "leader-loss", "restart"), 3
+    )
+
+
+def test_the_scale_sizes_only_the_load(plan):
+    found = plan(scale="massive", replicas=7)
+    assert found.parts[0].does == "the guide's test, with 1000 services"
+    for name, small in {"scale": "small", "services": 10, "replicas": 3, "workers": 2}.items():
+        assert setting(found, name) == dict.fromkeys(ALWAYS, small) | {"load": None}
+
+
+def test_settings_of_faults_do_not_reach_the_parts(plan):
+    assert set(setting(plan(fault_seconds=1), "fault_seconds").values()) == {""}
+
+
+@pytest.mark.parametrize(
+    ("settings", "workers"), [({}, 10), ({"scale": "massive"}, 100), ({"worker_kind": "real"}, None)]
+)
+def test_a_listed_placement_gets_ten_hollow_workers(plan, settings, workers):
+    assert setting(plan(fixed="placement", **settings), "workers")["load"] == workers
+
+
+def test_hollow_workers_follow_the_leader_and_so_do_not_test_that(plan):
+    fixed = "manager-join,failover,orphans,records,commands"
+    hollow, real = plan(fixed=fixed), plan(fixed=fixed, worker_kind="real")
+    assert (setting(hollow, "repairs")["leader-loss"], setting(real, "repairs")["leader-loss"]) == ("failover", None)
+    assert (set(hollow.untested_ids), real.untested_ids) == ({"failover", "orphans", "commands"}, ["commands"])
+
+
+@pytest.mark.parametrize(("program", "leader_loss"), [("plaintext", True), ("tls-without-update", False)])
+def test_an_api_without_updates_runs_the_rest(plan, program, leader_loss):
+    found = plan(program, fixed="rolling-update")
+    assert found.obstacles[UPDATE] == "the API has no UpdateServiceImage"
+    assert setting(found, "scenario_file")["services"].endswith("services-without-update.yml")
+    assert ("leader-loss" in names(found), found.untested_ids) == (leader_loss, ["rolling-update"])
+
+
+def test_the_simulator_without_root(plan, monkeypatch):
+    monkeypatch.setattr(parts, "_cut_obstacle", lambda: "it needs root")
+    found = plan("", fixed="manager-restart")
+    assert names(found) == ["load", "services", "worker-loss", "leader-loss"]
+    assert list(parts.plan_lines(found, 0))[-4:] == [
+        "not tested: outage, because it needs root",
+        "not tested: restart, because the simulator stores nothing",
+        "not tested: power-cut, because the simulator stores nothing",
+        "listed as fixed, but tested by no part: manager-restart",
+    ]
+
+
+def test_a_small_inventory_says_what_it_lacks(plan):
+    groups = {"managers": ["m"], "workers": ["w"], "generators": ["localhost"], "all": ["m", "w", "localhost"]}
+    hosts = {"m": {"ansible_host": "10.0.0.1"}, "w": {"ansible_host": "10.0.0.2"}, "localhost": {}}
+    found = plan(sandbox=False, fixed="manager-join", facts={"groups": groups, "hostvars": hosts})
+    assert names(found) == ["load", "services", "outage"]
+    assert [found.obstacles[name] for name in ("worker-loss", "leader-loss", "power-cut")] == [
+        "it needs two worker hosts",
+        "it needs three manager hosts",
+        "it needs the sandbox",
+    ]
+
+
+def test_one_part(plan):
+    assert names(plan(only="outage")) == ["outage"]
+    with pytest.raises(ResultsError, match="cannot run, because manager-join is not listed as fixed"):
+        plan(only="leader-loss")
+    with pytest.raises(ResultsError, match="part is 'outages': give one of load, services"):
+        parts.parse_name("outages")
