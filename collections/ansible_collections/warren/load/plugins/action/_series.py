@@ -42,7 +42,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     write,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
-from ansible_collections.warren.load.plugins.plugin_utils.series import launch, method, parts, request, scorecard
+from ansible_collections.warren.load.plugins.plugin_utils.series import (
+    launch,
+    method,
+    outcome,
+    parts,
+    request,
+    scorecard,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress, RunSpec
 from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
@@ -169,7 +176,7 @@ class ActionModule(ControllerAction):
                 return launcher.play("warren.load.scenario", specs, progress)
 
             def judge(attempt: Attempt) -> str:
-                return scorecard.outcome_text(scorecard.read_part(series, attempt))
+                return outcome.outcome_text(outcome.read_part(series, attempt))
 
             if left_behind:
                 launcher.remove_left_nodes({})

@@ -9,10 +9,10 @@ import dataclasses
 import os
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANUAL
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, clock, many
-from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
-from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANUAL
+from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import reservation
+from ansible_collections.warren.load.plugins.module_utils.units import clock, many
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
     WIDTH,
     Line,
@@ -26,28 +26,24 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.wording import
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import GATE, SCHEMA, with_blocks
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports, wording
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import problem_lines, render
-from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
-from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem, Report
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text import MAX_EVIDENCE
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, encode, load, write
-from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import RISKY, setting_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, write
 
-from .excuses import excuse
+from .outcome import judge, of_part, outcome_text
 from .parts import LOAD
-from .scores import FAILED, GUIDE, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, Score, scores, untested_defects
+from .scores import FAILED, GUIDE, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, Score, untested_defects
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
     from pathlib import Path
 
     from .parts import Qualification
-    from .record import Attempt, Series
+    from .record import Series
 
 ROWS = "warren.load.scorecard"  # the JUnit class of the rows
-_WORST_FIRST = ("fail", "invalid", "error", "not judged", "inconclusive", "pass")
 _SIGNS = {PASSED: "✓", FAILED: "✗", KNOWN_DEFECT: "~", NOT_TESTED: "–"}
 _STYLES = {PASSED: "pass", FAILED: "fail", KNOWN_DEFECT: "warning", NOT_TESTED: "not judged"}
 
@@ -60,47 +56,9 @@ class Scorecard(Report):
     """The content of summary.json."""
 
 
-def read_part(series: Series, attempt: Attempt) -> PartResult:
-    """Judge a part by its results. If it has none that can be read, it is an error."""
-    folder, error = series.folder / attempt.side / attempt.run, attempt.error
-    try:
-        if attempt.run:
-            run = excuse(load(folder / "results.json"))
-            judgement = run.document["judgement"]
-            problems = run_problems(run.document)
-            if not (problems or judgement["green"]):
-                problems = (Problem(judgement["verdict"], wording.sentence(wording.verdict_parts(run.document)[1])),)
-            return PartResult(
-                attempt.side, judgement["verdict"], judgement["green"], attempt.seconds, problems, run, folder
-            )
-    except ResultsError as damage:
-        error = error or str(damage)
-    title, command = shell.split_error(error)
-    log = series.log(series.attempts.index(attempt), attempt.side)
-    problem = Problem("error", title, effects=[f"Its output is in {display_path(log)}."])
-    if command:
-        problem = dataclasses.replace(problem, advice="Run", command=command)
-    return PartResult(attempt.side, "error", False, attempt.seconds, [problem])
-
-
-def outcome_text(part: PartResult) -> str:
-    """Return a part's verdict, with the known defects that it saw."""
-    defects = part.run.defects if part.run else []
-    return part.verdict + f", with {many(len(defects), 'known defect')}" * bool(defects and part.green)
-
-
 def report(series: Series, plan: Qualification) -> Scorecard:
-    parts = [read_part(series, attempt) for attempt in series.attempts]
-    rows = scores(plan, parts)
-    problems = [_of_part(problem, part.name) for part in parts for problem in part.problems]
-    problems += _gaps(plan, parts, rows)
-    problems.sort(key=lambda problem: _WORST_FIRST.index(problem.verdict))
-    verdicts = [part.verdict for part in parts] + [problem.verdict for problem in problems]
-    verdict = min(verdicts, key=_WORST_FIRST.index)
-    green = verdict in ("pass", "inconclusive") and all(part.green for part in parts)
-    defects = [name for name in DEFECTS if any(part.run and name in part.run.defects for part in parts)]
+    parts, rows, problems, verdict, green, defects, reason = judge(series, plan)
     headline = verdict.upper() + f", with {many(len(defects), 'known defect')}" * bool(defects and green)
-    reason = " ".join(_reason(verdict, plan, parts, rows, problems))
     caveats = list(_caveats(parts, defects))
     gate = Case(
         GATE, "The build is sound", "passed" if green else "failure" if verdict == "fail" else "error", kind=verdict
@@ -131,54 +89,6 @@ def report(series: Series, plan: Qualification) -> Scorecard:
     )
 
 
-def _of_part(problem: Problem, part: str) -> Problem:
-    typed = command_line.typed().without_secrets()
-    variables = {name: value for name, value in typed.variables.items() if setting_of(name) not in RISKY}
-    again = dataclasses.replace(typed, variables=variables).setting(part=part)
-    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=again.text())
-
-
-def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score]) -> Iterator[Problem]:
-    """Yield the problems that no part has by itself."""
-    green = {part.name for part in parts if part.green}
-    for row in rows:
-        if row.owed and (row.part is None or row.part.green):
-            problem = Problem("not judged", f"The row “{row.check.label}” was not tested, because {row.reason}.")
-            yield _of_part(problem, row.part.name if row.part else row.check.parts[0])
-    for defect, (part, note) in untested_defects(plan, parts).items():
-        if part in green:
-            title = f"The defect {defect} is listed as fixed, but was not tested: {note}."
-            advice = f"See {DEFECTS[defect].reference} for what shows it, or remove it from warren_load_fixed."
-            yield _of_part(Problem("not judged", title, advice=advice), part)
-    if len({text_at(part.run.document, "environment.program.sha256") for part in parts if part.run} - {""}) > 1:
-        yield Problem("error", "The program changed between the parts.", advice="Run again, and leave its file alone.")
-
-
-def _reason(
-    verdict: str, plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score], problems: Sequence[Problem]
-) -> Iterator[str]:
-    def labels(state: str) -> list[str]:
-        return [row.check.id for row in rows if row.state == state]
-
-    names = [part.name for part in parts if part.verdict == verdict]
-    if failed := labels(FAILED):
-        yield f"{many(len(failed), 'row')} failed: {', '.join(failed)}."
-    elif verdict == "invalid":
-        yield f"Something other than Warren disturbed the part{'s' * (len(names) > 1)} {all_of(names)}."
-    elif problems and verdict != "inconclusive":
-        yield problems[0].title
-    else:
-        yield f"No row failed, and {len(labels(PASSED))} of {len(rows)} passed."
-        if verdict == "inconclusive":
-            yield f"There were too few samples to be sure in {all_of(names)}."
-    if plan.only:
-        yield f"Only the part {plan.only} ran."
-    if untested := labels(NOT_TESTED):
-        yield f"Not tested: {', '.join(untested)}."
-    if plan.untested_ids and not plan.only:
-        yield f"Listed as fixed, but tested by no part: {', '.join(plan.untested_ids)}."
-
-
 def _subject(parts: Sequence[PartResult]) -> str:
     documents = [part.run.document for part in parts if part.run]
     program = next(
@@ -193,6 +103,9 @@ def _subject(parts: Sequence[PartResult]) -> str:
 def _caveats(parts: Sequence[PartResult], defects: Sequence[str]) -> Iterator[str]:
     if defects:
         yield f"Known defects are explained in {MANUAL}."
+    load = (part.run.document.get("audit") for part in parts if part.run and part.name == LOAD)
+    if any(reservation("pass", audit) for audit in load):
+        yield "The generator was not fit to measure, so the latencies may be too high."
     marks = {mark for part in parts if part.run for mark in part.run.document["run"].get("marks") or ()}
     if "simulator" in marks:
         yield wording.MARK_SENTENCES["simulator"]
@@ -229,7 +142,7 @@ def _sections(rows: Sequence[Score], parts: Sequence[PartResult], caveats: Seque
     checks = [(label(row), state(row), row.reason) for row in rows if row.check not in GUIDE]
     runs = [(Note(part.name, link=part.folder or ""), outcome_text(part), clock(part.seconds)) for part in parts]
     excused = [
-        Fact(part.name, f"{miss['label']}, because of {defect}")
+        Note(f"Excused in {part.name}: {miss['label']}, because of {defect}.")
         for part in parts
         for miss, defect in (part.run.misses if part.run else ())
     ]
@@ -241,13 +154,13 @@ def _sections(rows: Sequence[Score], parts: Sequence[PartResult], caveats: Seque
     }
     footnote = "A part's own page does not excuse known defects, so it can say FAIL." * bool(excused)
     return [
+        *[Section("caveats", "", paragraphs=list(map(Note, caveats)))] * bool(caveats),
         *(Section(*names, tables=[table]) for names, table in tables.items() if table.rows),
         Section(
             "parts",
             "Parts",
             tables=[Table(("", "Verdict", "Time"), runs, labeled=True, numeric=(2,))],
-            notes=list(map(Note, caveats)),
-            items=[Note(f"Excused in {fact.name}: {fact.text}.") for fact in excused],
+            items=excused,
             footnote=footnote,
             folded=True,
         ),
@@ -300,7 +213,7 @@ def _case(row: Score) -> Case:
     case = Case(ROWS, f"{row.check.id}: {row.check.label}", state, kind=row.state)
     message = "" if row.state == PASSED else f"{row.state}: {row.reason}"
     red = row.part.problems if row.part and state in ("failure", "error") else ()
-    case = with_blocks(case, message, [_of_part(problem, row.part.name) for problem in red if row.part])
+    case = with_blocks(case, message, [of_part(problem, row.part.name) for problem in red if row.part])
     return dataclasses.replace(case, output=", target ".join(filter(None, _target_cells(row))))
 
 

@@ -1,0 +1,134 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Combine the parts of qualify.yml into one verdict. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
+from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
+from ansible_collections.warren.load.plugins.plugin_utils.report import wording
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import RISKY, setting_of
+
+from .excuses import excuse
+from .scores import FAILED, NOT_TESTED, PASSED, PartResult, Score, scores, untested_defects
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from .parts import Qualification
+    from .record import Attempt, Series
+
+_WORST_FIRST = ("fail", "invalid", "error", "not judged", "inconclusive", "pass")
+
+
+class Outcome(t.NamedTuple):
+    parts: list[PartResult]
+    rows: list[Score]
+    problems: list[Problem]
+    verdict: str
+    green: bool
+    defects: list[str]
+    """The known defects that any part saw, except those that are listed as fixed."""
+    reason: str
+
+
+def judge(series: Series, plan: Qualification) -> Outcome:
+    parts = [read_part(series, attempt) for attempt in series.attempts]
+    rows = scores(plan, parts)
+    problems = [of_part(problem, part.name) for part in parts for problem in part.problems]
+    problems += _gaps(plan, parts, rows)
+    problems.sort(key=lambda problem: _WORST_FIRST.index(problem.verdict))
+    verdicts = [part.verdict for part in parts] + [problem.verdict for problem in problems]
+    verdict = min(verdicts, key=_WORST_FIRST.index)
+    green = verdict in ("pass", "inconclusive") and all(part.green for part in parts)
+    defects = [name for name in DEFECTS if any(part.run and name in part.run.defects for part in parts)]
+    reason = " ".join(_reason(verdict, plan, parts, rows, problems))
+    return Outcome(parts, rows, problems, verdict, green, defects, reason)
+
+
+def read_part(series: Series, attempt: Attempt) -> PartResult:
+    """Judge a part by its results. If it has none that can be read, it is an error."""
+    folder, error = series.folder / attempt.side / attempt.run, attempt.error
+    try:
+        if attempt.run:
+            run = excuse(load(folder / "results.json"))
+            judgement = run.document["judgement"]
+            problems = run_problems(run.document)
+            if not (problems or judgement["green"]):
+                problems = (Problem(judgement["verdict"], wording.sentence(wording.verdict_parts(run.document)[1])),)
+            return PartResult(
+                attempt.side, judgement["verdict"], judgement["green"], attempt.seconds, problems, run, folder
+            )
+    except ResultsError as damage:
+        error = error or str(damage)
+    title, command = shell.split_error(error)
+    log = series.log(series.attempts.index(attempt), attempt.side)
+    problem = Problem("error", title, effects=[f"Its output is in {display_path(log)}."])
+    if command:
+        problem = dataclasses.replace(problem, advice="Run", command=command)
+    return PartResult(attempt.side, "error", False, attempt.seconds, [problem])
+
+
+def outcome_text(part: PartResult) -> str:
+    """Return a part's verdict, with the known defects that it saw."""
+    defects = part.run.defects if part.run else []
+    return part.verdict + f", with {many(len(defects), 'known defect')}" * bool(defects and part.green)
+
+
+def of_part(problem: Problem, part: str) -> Problem:
+    """Name the part in a problem, and add the command that repeats it."""
+    typed = command_line.typed().without_secrets()
+    variables = {name: value for name, value in typed.variables.items() if setting_of(name) not in RISKY}
+    again = dataclasses.replace(typed, variables=variables).setting(part=part)
+    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=again.text())
+
+
+def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score]) -> Iterator[Problem]:
+    """Yield the problems that no part has by itself."""
+    green = {part.name for part in parts if part.green}
+    for row in rows:
+        if row.owed and (row.part is None or row.part.green):
+            problem = Problem("not judged", f"The row “{row.check.label}” was not tested, because {row.reason}.")
+            yield of_part(problem, row.part.name if row.part else row.check.parts[0])
+    for defect, (part, note) in untested_defects(plan, parts).items():
+        if part in green:
+            title = f"The defect {defect} is listed as fixed, but was not tested: {note}."
+            advice = f"See {DEFECTS[defect].reference} for what shows it, or remove it from warren_load_fixed."
+            yield of_part(Problem("not judged", title, advice=advice), part)
+    if len({text_at(part.run.document, "environment.program.sha256") for part in parts if part.run} - {""}) > 1:
+        yield Problem("error", "The program changed between the parts.", advice="Run again, and leave its file alone.")
+
+
+def _reason(
+    verdict: str, plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score], problems: Sequence[Problem]
+) -> Iterator[str]:
+    def labels(state: str) -> list[str]:
+        return [row.check.id for row in rows if row.state == state]
+
+    names = [part.name for part in parts if part.verdict == verdict]
+    if failed := labels(FAILED):
+        yield f"{many(len(failed), 'row')} failed: {', '.join(failed)}."
+    elif verdict == "invalid":
+        yield f"Something other than Warren disturbed the part{'s' * (len(names) > 1)} {all_of(names)}."
+    elif problems and verdict != "inconclusive":
+        yield problems[0].title
+    else:
+        yield f"No row failed, and {len(labels(PASSED))} of {len(rows)} passed."
+        if verdict == "inconclusive":
+            yield f"There were too few samples to be sure in {all_of(names)}."
+    if plan.only:
+        yield f"Only the part {plan.only} ran."
+    if untested := labels(NOT_TESTED):
+        yield f"Not tested: {', '.join(untested)}."
+    if plan.untested_ids and not plan.only:
+        yield f"Listed as fixed, but tested by no part: {', '.join(plan.untested_ids)}."

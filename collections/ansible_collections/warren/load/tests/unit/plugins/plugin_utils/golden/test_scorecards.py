@@ -1,0 +1,212 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Scorecards of real runs of qualify.yml. UPDATE_GOLDEN=1 rewrites them; read what changed before you commit it.
+
+`green` is of Warren v1.6.0. `red` is of a build that notices neither dead containers nor dead nodes, and never syncs.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import tarfile
+import xml.etree.ElementTree as ET
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
+from ansible_collections.warren.load.plugins.plugin_utils.series import scorecard
+from ansible_collections.warren.load.plugins.plugin_utils.series.parts import Part, Qualification
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
+
+CASES = Path(__file__).with_name("scorecards")
+OBSTACLES = {"leader-loss": "manager-join is not listed as fixed", "restart": "manager-restart is not listed as fixed"}
+
+
+class Stored:
+    """A stored qualification, whose runs a test can change."""
+
+    def __init__(self, name, home):
+        with tarfile.open(CASES / f"{name}.tar.xz") as archive:
+            for member in archive:
+                (home / member.name).parent.mkdir(parents=True, exist_ok=True)
+                (home / member.name).write_bytes(archive.extractfile(member).read())
+        self.series = Series.find(home, "qualify", next(home.glob("qualify-*")).name)
+        self.plan = Qualification([Part(name, "") for name in self.series.order()], OBSTACLES, [])
+        self._paths = {
+            run.side: self.series.folder / run.side / run.run / "results.json" for run in self.series.attempts
+        }
+        self.runs = {name: json.loads(path.read_bytes()) for name, path in self._paths.items()}
+
+    def objective(self, part, name):
+        return next(row for row in self.runs[part]["judgement"]["objectives"] if row["id"] == name)
+
+    def miss(self, part, name, verdict="fail", **fields):
+        self.objective(part, name).update(
+            {"verdict": verdict, "level": "missed", "failing": True, "value": 999} | fields
+        )
+        self.runs[part]["judgement"].update(verdict=verdict, green=False)
+
+    def card(self):
+        for name, path in self._paths.items():
+            path.write_text(json.dumps(self.runs[name]))
+        return scorecard.report(self.series, self.plan)
+
+    def outcome(self):
+        """The verdict, and the rows that failed."""
+        card = self.card()
+        assert card.green == (card.verdict == "pass") == (not card.problems)
+        return card.verdict, [row.check.id for row in card.rows if row.state == "failed"]
+
+
+@pytest.fixture
+def stored(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    typed = shell.Command(["playbooks/qualify.yml"], variables={"warren_load_binary": "bin/warren", "resume": "latest"})
+    monkeypatch.setattr(command_line, "typed", lambda: typed)
+    monkeypatch.setattr(shell, "ansible", lambda _program, *words, **_how: " ".join(["ansible-playbook", *words]))
+    return lambda name: Stored(name, tmp_path / "results")
+
+
+@pytest.fixture
+def green(stored):
+    return stored("green")
+
+
+@pytest.mark.parametrize("name", ["green", "red"])
+def test_summary(name, stored):
+    found = stored(name)
+    text = render(scorecard.lines(found.card(), f"results/{found.series.id}/report.html")) + "\n"
+    if os.environ.get("UPDATE_GOLDEN"):
+        (CASES / f"{name}.txt").write_text(text, encoding="utf-8")
+    assert text == (CASES / f"{name}.txt").read_text(encoding="utf-8")
+
+
+def test_every_format_has_the_same_rows(stored):
+    red = stored("red")
+    card, folder = red.card(), red.series.folder
+    for run in red.series.attempts:
+        (folder / run.side / run.run / "report.html").touch()
+    scorecard.write_all(card, folder)
+    rows = json.loads((folder / "summary.json").read_bytes())["rows"]
+    failed = [row for row in rows if row["state"] == "failed"]
+    assert [(row["id"], row["part"]) for row in failed] == [
+        ("dead-container", "services"),
+        ("worker-loss", "worker-loss"),
+        ("power-cut", "power-cut"),
+    ]
+    cases = list(ET.parse(folder / "junit.xml").iter("testcase"))
+    assert [case.get("name") for case in cases] == [
+        *(f"{row['id']}: {row['label']}" for row in rows),
+        "The build is sound",
+    ]
+    assert sum(case.find("failure") is not None for case in cases) == len(failed) + 1
+    page, markdown = ((folder / name).read_text() for name in ("report.html", "report.md"))
+    for row in failed:
+        assert f'<a href="{row["page"]}">' in page
+        assert f"-e part={row['part']}" in page
+        assert f"**{row['label']}**" in markdown
+
+
+def test_a_defect_excuses_only_the_part_that_saw_it(green):
+    green.runs["outage"]["measurements"]["defects"]["manager-outage"] = {"state": "not tested", "note": ""}
+    assert green.outcome() == ("fail", ["outage"])
+
+
+@pytest.mark.parametrize(
+    ("part", "objective", "row"),
+    [
+        ("outage", "replicas-missing", "outage"),
+        ("outage", "lost-writes", "writes"),
+        ("worker-loss", "containers-stable", "worker-loss"),
+        ("worker-loss", "wrong-replies", "replies"),
+        ("services", "scale-converged-down", "scale"),
+        ("services", "no-leftover", "delete"),
+        ("services", "process-stability", "others"),
+        ("load", "scheduler-latency", "scheduler-latency"),
+    ],
+)
+def test_a_miss_that_no_defect_explains_fails_its_row(green, part, objective, row):
+    green.miss(part, objective)
+    assert green.outcome() == ("fail", [row])
+
+
+def test_no_defect_excuses_a_target_of_the_guide(green):
+    measurements = green.runs["load"]["measurements"]
+    measurements["defects"]["manager-restart"] = {"state": "seen"}  # it can explain any symptom
+    green.miss("load", "api-latency-p50")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(
+            "ansible_collections.warren.load.plugins.module_utils.objectives.causes.defect_explains", lambda *_: True
+        )
+        assert green.outcome() == ("fail", ["api-latency-p50"])
+
+
+def test_a_listed_defect_has_no_excuse(green):
+    green.runs["services"]["run"]["fixed"] = ["rolling-update"]
+    assert green.outcome() == ("fail", ["update"])
+
+
+@pytest.mark.parametrize(
+    ("unfinished", "old_image", "failed"), [(1, 1, []), (3, 3, []), (4, 4, ["update"]), (2, 1, ["update"])]
+)
+def test_an_unfinished_update_is_excused_only_for_a_few_old_images(green, unfinished, old_image, failed):
+    run = green.runs["services"]
+    run["measurements"]["rolling_update"] |= {"unconverged": unfinished, "old_image": old_image}
+    next(phase for phase in run["run"]["phases"] if phase["name"] == "rolling_update").update(
+        status="failed", error="stalled"
+    )
+    run["findings"].append(
+        {
+            "id": "phase-failed",
+            "severity": "problem",
+            "sentence": "It stalled.",
+            "because": "",
+            "phase": "rolling_update",
+            "families": ["rollout"],
+        }
+    )
+    green.miss("services", "update-finished", value=unfinished)
+    assert green.outcome() == ("fail" if failed else "pass", failed)
+
+
+def test_a_disturbed_part_makes_the_whole_invalid_unless_a_row_failed(green):
+    green.miss("load", "api-latency-p50", "invalid", note="the host was busy")
+    assert green.outcome() == ("invalid", [])
+    green.miss("worker-loss", "replicas-missing")
+    assert green.outcome() == ("fail", ["worker-loss"])
+
+
+def test_a_part_without_results_is_an_error(green):
+    green.series.attempts[2] = Attempt("worker-loss", "", "The port is in use.", 1.0)
+    card = green.card()
+    assert (card.verdict, card.problems[0].title) == ("error", "worker-loss: The port is in use.")
+    assert [case.name for case in card.suite.cases if case.state == "error"] == [
+        "worker-loss: A dead worker's containers move",
+        "The build is sound",
+    ]
+
+
+def test_a_row_without_evidence_is_not_green(green):
+    green.objective("power-cut", "lost-writes").update(verdict="not judged", required=False, note="no id was found")
+    assert green.outcome() == ("not judged", [])
+
+
+def test_a_listed_defect_that_a_part_should_have_tested_is_not_green(green):
+    green.plan = dataclasses.replace(green.plan, fixed=["commands"])
+    assert green.outcome() == ("pass", [])
+    assert "tested by no part: commands." in green.card().sentence
+    green.plan.parts[0] = Part("load", "", tests=("commands",))
+    assert green.outcome() == ("not judged", [])
+
+
+def test_one_part_shows_only_its_rows(green):
+    green.series.attempts = [run for run in green.series.attempts if run.side == "outage"]
+    green.plan = Qualification([Part("outage", "")], OBSTACLES, [], "outage")
+    card = green.card()
+    assert [row.check.id for row in card.rows] == ["outage", "writes", "others"]
+    assert (card.green, "Only the part outage ran." in card.sentence) == (True, True)
