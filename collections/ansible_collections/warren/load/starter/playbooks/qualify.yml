@@ -1,0 +1,3 @@
+---
+- name: Qualify a build
+  ansible.builtin.import_playbook: warren.load.qualify
