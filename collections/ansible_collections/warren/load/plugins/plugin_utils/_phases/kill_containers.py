@@ -42,7 +42,7 @@ class KillContainers(Phase):
     settings = ("await_deadline",)
     beside = "never"
     resume = "never"
-    needs_services = exclusive = after_failure = True
+    needs_services = exclusive = True
     sections = {"kills": _section}
     comparable = (Measure("replace-time", "Time to replace", "s", paths=("kill_containers.time",), row=150),)
 

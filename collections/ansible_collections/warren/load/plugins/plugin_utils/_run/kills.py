@@ -48,12 +48,12 @@ def places(run: Run) -> dict[str, Place]:
 def choose(run: Run, host: Host, step: Step) -> Result:
     """Choose the containers, and return the hosts that have them.
 
-    An earlier failure may have left none to kill. The step is then skipped, as other steps are after a failure.
+    A step that ended early, such as a stuck update, may have left none to kill. That step is then the only failure.
     """
     where = places(run)
     arguments = {**run.settings["connection"], "run_id": run.id, "run_dir": run.work_dir, "nodes": list(where)}
     chosen = host.call("_victims", arguments)
-    if run.errors and not chosen.get("victims"):
+    if chosen.get("victims") == [] and any(record.get("stopped") for record in run.state.records.values()):
         return {"hosts": []}
     with run.phase(step["id"]):
         if not require_success(chosen)["victims"]:

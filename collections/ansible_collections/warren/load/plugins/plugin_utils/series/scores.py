@@ -203,7 +203,7 @@ def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
         if row["verdict"] == "invalid":
             return f"the part {part.name} was disturbed", True
         if row["verdict"] == "inconclusive":
-            return "there were too few samples to be sure", False
+            return "it needs more samples", False
         if check in GUIDE:
             return _why_not_judged(row, part.run), bool(row.get("required"))
         return row["note"] if part.green else f"the part {part.name} could not show it", True

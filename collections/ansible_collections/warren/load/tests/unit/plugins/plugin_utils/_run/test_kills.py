@@ -44,8 +44,12 @@ def test_a_container_that_did_not_end_is_an_error_of_the_test(tasks):
     assert not tasks.host.called("_replacements")
 
 
-def test_nothing_to_kill_is_an_error_unless_an_earlier_step_failed(tasks):
+def test_nothing_to_kill_is_an_error(tasks):
     tasks.host.answers["_victims"] = {"victims": [], "since": 5.0}
     assert "No service has all its replicas running" in run_step(tasks)["msg"]
-    tasks.run().state.records["create"] = {"measurements": {}}
+
+
+def test_the_step_is_skipped_if_a_stuck_step_left_nothing_to_kill(tasks):
+    tasks.host.answers["_victims"] = {"victims": [], "since": 5.0}
+    tasks.run().state.records["await"] = {"measurements": {}, "stopped": "no container has changed for 90 s"}
     assert run_step(tasks) == {"hosts": []}
