@@ -13,6 +13,8 @@ hostnames:
     separator: "-"
 # An instance's attributes are called aws_..., so that none of them is taken for a setting.
 hostvars_prefix: aws_
+# Avoids a deprecation warning. amazon.aws ignores the option before 11.5.0.
+use_deprecated_tags: false
 # Older versions of amazon.aws only have aws_tags, which newer ones deprecate.
 groups:
   managers: (aws_ec2_tags | default(aws_tags))['warren-load-role'] == 'manager'

@@ -59,6 +59,12 @@
       check_mode: false
       when: series_cluster.ours and not series_cluster.sandbox
 
+# Side-by-side rounds start Warren without bring_up.yml.
+- name: Correct the clocks of our own VMs
+  ansible.builtin.import_playbook: _clocks.yml
+  vars:
+    clocks_wanted: "{{ load_series == 'ab' }}"
+
 - name: Run the series
   hosts: generators[0]
   strategy: ansible.builtin.linear

@@ -24,6 +24,11 @@
             msg: "{{ inventory_hostname }}: the cluster is not up, see above."
           when: not bring_up_run | default(false)
 
+- name: Correct the clocks of our own VMs
+  ansible.builtin.import_playbook: _clocks.yml
+  vars:
+    clocks_wanted: "{{ not bring_up_restore | default(false) }}"
+
 - name: Prepare the generator
   hosts: generators[0]
   strategy: ansible.builtin.linear

@@ -30,6 +30,11 @@ def commands(page: Path, *containing: str) -> list[list[str]]:
     return found
 
 
+def code_lines(page: Path) -> list[str]:
+    """The lines of the page's shell blocks, as a reader pastes them."""
+    return [line.strip() for line in _code_lines(page) if line.strip()]
+
+
 def command(page: Path, *containing: str) -> list[str]:
     """The first of `commands`."""
     return commands(page, *containing)[0]

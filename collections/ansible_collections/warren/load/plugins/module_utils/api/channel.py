@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import hashlib
 import json
@@ -124,7 +125,14 @@ def _connect(address: str, timeout: float) -> socket.socket:
     except OSError as error:
         timed_out = isinstance(error, TimeoutError)
         reason = "no answer in time" if timed_out else (error.strerror or str(error))
-        raise Unreachable(f"nothing answers at {address} ({reason})", sent=False, refused=not timed_out) from error
+        remedy = (
+            "; for a listed host, give its IP address in warren_load_node_address"
+            if isinstance(error, socket.gaierror)
+            else ""
+        )
+        raise Unreachable(
+            f"nothing answers at {address} ({reason}{remedy})", sent=False, refused=not timed_out
+        ) from error
 
 
 def _no_response_error(address: str, timeout: float) -> Unreachable:
@@ -174,7 +182,11 @@ def _fetch_certificate(address: str, name: str, timeout: float) -> tuple[bytes, 
                 return tls.getpeercert(binary_form=True) or b"", tls.version() or ""
         except TimeoutError as error:
             raise _no_response_error(address, timeout) from error
-        except (ssl.SSLError, OSError):
+        except OSError as error:
+            if "UNRECOGNIZED_NAME" in str(getattr(error, "reason", "")):
+                raise SecurityError(
+                    f"{address} has no certificate for the name {name}: set warren_load_tls_name to one that it has"
+                ) from error
             return None
         except (ValueError, TypeError) as error:
             raise SecurityError(f"warren_load_tls_name: {name!r} cannot be the name of a server ({error})") from error
@@ -217,11 +229,13 @@ def _verify_server(address: str, resolved: Resolved, ca_file: str | None, timeou
                     return
         except ssl.SSLCertVerificationError as error:
             if error.verify_code in WRONG_NAME:
-                carried = _certificate_names(address, context, timeout)
+                carried = _certificate_names(address, name, context, timeout)
                 raise SecurityError(
                     f"the certificate of {address} is not valid for the name {name}, only for {carried}: set "
                     "warren_load_tls_name to a name in the certificate"
                 ) from error
+            if ca_file and resolved.certificate:
+                _check_name(address, resolved, timeout)
             raise SecurityError(_rejection_message(address, ca_file, error)) from error
         except (ssl.SSLEOFError, ConnectionError, TimeoutError) as error:
             raise Unreachable(f"the TLS handshake with {address} was cut off ({error})", sent=False) from error
@@ -232,6 +246,22 @@ def _verify_server(address: str, resolved: Resolved, ca_file: str | None, timeou
         f"{address} speaks TLS, but does not offer HTTP/2 (ALPN h2), which gRPC needs: enable HTTP/2 in the proxy, or "
         "use the manager's own API port and verify it with warren_load_ca_file"
     )
+
+
+def _check_name(address: str, resolved: Resolved, timeout: float) -> None:
+    """Raise SecurityError if an untrusted certificate is for another name, as that of a proxy's default server is."""
+    itself = ssl.DER_cert_to_PEM_cert(resolved.certificate).encode()
+    context, name = tls_context(dataclasses.replace(resolved, root_pem=itself)), resolved.server_name
+    with _connect(address, timeout) as plain, contextlib.suppress(OSError):
+        try:
+            context.wrap_socket(plain, server_hostname=name).close()
+        except ssl.SSLCertVerificationError as error:
+            if error.verify_code in WRONG_NAME:
+                carried = _certificate_names(address, name, context, timeout)
+                raise SecurityError(
+                    f"the certificate of {address} matches neither the CA file nor the name {name}, and is for "
+                    f"{carried}: set warren_load_tls_name to the name under which the API is served"
+                ) from error
 
 
 def _check_client_accepted(address: str, tls: ssl.SSLSocket) -> None:
@@ -246,16 +276,18 @@ def _check_client_accepted(address: str, tls: ssl.SSLSocket) -> None:
             ) from error
 
 
-def _certificate_names(address: str, context: ssl.SSLContext, timeout: float) -> str:
+def _certificate_names(address: str, name: str, context: ssl.SSLContext, timeout: float) -> str:
     """Return the subject alternative names of a server certificate that failed only the host name check."""
     context.check_hostname = False
     with _connect(address, timeout) as plain:
         try:
-            with context.wrap_socket(plain) as tls:
+            with context.wrap_socket(plain, server_hostname=name) as tls:
                 carried = (tls.getpeercert() or {}).get("subjectAltName", ())
         except OSError:
             carried = ()
-    return untrusted.sanitise_line(", ".join(str(name) for _kind, name in t.cast("t.Any", carried))[:200]) or "no other"
+    return (
+        untrusted.sanitise_line(", ".join(str(value) for _kind, value in t.cast("t.Any", carried))[:200]) or "no other"
+    )
 
 
 def _rejection_message(address: str, ca_file: str | None, error: ssl.SSLCertVerificationError) -> str:

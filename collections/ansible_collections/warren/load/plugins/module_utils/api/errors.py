@@ -152,6 +152,7 @@ _BROKEN = re.compile(r"\beof\b|connection (refused|reset|closed)|broken pipe|i/o
 # gRPC error texts that mean the connection broke during a call, or a proxy could not reach its backend.
 _RESET = "rst_stream"
 _STREAM_LOST = ("stream removed", _RESET, "no status received", "http2 header with status: 5")
+_BAD_REQUEST = "http2 header with status: 400"  # what nginx answers to a missing or untrusted client certificate
 _NO_LEADER = re.compile(r"\bno (\w+ )?leader\b|\belection (is )?in progress")
 _FOLLOWER = re.compile(
     r"\bnot (the |a )?(raft |cluster |current )?leader\b|\bis a follower|leadership transfer in progress"
@@ -296,8 +297,18 @@ def is_handler_error(error: WarrenError) -> bool:
 def from_rpc(error: t.Any, method: str = "") -> WarrenError:
     """Convert a ``grpc.RpcError`` (sync or asyncio) raised by ``method`` to a typed WarrenError."""
     details = error.details() or ""
-    if error.code().name == "RESOURCE_EXHAUSTED" and "eceived message larger than max" in details:
-        return too_large(method)  # raised by our gRPC client, not by the server
+    # Our client and the server use the same words, but grpc-go puts "grpc:" before them.
+    if (
+        error.code().name == "RESOURCE_EXHAUSTED"
+        and "eceived message larger than max" in details
+        and "grpc:" not in details
+    ):
+        return too_large(method)
+    if details.endswith(_BAD_REQUEST):
+        details += (
+            ": a proxy refused the call; one likely cause is that it demands a client certificate, which "
+            "warren_load_client_cert_file and warren_load_client_key_file provide"
+        )
     return classify(error.code().name, details, method)
 
 

@@ -184,9 +184,10 @@ def pull(address: str, image: str, timeout: float) -> None:
     # Warren uses plain HTTP for registries on localhost.
     local = image.startswith(("127.0.0.1:", "localhost:", "[::1]:"))
     options = ["--plain-http"] if local else []
-    # Unlike Warren, ctr 2 also fetches the manifests of other platforms, which an archive may lack.
+    # Unlike Warren, ctr 2 leaves the download to the daemon, which lacks the login's proxy and CA. It also fetches the
+    # manifests of other platforms, which an archive may lack.
     if "--skip-metadata" in run_ctr(address, "images", "pull", "--help"):
-        options.append("--skip-metadata")
+        options += ["--local", "--skip-metadata"]
     run_ctr(address, "images", "pull", *options, image, timeout=timeout)
 
 

@@ -32,6 +32,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
+from . import ssh_aliases
+
 # No task changes these inventory variables, so they can be cached.
 # Caching matters: fetching a host's variables takes 2 ms, and every host reads those of every other host.
 CONSTANT_VARIABLES = (
@@ -168,6 +170,7 @@ def derive(
         running=running_nodes,
         network=sandbox_network.read,
         lost=nodes_without_pid_file,
+        real_name=ssh_aliases.real_name,
         unsafe=unsafe_directory_error,
         stays=former_state.keeps_former_folder,
         services_file=lambda path: services_file.read(path, loader.get_text_file_contents),

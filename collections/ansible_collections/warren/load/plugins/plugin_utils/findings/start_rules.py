@@ -25,6 +25,15 @@ HEADLINE, REASON = "starts-failed", "start-reason"  # the ids of the findings
 _COMMANDS = {"file": "sudo cat {}", "journal": "sudo journalctl -u {}", "docker": "sudo docker logs {} 2>&1"}
 _FILTER = "grep -iE 'fail.*(pull|creat|start|mount|prepar)' | tail"
 _NOT_KEPT = {"terminal": "the terminal {}", "pipe": "a pipe", "discarded": "/dev/null"}
+# containerd's words. Warren embeds only the daemon, version 1.7, which takes the shim and runc from the host.
+_SHIM_REMEDIES = {
+    "binary not installed": (
+        "Install containerd and runc on the worker's host, and start Warren with --external-containerd."
+    ),
+    "unsupported shim version": (
+        "The host's shim is too new for the containerd that Warren embeds: start Warren with --external-containerd."
+    ),
+}
 # Prints the journal and a redirected stdout. `-D skip` keeps grep from reading a terminal or a pipe.
 _ANY_LOG = "sudo sh -c 'journalctl -q {}; grep -D skip . /proc/{}/fd/1'"
 
@@ -63,6 +72,8 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
     remedy = "Remove the cause of this error on the worker's host, and run again."
     if evidence.get(f"defects.{DATA_FOLDER.id}.state") == SEEN:
         remedy = f"Start Warren with an absolute path for --data-dir. {DATA_FOLDER.link}"
+    texts = [text_at(row, "text") for row in reasons]
+    remedy = next((advice for words, advice in _SHIM_REMEDIES.items() if any(words in text for text in texts)), remedy)
     for row in reasons:
         who = f"{some(names, 2)} logged" if (names := texts_at(row, "processes")) else "Warren recorded"
         times = "once" if row["count"] == 1 else f"{row['count']} times"

@@ -41,6 +41,22 @@ if [ -w "$limit" ] && [ "$(cat "$limit")" -lt {INOTIFY_INSTANCES} ]; then
 fi
 """
 
+# Lima gives a provisioning script the controller's proxy, but in plain mode no login. Debian's sudo does not read
+# /etc/environment, so it has to keep the variables.
+PASS_PROXY_TO_LOGINS = """\
+#!/bin/sh
+set -eu
+names="http_proxy https_proxy no_proxy HTTP_PROXY HTTPS_PROXY NO_PROXY"
+touch /etc/environment
+sed -i '/^# warren.load begin$/,/^# warren.load end$/d' /etc/environment
+{
+  echo '# warren.load begin'
+  for name in $names; do env | grep "^$name=" || true; done
+  echo '# warren.load end'
+} >>/etc/environment
+echo "Defaults env_keep += \\"$names\\"" >/etc/sudoers.d/warren-load-proxy
+chmod 440 /etc/sudoers.d/warren-load-proxy
+"""
 BOOT_SCRIPTS = (NO_AUTOMATIC_UPDATES, RAISE_INOTIFY_LIMIT)
 
 

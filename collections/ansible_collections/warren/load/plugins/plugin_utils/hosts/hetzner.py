@@ -24,7 +24,14 @@ class _Network(t.TypedDict, total=False):
     subnetworks: list[dict[str, str]]
 
 
+class _Image(t.TypedDict, total=False):
+    architecture: str
+    deprecation: dict[str, str] | None
+    deprecated: str | None  # the field that `deprecation` replaces
+
+
 class _Limits(t.TypedDict, total=False):
+    images: list[_Image] | None  # those of the wanted name or id; None if Hetzner did not answer
     types: list[hetzner_types.ServerType]
     networks: list[_Network]
     zone: str
@@ -88,6 +95,7 @@ class Hetzner(Provider):
         if any(missing.values()):
             roles = [role for role in ROLES if missing[role]]
             hetzner_types.choose(facts, _typed(facts["capacity"]).get("types"), roles, mine, found)
+            _check_image(facts, roles, found)
         total = len(mine) + sum(missing.values())
         limit = min(MAX_NETWORK_SERVERS, ipaddress.ip_network(facts["network"]).num_addresses - RESERVED_ADDRESSES)
         if any(missing.values()) and total > limit:
@@ -102,6 +110,25 @@ class Hetzner(Provider):
 
 def _typed(limits: t.Mapping[str, object]) -> _Limits:
     return t.cast("_Limits", limits)
+
+
+def _check_image(facts: Facts, roles: t.Sequence[str], found: Findings) -> None:
+    """Reject an image with which the module cannot create the servers of these roles."""
+    limits = _typed(facts["capacity"])
+    if (images := limits.get("images")) is None:
+        found.lines.append(("image", "not checked: Hetzner did not list it"))
+        return
+    types = t.cast("t.Mapping[str, str]", found.values.get("_types", facts["types"]))
+    chosen = {types[role] for role in roles}
+    needed = {kind["architecture"] for kind in limits.get("types", []) if kind["name"] in chosen}
+    fitting = [image for image in images if not needed or image.get("architecture") in needed]
+    remedy = "name a current Debian or Ubuntu image in warren_load_machine_image."
+    lacking = sorted(needed.difference(image.get("architecture") for image in images))
+    if lacking or not images:
+        which = f" for {lacking[0]}" if images else ""
+        found.errors.append(f"Hetzner has no image {facts['image']}{which}: {remedy}")
+    elif any(image.get("deprecation") or image.get("deprecated") for image in fitting):
+        found.errors.append(f"Hetzner has deprecated the image {facts['image']}: {remedy}")
 
 
 def _check_location(facts: Facts, own_servers: t.Sequence[Row], found: Findings) -> None:

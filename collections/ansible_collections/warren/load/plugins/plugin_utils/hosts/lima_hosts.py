@@ -30,7 +30,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 
 from . import lima_records as records
-from .first_boot import BOOT_SCRIPTS
+from .first_boot import BOOT_SCRIPTS, PASS_PROXY_TO_LOGINS
 from .lima_checks import (
     OWNER,
     Machine,
@@ -77,6 +77,7 @@ __all__ = [
 
 ROLE = "WARREN_LOAD_ROLE"
 MIN_CLONE_VERSION = (1, 2)  # the first Lima version with `limactl clone`
+_SCRIPTS = dict.fromkeys(BOOT_SCRIPTS, "boot") | {PASS_PROXY_TO_LOGINS: "system"}  # with Lima's mode for each
 GRACE = 60.0  # extra seconds to wait before killing limactl, which does not always honour its --timeout
 CREATE_LIMIT = 1800.0  # timeout in seconds for `create`, which may download an image
 OTHER_COMMAND_TIMEOUT = 900.0  # seconds to wait for another process's limactl command to finish
@@ -301,7 +302,8 @@ class VmManager:
     def _create(self, each: Wanted, change: Change) -> None:
         self.notes.add(each.name)
         env = records.mapping_of(each.definition, "env") | {OWNER: self.mark, ROLE: each.role}
-        provision = [*({"mode": "boot", "script": script} for script in BOOT_SCRIPTS), *_provision_of(each.definition)]
+        ours = ({"mode": mode, "script": script} for script, mode in _SCRIPTS.items())
+        provision = [*ours, *_provision_of(each.definition)]
         definition = each.definition | {"env": env, "provision": provision}
         path = os.path.join(self.notes.folder, f"{each.name}.yaml")
         with open(path, "w", encoding="utf-8") as stream:
@@ -325,7 +327,7 @@ class VmManager:
             raise LimactlError(refused)
         ready = golden.name in existing and existing[golden.name]["config"] and golden.name not in self.notes.names()
         # The clones of an earlier release's template would lack a boot script.
-        if ready and any(script not in _scripts_of(existing[golden.name]) for script in BOOT_SCRIPTS):
+        if ready and any(script not in _scripts_of(existing[golden.name]) for script in _SCRIPTS):
             self.say(f"{golden.name} is outdated and will be recreated")
             self._remove(existing[golden.name])
         elif ready:

@@ -11,7 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node import ports
 
-from .inventory import Surroundings
+from .inventory import LOOPBACK, Surroundings, is_controller
 from .model import Manager
 from .values import Public, truncated_text
 
@@ -79,11 +79,15 @@ def raft_hostname_errors(around: Surroundings, hosts: list[str]) -> t.Iterator[s
 
 
 def _node_address(around: Surroundings, host: str) -> str:
-    return str(
-        around.variables_of(host).get("warren_load_node_address")
-        or around.variables_of(host).get("ansible_host")
-        or host
-    )
+    variables = around.variables_of(host)
+    if given := variables.get("warren_load_node_address"):
+        return str(given)
+    name = str(variables.get("ansible_host") or host)
+    # Another generator may know a name that this machine does not, and a forwarded SSH port says nothing about the API.
+    if _is_ip(name) or not is_controller(around, next(iter(around.groups.get("generators", ())), "localhost")):
+        return name
+    real = around.real_name(name, variables)
+    return name if LOOPBACK.match(f"[{real}]" if ":" in real else f"{real}:") else real
 
 
 def _is_address(text: str) -> bool:

@@ -55,6 +55,7 @@ class Surroundings:
     lost: t.Callable[[str], list[str]] = lambda directory: []
     unsafe: t.Callable[[str], str] = lambda directory: ""
     stays: t.Callable[[str, str], bool] = lambda former, current: False
+    real_name: t.Callable[[str, Variables], str] = lambda name, variables: name  # resolves a host's SSH alias
     is_file: t.Callable[[str], bool] = os.path.isfile
     is_folder: t.Callable[[str], bool] = os.path.isdir
     services_file: t.Callable[[str], str] = lambda path: ""  # returns the text of a services file

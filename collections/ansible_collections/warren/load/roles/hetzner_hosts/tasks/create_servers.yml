@@ -20,7 +20,8 @@
     labels: "{{ hetzner_hosts_labels | combine({'warren-load-role': item.split('-')[0], 'warren-load-host': item}) }}"
     state: started
   loop: "{{ hetzner_hosts_names }}"
-  async: 600
+  # The module allows 30 minutes each for the creation, the start and the attachment to the network.
+  async: 5500
   poll: 0
   changed_when: false
   register: hetzner_hosts_begun
@@ -33,7 +34,7 @@
     label: "{{ item.item }}"
   register: hetzner_hosts_made
   until: hetzner_hosts_made.finished
-  retries: 600
+  retries: 5500
   delay: 1
   failed_when: false
 

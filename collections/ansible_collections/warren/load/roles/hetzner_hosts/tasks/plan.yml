@@ -57,6 +57,19 @@
   failed_when: false
   no_log: true
 
+# The module looks an image up by its name, and else by its id.
+- name: Fetch the image
+  ansible.builtin.uri:
+    url: >-
+      {{ hetzner_hosts_api }}/images{{ '/' if hetzner_hosts_settings.image is match('[0-9]+$') else '?include_deprecated=true&name='
+      }}{{ hetzner_hosts_settings.image | urlencode }}
+    headers:
+      Authorization: "Bearer {{ lookup('ansible.builtin.env', 'HCLOUD_TOKEN') }}"
+  register: hetzner_hosts_image
+  check_mode: false
+  failed_when: false
+  no_log: true
+
 - name: Find the existing network
   hetzner.hcloud.network_info:
     label_selector: "{{ hetzner_hosts_mine }}"
@@ -72,6 +85,9 @@
   vars:
     hetzner_hosts_limits:
       types: "{{ hetzner_hosts_types.results | selectattr('json.server_types', 'defined') | map(attribute='json.server_types') | flatten }}"
+      images: >-
+        {{ [] if hetzner_hosts_image.status | default(0) == 404
+           else [hetzner_hosts_image.json.image] if hetzner_hosts_image.json.image is defined else hetzner_hosts_image.json.images | default(none) }}
       networks: "{{ hetzner_hosts_networks.hcloud_network_info | default([]) }}"
       zone: "{{ hetzner_hosts_zones[hetzner_hosts_settings.place] | default('eu-central') }}"
   # The loop runs the lookup once. A variable would run it at each use, with a later expiry each time.

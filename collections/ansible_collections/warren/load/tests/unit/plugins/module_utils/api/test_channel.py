@@ -13,12 +13,16 @@ import datetime
 import ipaddress
 import json
 import os
+import shutil
 import socket
 import ssl
+import subprocess
 import sys
 import threading
+import time
 import typing as t
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from cryptography import x509
@@ -37,10 +41,11 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client, detect_dialect
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.errors import SecurityError, Unreachable
+from ansible_collections.warren.load.plugins.module_utils.api.errors import SecurityError, Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.tests.support.http2_server import Http2Server
 from ansible_collections.warren.load.tests.support.wire import Wire
+from ansible_collections.warren.load.tests.support.worlds import free_ports
 
 from .conftest import Certificates, ScriptedManager, running
 
@@ -308,3 +313,56 @@ def test_a_demand_in_the_handshake_names_the_settings(tmp_path: Path) -> None:
         threading.Thread(target=refuse, args=(server,), daemon=True).start()
         with pytest.raises(SecurityError, match="in the TLS handshake: set warren_load_client_cert_file and"):
             resolve(f"127.0.0.1:{server.getsockname()[1]}", Security())
+
+
+NGINX = """
+daemon off; master_process off; pid pid; events {{}}
+http {{
+  access_log off; ssl_protocols TLSv1.3;
+  client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+  server {{ listen {address} ssl http2; {directives} location / {{ grpc_pass 127.0.0.1:1; }} }}
+}}
+"""
+LEAF = "ssl_certificate leaf.crt; ssl_certificate_key leaf.key;"
+
+
+@pytest.mark.skipif(not shutil.which("nginx"), reason="needs nginx")
+@pytest.mark.parametrize(
+    ("directives", "asked", "sentence"),
+    [
+        (LEAF, {}, "only for warren.example: set warren_load_tls_name"),
+        (LEAF, {"ca_file": True}, "is for warren.example: set warren_load_tls_name"),
+        ("ssl_reject_handshake on;", {}, "no certificate for the name localhost: set warren_load_tls_name"),
+        (
+            f"{LEAF} ssl_verify_client on; ssl_client_certificate leaf.crt;",
+            {"server_name": "warren.example"},
+            "status: 400: .*one likely cause .*warren_load_client_cert_file",
+        ),
+    ],
+)
+def test_a_refusal_by_nginx_names_the_setting(directives, asked, sentence, certificates, tmp_path):
+    _serving(tmp_path, [x509.DNSName("warren.example")])
+    address = f"127.0.0.1:{free_ports(1)}"
+    (tmp_path / "nginx.conf").write_text(NGINX.format(address=address, directives=directives))
+    security = Security(**asked | ({"ca_file": certificates.ca_file} if "ca_file" in asked else {}))
+
+    def connect():
+        for _attempt in range(200):
+            try:
+                return asyncio.run(detect_dialect(address, resolve(address, security)))
+            except Unreachable:
+                time.sleep(0.05)
+        return None
+
+    with subprocess.Popen(["nginx", "-p", tmp_path, "-c", "nginx.conf", "-e", "log"]) as nginx:
+        try:
+            with pytest.raises(WarrenError, match=sentence):
+                connect()
+        finally:
+            nginx.kill()
+
+
+def test_a_name_that_does_not_resolve_names_the_setting(monkeypatch):
+    monkeypatch.setattr(socket, "getaddrinfo", Mock(side_effect=socket.gaierror(-2, "Name or service not known")))
+    with pytest.raises(Unreachable, match=r"not known; .*warren_load_node_address"):
+        resolve("boss:8080", Security())

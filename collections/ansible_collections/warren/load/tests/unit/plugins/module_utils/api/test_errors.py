@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import types
+
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import errors
@@ -148,3 +150,15 @@ def test_a_forwarded_write_is_of_unknown_outcome_unless_the_leader_answered(code
 )
 def test_only_the_deleted_kind_can_be_gone_already(code, text, gone):
     assert errors.is_already_deleted(errors.classify(code, text, "DeleteService")) is gone
+
+
+@pytest.mark.parametrize(
+    ("text", "is_ours"),
+    [
+        ("CLIENT: Received message larger than max (70000000 vs. 67108864)", True),
+        ("grpc: received message larger than max (5000000 vs. 4194304)", False),
+    ],
+)
+def test_a_large_request_is_not_called_a_large_reply(text, is_ours):
+    status = types.SimpleNamespace(code=lambda: types.SimpleNamespace(name="RESOURCE_EXHAUSTED"), details=lambda: text)
+    assert errors.from_rpc(status).details == (errors.too_large("").details if is_ours else text)

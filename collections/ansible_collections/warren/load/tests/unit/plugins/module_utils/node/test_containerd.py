@@ -217,7 +217,7 @@ def test_a_shim_that_containerd_forgot_is_counted_and_killed(tmp_path, monkeypat
     ("usage", "options"),
     [
         ("   --all-metadata  Pull metadata for all platforms", ()),  # ctr 1.6
-        ("   --skip-metadata  Skips metadata for unused platforms", ("--skip-metadata",)),  # ctr 2.2
+        ("   --skip-metadata  Skips metadata for unused platforms", ("--local", "--skip-metadata")),  # ctr 2.2
     ],
 )
 def test_a_pull_fetches_only_the_platform_of_the_host(monkeypatch, usage, options):

@@ -407,3 +407,19 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, wo
             if guide == "100-nodes" and playbook != "cluster-up":
                 assert (cluster["per_node"], cluster["containers"]) == (6, 6 * workers)
     assert loads
+
+
+@pytest.mark.parametrize(
+    ("images", "error"),
+    [
+        (None, ""),
+        ([{"architecture": "x86"}, {"architecture": "arm", "deprecated": "2026-01-01T00:00:00Z"}], ""),
+        ([{"architecture": "x86", "deprecation": {"announced": "2026-01-01T00:00:00Z"}}], "deprecated the image"),
+        ([{"architecture": "x86", "deprecated": "2026-01-01T00:00:00Z"}], "deprecated the image"),
+        ([{"architecture": "arm"}], "no image debian-12 for x86:"),
+        ([], "no image debian-12:"),
+    ],
+)
+def test_hetzner_must_still_offer_the_image(images, error):
+    errors = plan("hetzner", account={"images": images})["errors"]
+    assert [error in text and "warren_load_machine_image" in text for text in errors] == [True] * bool(error)

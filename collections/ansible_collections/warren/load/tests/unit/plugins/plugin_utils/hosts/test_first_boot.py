@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import shutil
 import subprocess
+import sys
 
 import pytest
 import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import aws
-from ansible_collections.warren.load.plugins.plugin_utils.hosts.first_boot import cloud_config
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.first_boot import PASS_PROXY_TO_LOGINS, cloud_config
 
 each_cloud = pytest.mark.parametrize(
     "user_data", [cloud_config(), aws.user_data("20261123T200000Z")], ids=["hetzner", "aws"]
@@ -50,3 +51,16 @@ def test_the_inotify_limit_is_raised_at_every_boot_and_never_lowered(tmp_path, u
     output = subprocess.check_output(["sh", "-euc", script], cwd=tmp_path, stderr=subprocess.STDOUT, text=True)
     assert output == "next command\n"
     assert (int(limit.read_text()) if limit.exists() else None) == after
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="the script runs in Linux VMs, with GNU sed")
+def test_logins_get_the_proxy_of_the_latest_boot(tmp_path):
+    (tmp_path / "sudoers.d").mkdir()
+    (tmp_path / "environment").write_text("LANG=C\n")
+    for proxy in ({"HTTP_PROXY": "http://old:1"}, {"https_proxy": "http://user:p$w@new:3128", "SECRET": "x"}):
+        (tmp_path / "sudoers.d/warren-load-proxy").unlink(missing_ok=True)  # only root can overwrite it
+        script = PASS_PROXY_TO_LOGINS.replace("/etc/", "./")
+        subprocess.run(["sh", "-c", script], cwd=tmp_path, env={"PATH": "/usr/bin:/bin", **proxy}, check=True)
+    lines = [line for line in (tmp_path / "environment").read_text().splitlines() if not line.startswith("#")]
+    assert lines == ["LANG=C", "https_proxy=http://user:p$w@new:3128"]
+    assert 'env_keep += "http_proxy https_proxy ' in (tmp_path / "sudoers.d/warren-load-proxy").read_text()

@@ -20,6 +20,7 @@ import yaml
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.first_boot import (
     NO_AUTOMATIC_UPDATES,
+    PASS_PROXY_TO_LOGINS,
     RAISE_INOTIFY_LIMIT,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts import (
@@ -418,6 +419,7 @@ def test_the_printed_command_resizes_the_vms(lima: Lima, stopped: bool) -> None:
 
 
 BOOT = [{"mode": "boot", "script": script} for script in (NO_AUTOMATIC_UPDATES, RAISE_INOTIFY_LIMIT)]
+BOOT += [{"mode": "system", "script": PASS_PROXY_TO_LOGINS}]
 
 
 def keep_boot_scripts(lima: Lima, count: int) -> None:
@@ -432,7 +434,7 @@ def test_the_boot_scripts_run_before_the_users_own(lima: Lima) -> None:
     assert lima.maker().all()[0]["config"]["provision"] == [*BOOT, own]
 
 
-@pytest.mark.parametrize("count", [0, 1])
+@pytest.mark.parametrize("count", [0, 1, 2])
 def test_a_golden_vm_that_lacks_a_boot_script_is_not_cloned(lima: Lima, count: int) -> None:
     lima.up("warren-manager-1", clone_from=1)
     keep_boot_scripts(lima, count)

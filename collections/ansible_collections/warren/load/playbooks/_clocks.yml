@@ -1,0 +1,12 @@
+---
+# Private. Warren's certificates begin at the manager's time, and a clock that jumps later makes workers look dead.
+- name: Correct the clocks of our own VMs
+  hosts: "{{ lookup('warren.load.cluster')['_own_vms'] if clocks_wanted | default(true) else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [bring_up]
+  tasks:
+    - name: Give the VM the controller's time
+      warren.load._set_clock:
+      # The tasks that need the host report it.
+      ignore_unreachable: true

@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import subprocess
+import sys
+import time
+from unittest.mock import Mock
+
+import pytest
+
+from ansible_collections.warren.load.plugins.action import _set_clock
+
+pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the commands run in Linux VMs")
+
+
+@pytest.fixture
+def correct(tmp_path, monkeypatch):
+    """Runs the action's commands in a shell whose `date` lags, and only records the time that it is set to."""
+
+    def correct(lag, *, ours=True, check=False):
+        mark, record = tmp_path / "mark", tmp_path / "set"
+        if ours:
+            mark.touch()
+        monkeypatch.setattr(_set_clock, "MARK", str(mark))
+        date = (
+            f'date() {{ if [ "$1" = -s ]; then echo "$2" >{record}; else command date -d "{-lag} seconds" "$1"; fi; }}'
+        )
+
+        def execute(command):
+            done = subprocess.run(["sh", "-c", f"{date}; {command}"], capture_output=True, text=True, check=False)
+            return {"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
+
+        action = _set_clock.ActionModule(Mock(args={}, check_mode=check, async_val=0), *[Mock()] * 5)
+        monkeypatch.setattr(action, "_low_level_execute_command", execute)
+        changed = action.act({}, {})["changed"]
+        return changed, float(record.read_text().lstrip("@")) - time.time() if record.exists() else None
+
+    return correct
+
+
+@pytest.mark.parametrize("lag", [600, -600])
+def test_a_wrong_clock_gets_the_controllers_time(correct, lag):
+    assert correct(lag) == (True, pytest.approx(0, abs=30))
+
+
+def test_a_right_clock_is_left_alone(correct):
+    assert correct(0) == (False, None)
+
+
+def test_the_clock_of_a_host_that_we_did_not_create_is_never_set(correct):
+    assert correct(600, ours=False) == (False, None)
+
+
+def test_check_mode_only_measures(correct):
+    assert correct(600, check=True) == (True, None)
