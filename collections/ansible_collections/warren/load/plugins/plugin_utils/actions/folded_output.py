@@ -6,19 +6,15 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import gist
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import AggregateStats
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 
 MAX_LISTED_HOSTS = 3  # hosts that a line names; more are counted
 MAX_RECAP_LINES = 10  # with more hosts, those with equal counts share a line
 COUNTERS = ("ok", "failures", "dark", "changed", "skipped", "rescued", "ignored")
-# What differs between hosts that failed for the same reason: IPv4 addresses, times, process ids and ports.
-INCIDENTAL = re.compile(
-    r"\b\d{1,3}(\.\d{1,3}){3}(:\d+)?|\b\d\d:\d\d(:\d\d)?(\.\d+)?|\b(process|pid|port) \d+|\b\d+\.\d+ ?m?s\b"
-)
 
 
 @dataclasses.dataclass
@@ -41,8 +37,7 @@ class Groups:
         return len(self._groups)
 
     def add(self, word: str, host: str, task: t.Any, details: t.Sequence[str] = ()) -> None:
-        name = re.escape(host.partition(" ")[0])
-        reason = re.sub(rf"(?<![\w.-]){name}(?![\w-])", "", INCIDENTAL.sub("", " ".join(" ".join(details).split())))
+        reason = gist(host.partition(" ")[0], " ".join(details))
         group = self._groups.setdefault((word, task.get_name(), reason), Group(word, task, list(details)))
         group.hosts.append(host)
         if host == min(group.hosts, key=lambda name: (len(name), name)):

@@ -12,14 +12,18 @@ import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
 
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import (
+    NO_TEMPORARY_FOLDER,
+    TEMPORARY_FOLDER_ADVICE,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 
 def unreachable_reason(error: AnsibleConnectionFailure) -> str:
     """Return why a host is unreachable, as a clause for an error message."""
-    if "Failed to create temporary directory" in str(error):  # Ansible reports this as unreachable
-        return "Ansible cannot create its temporary folder there (set ansible_remote_tmp to a writable folder)"
+    if NO_TEMPORARY_FOLDER in str(error):
+        return TEMPORARY_FOLDER_ADVICE
     return f"the host cannot be reached ({' '.join(str(error).split()).rstrip('.')})"
 
 
@@ -27,7 +31,7 @@ def unreached_result(host: object, error: AnsibleConnectionFailure) -> dict[str,
     """Return the result of a task that failed because ``host`` is unreachable."""
     reason = unreachable_reason(error)
     message = advise(f"{host}: {reason}. Run cleanup.yml later if the run left anything.", "cleanup")
-    return {"failed": True, "unreached": True, "msg": message, "_reason": reason}
+    return {"failed": True, "unreached": True, "msg": message, "_reason": reason, "_error": str(error)}
 
 
 class ReachingAction(FramedAction):
