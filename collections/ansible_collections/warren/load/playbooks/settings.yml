@@ -96,6 +96,7 @@
         settings_cluster: "{{ lookup('warren.load.cluster') }}"
         settings_left_out: "{{ [settings_cluster.generator] | union(settings_cluster.manager_hosts) | difference(ansible_play_hosts_all) }}"
 
+# Names the hosts on which no module can run, because later tasks may pass over them.
 # Gives a user who cannot become root one error message, instead of one from each module.
 - name: Check the logins
   hosts: "{{ lookup('warren.load.cluster').logins }}"
@@ -107,6 +108,21 @@
     - name: Find the user that tasks run as
       warren.load.login:
       register: cluster_login
+
+    - name: Report the hosts that cannot be reached or read
+      ansible.builtin.debug:
+        msg: "{{ settings_trouble | join('\n') }}"
+      run_once: true
+      when: settings_trouble | length > 0
+      vars:
+        settings_cluster: "{{ lookup('warren.load.cluster') }}"
+        settings_trouble: >-
+          {{ ansible_play_hosts_all | reject('in', settings_in_report + settings_refused) | warren.load._host_trouble(hostvars, 'cluster_login') }}
+        # Leave out the hosts that the diagnosis names, and those that the next task names.
+        settings_in_report: "{{ settings_cluster.samplers | map(attribute='host') | list if settings_playbook | default('') == 'diagnose' else [] }}"
+        settings_refused: >-
+          {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('cluster_login.refused') | map(attribute='inventory_hostname') | list
+             if settings_cluster.refusals else [] }}
 
     - name: Check the user that tasks run as
       warren.load._fail:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 
 from ansible import constants
@@ -21,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.become_advice
 MARK = "--warren.load--"
 HOME = "--warren.load.home--"
 PYTHON = "--warren.load.python--"
+NO_PYTHON = "--warren.load.no-python--"
 COMMAND = (
     f'echo "{HOME}$HOME"; '
     f'if [ "$(id -u)" = 0 ] && [ -O /var ]; then state={ROOT_STATE_DIR}; '
@@ -32,22 +34,32 @@ MAX_ERROR_LENGTH = 200  # maximum characters of an error message
 
 
 def _python_search(task_vars: dict[str, object]) -> str:
-    """Return a script that finds Python as Ansible would with a command of its own, or "" if Ansible would not."""
+    """Return a script that finds Python as Ansible would with a command of its own, or tests the configured one."""
     interpreter, candidates = (
         constants.config.get_config_value(name, variables=task_vars)
         for name in ("INTERPRETER_PYTHON", "INTERPRETER_PYTHON_FALLBACK")
     )
-    if not str(interpreter).startswith("auto"):
-        return ""
-    search = " || ".join(f"command -v {shlex.quote(name)}" for name in candidates)
-    return f'echo "{PYTHON}$({search or ":"})"; '
+    if str(interpreter).startswith("auto"):
+        search = " || ".join(f"command -v {shlex.quote(name)}" for name in candidates)
+        return f'python=$({search or ":"}); echo "{PYTHON}$python"; [ -n "$python" ] || echo {NO_PYTHON}python3; '
+    if re.fullmatch(r"[\w./+-]+", str(interpreter)):  # a template or a command line is left to the first module
+        return f'[ -x "$(command -v {interpreter})" ] || echo {NO_PYTHON}{interpreter}; '
+    return ""
+
+
+def _refusal(reason: str) -> dict[str, object]:
+    reason = reason[:MAX_ERROR_LENGTH].rstrip(".: ")
+    return {"refused": reason, "_trouble": {"msg": reason}}
 
 
 class ActionModule(ControllerAction):
     _requires_connection = True
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        """Return the host's home and state folders, or the reason why privilege escalation failed."""
+        """Return the host's home and state folders, or the reason why privilege escalation failed.
+
+        If modules cannot run on the host, ``_trouble`` says why, in the form of a failed task's result.
+        """
         former: list[str] = []
         result: dict[str, object] = {
             "changed": False,
@@ -61,22 +73,25 @@ class ActionModule(ControllerAction):
         except AnsibleError as error:
             message = " ".join(str(error).split())
             if isinstance(error, AnsibleConnectionFailure) and not is_prompt_timeout(message):
-                # Do not fail for an unreachable host here, because the later tasks that need the host will report it.
-                return result
-            return {**result, "refused": message[:MAX_ERROR_LENGTH].rstrip(".: ")}
+                # Do not fail for an unreachable host here, because the playbook may be able to do without it.
+                return {**result, "_trouble": {"unreached": True, "msg": message}}
+            return result | _refusal(message)
         lines = f"{done.get('stdout') or ''}\n{done.get('stderr') or ''}".splitlines()
         for line in lines:
             if line.startswith(f"{PYTHON}/"):
                 result["ansible_facts"] = {"discovered_interpreter_python": line[len(PYTHON) :].strip()}
+            if line.startswith(NO_PYTHON):
+                missing = line[len(NO_PYTHON) :].strip()
+                result["_trouble"] = {"msg": f"{missing} was not found (install it, or set ansible_python_interpreter)"}
             if line.startswith(HOME):
                 result["home"] = line[len(HOME) :].strip()
             if line.startswith(former_state.MARK):
                 former.append(line[len(former_state.MARK) :].strip())
             if line.startswith(MARK):
                 return {**result, "state_dir": line[len(MARK) :].strip()}
-        words = [untrusted.sanitise_line(line).strip() for line in lines]
+        words = [untrusted.sanitise_line(line).strip() for line in lines if not line.startswith(NO_PYTHON)]
         reason = next((line for line in reversed(words) if line), f"exit code {done.get('rc')}")
-        return {**result, "refused": reason[:MAX_ERROR_LENGTH].rstrip(".: ")}
+        return result | _refusal(reason)
 
     def _run_command(self, script: str) -> dict[str, object]:
         """Run the command that finds the host's folders. Retry if sudo times out, as it may on a slow host."""
@@ -89,5 +104,7 @@ class ActionModule(ControllerAction):
             try:
                 return self._low_level_execute_command(command, in_data=data)
             except AnsibleConnectionFailure as error:
-                if not is_prompt_timeout(str(error)) or tries == TRIES:
+                if data and "Broken pipe" in str(error):  # it hides why ssh ended
+                    command, data = script, None
+                elif not is_prompt_timeout(str(error)) or tries >= TRIES:
                     raise

@@ -112,3 +112,21 @@ def test_rootless_root_has_roots_folder_only_with_a_var_that_it_owns(own_var: bo
     )
     folder = state_folder.ROOT_STATE_DIR if own_var else "/home/ada/.local/state/warren-load"
     assert said.splitlines()[1:] == [login_action.MARK + folder, f"0 {own_var}"]
+
+
+@pytest.mark.long
+def test_the_status_names_the_hosts_that_it_cannot_reach_or_read(tmp_path: Path) -> None:
+    with made(tmp_path, {"manager-1": "managers"}) as hosts:
+        settings = {"warren_load_binary": os.environ.get("WARREN_BINARY") or str(hosts.program())}
+        assert "cannot be re" not in hosts.play("cluster-up", **settings)
+        file = hosts.inventory / "hosts.json"
+        groups = json.loads(file.read_text())
+        login = groups["managers"]["hosts"]["manager-1"]
+        groups["workers"]["hosts"] = {f"worker-{n}": login | {"ansible_port": 2290 + n} for n in range(1, 5)}
+        groups["workers"]["hosts"]["worker-5"] = login | {"ansible_python_interpreter": "/no/python3"}
+        file.write_text(json.dumps(groups))
+        said = hosts.play("cluster-status", **settings)
+    assert [line for line in said.splitlines() if "cannot be re" in line] == [
+        "worker-[1:4] cannot be reached: Connection refused.",
+        "worker-5 cannot be read: /no/python3 was not found (install it, or set ansible_python_interpreter).",
+    ]

@@ -9,8 +9,10 @@ import collections
 import datetime
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions
@@ -41,6 +43,8 @@ def prepare(run: Run, host: Host) -> None:
         # In check mode no cluster is started, so preflight can run only against an externally managed cluster.
         if not run.check_mode or (run.has_libraries and not run.settings["ours"]):
             state.preflight = host.call("preflight", _preflight_arguments(run))
+        if state.preflight.get("failed"):
+            _name_unread_hosts(run, host)
         if not run.check_mode:  # in check mode, a failed preflight is shown in the plan instead of raised
             require_success(state.preflight)
         elif run.settings["ours"]:
@@ -61,6 +65,17 @@ def prepare(run: Run, host: Host) -> None:
     if state.refusal:
         run.fail("preflight", state.refusal)
     check_pulls(run, host)
+
+
+def _name_unread_hosts(run: Run, host: Host) -> None:
+    """Name the hosts whose inspection failed after a good login, because a refusal has no warnings that would."""
+    failed = (
+        (name, report)
+        for name, report in run.state.inspected.items()
+        if "msg" in report and "_trouble" not in (run.variables.of_host(name, "cluster_login") or {})
+    )
+    for one in by_reason(failed):
+        host.say(f"{folded(one.hosts)} {one.predicate}: {one.cause}.")
 
 
 def _shared_id_refusal(run: Run) -> str:

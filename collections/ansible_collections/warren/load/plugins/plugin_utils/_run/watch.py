@@ -55,10 +55,14 @@ def stop_watching(run: Run, host: Host) -> Result:
         for folder in folders
         for module, path in (("sampler", folder), ("profile", f"{posixpath.dirname(folder)}/profiles"))
     ]
-    replies = [reply for reply in host.call_all(calls) if not reply.get("unreachable")]
+    replies = host.call_all(calls)
     if run.host not in run.read_only_hosts:  # such a host refuses nothing, and its sampler ends by itself
-        replies = [require_success(reply) for reply in replies]
-    return {"changed": any(one.get("changed") for one in replies)}
+        for reply in (reply for reply in replies if not reply.get("unreachable")):
+            require_success(reply)
+    result: Result = {"changed": any(one.get("changed") for one in replies)}
+    if failure := next((one for one in replies if one.get("failed") or one.get("unreachable")), None):
+        result["_trouble"] = {"unreached": bool(failure.get("unreachable")), "msg": failure.get("msg", "")}
+    return result
 
 
 def sockets_on(run: Run, name: str) -> list[str] | None:

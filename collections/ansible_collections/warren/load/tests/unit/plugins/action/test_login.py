@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from unittest.mock import Mock
 
 import pytest
@@ -32,3 +33,36 @@ def test_a_slow_sudo_is_asked_again(monkeypatch, answers, asked, state_dir, refu
     monkeypatch.setattr(action, "_low_level_execute_command", execute)
     result = action.act({}, {})
     assert (execute.call_count, result["state_dir"], result["refused"]) == (asked, state_dir, refused)
+    assert result.get("_trouble", {}).get("msg", "") == (str(GONE) if answers == [GONE] else refused)
+
+
+@pytest.mark.parametrize(
+    ("python", "missing"),
+    [
+        ("/no/python3", "/no/python3"),
+        ("auto", "python3"),
+        ("/bin/sh", ""),
+        ("/usr/bin/env python3", ""),
+        ("{{ mine }}", ""),
+    ],
+)
+def test_a_missing_python_is_reported_and_refuses_nothing(monkeypatch, tmp_path, python, missing):
+    def run(script):
+        environment = {"PATH": str(tmp_path), "HOME": str(tmp_path)}
+        done = subprocess.run(["/bin/sh", "-c", script], env=environment, capture_output=True, text=True, check=False)
+        return {"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
+
+    action = login.ActionModule(Mock(args={}, check_mode=False, async_val=0), Mock(), Mock(), Mock(), Mock(), Mock())
+    monkeypatch.setattr(action, "_run_command", run)
+    result = action.act({}, {"ansible_python_interpreter": python, "ansible_interpreter_python_fallback": ["python3"]})
+    assert result["refused"] == ""
+    assert result.get("_trouble", {}).get("msg", "").partition(" was not found")[0] == missing
+
+
+def test_a_broken_pipe_does_not_hide_the_reason(monkeypatch):
+    action = login.ActionModule(Mock(args={}, check_mode=False, async_val=0), Mock(), Mock(), Mock(), Mock(), Mock())
+    execute = Mock(side_effect=[AnsibleConnectionFailure("[Errno 32] Broken pipe"), GONE])
+    monkeypatch.setattr(action, "_low_level_execute_command", execute)
+    monkeypatch.setattr(login.ansible_compat, "is_pipelining_enabled", lambda _action: True)
+    assert action.act({}, {})["_trouble"] == {"unreached": True, "msg": str(GONE)}
+    assert execute.call_args.kwargs == {"in_data": None}

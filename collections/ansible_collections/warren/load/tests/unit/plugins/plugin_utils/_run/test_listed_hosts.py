@@ -153,3 +153,11 @@ def test_the_hosts_of_the_sandbox_are_ignored(planned):
     tasks = planned({}, sandbox=True)
     assert [call["name"] for call in tasks.host.called("host_info")] == ["localhost"]
     assert "is listed" not in notes(tasks)
+
+
+def test_cleanup_returns_why_a_listed_host_was_not_cleaned(planned):
+    tasks = planned({})
+    assert "_trouble" not in tasks("stop_watching", inventory_hostname=WORKER)
+    tasks.host.answers["sampler stopped"] = {"failed": True, "msg": "SyntaxError"}
+    result = tasks("stop_watching", inventory_hostname=WORKER)
+    assert result == {"changed": False, "_trouble": {"unreached": False, "msg": "SyntaxError"}}

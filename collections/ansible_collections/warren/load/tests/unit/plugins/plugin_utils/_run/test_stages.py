@@ -342,3 +342,11 @@ def test_only_an_error_that_the_summary_lacks_is_printed_after_it(run, late, sum
     for phase in late:
         tasks.run().fail(phase, "It broke.")
     assert conclude.verdict(tasks.run())["summarised"] is summarised
+
+
+@pytest.mark.parametrize(("login", "lines"), [({}, 1), ({"_trouble": {"msg": "no Python"}}, 0)])
+def test_a_refused_run_names_an_unread_host_unless_the_login_did(run, login, lines):
+    tasks = Tasks(run(MODULES, {"cluster_login": login}))
+    tasks.host.answers |= {"host_info": failure("SyntaxError"), "preflight": failure("No worker is registered.")}
+    tasks.load_test()
+    assert sum(line.endswith(" cannot be read: SyntaxError.") for line in tasks.host.said) == lines
