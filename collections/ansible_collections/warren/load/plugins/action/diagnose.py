@@ -13,6 +13,8 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import (
@@ -22,9 +24,17 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis imp
     journald_notes,
     missing_data,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis_input import HostEvidence
 from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
+
+
+def _failure(result: dict[str, t.Any]) -> HostEvidence:
+    # Prefer the reason that the login found, because a broken pipe can hide why ssh ended in a later task.
+    result = result.get("_trouble") or result
+    error = result.get("_error") or result.get("msg") or "the host was not queried"
+    return {"error": error, "reached": not (result.get("unreachable") or result.get("unreached"))}
 
 
 class ActionModule(ControllerAction):
@@ -34,24 +44,23 @@ class ActionModule(ControllerAction):
         """Diagnose the cluster, write the report to a folder, and archive that folder."""
         seen = untrusted.clean([options["hosts"], options["cluster"]])
         hosts, cluster = plain(seen, secrets=collect_secrets(task_vars, self._templar.template))
-        hosts = {
-            host: one.get("seen") or {"error": one.get("msg") or "the host was not queried"}
-            for host, one in hosts.items()
-            if not one.get("skipped")
-        }
+        asked = {host: one for host, one in hosts.items() if not one.get("skipped")}
+        unfetched = by_reason(
+            (host, {"msg": one["unavailable"]}) for host, one in asked.items() if one.get("unavailable")
+        )
         picture = ClusterSnapshot(
             options["managers"],
             options["workers"],
-            hosts,
+            {host: one.get("seen") or _failure(one) for host, one in asked.items()},
             cluster,
             real_workers=options["real_workers"],
             provider=options["provider"],
+            uninspected=[host for host, one in hosts.items() if one.get("_listed")],
         )
         found = diagnose(picture)
-        report, folder = (
-            "\n".join([format_diagnosis(found, missing_data(picture)), *journald_notes(picture)]),
-            Path(options["folder"]),
-        )
+        notes = [f"- The logs of {folded(one.hosts)} could not be fetched: {one.cause}." for one in unfetched]
+        report = "\n".join([format_diagnosis(found, missing_data(picture)), *journald_notes(picture), *notes])
+        folder = Path(options["folder"])
         archive = f"{folder}.tar.gz"
         result = {
             "changed": False,

@@ -17,8 +17,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     PLACEMENT,
     RECORDS,
 )
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import Trouble, by_reason
 from ansible_collections.warren.load.plugins.module_utils.node import journald
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
 from .diagnosis_input import ClusterInfo, HostEvidence, Process, SymptomMatch
@@ -55,6 +57,7 @@ class ClusterSnapshot:
     image: str = ""
     real_workers: bool = True
     provider: str = ""
+    uninspected: t.Sequence[str] = ()  # the hosts that are listed beside an endpoint
 
     def expected_processes(self, kind: str = "") -> t.Iterator[tuple[str, Process]]:
         """Yield (host, process) for every expected process, or only for those of the given kind."""
@@ -131,20 +134,22 @@ def _is_are(names: t.Sequence[str]) -> str:
 
 def check_hosts_reachable(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that all hosts are reachable. Covers "Manager VM not running" in Warren's guide."""
-    silent = {host: seen["error"] for host, seen in picture.hosts.items() if seen.get("error")}
-    if silent:
-        first, reason = min(silent.items())
-        make = (
-            "run hosts-up to start or repair the hosts"
-            if picture.provider
-            else "check that the host is running and that you can log in"
-        )
-        yield Finding(
-            "hosts",
-            f"{_names(silent)} cannot be reached.",
-            f"{first}: {reason}",
-            f"{make[0].upper()}{make[1:]}.",
-        )
+    for trouble in _troubles(picture):
+        if not trouble.unreachable:
+            remedy = "Check that Ansible can run modules on the host: they need Python, and sudo if you use it."
+        elif picture.provider:
+            remedy = "Run hosts-up to start or repair the hosts."
+        else:
+            remedy = "Check that the host is running and that you can log in."
+        yield Finding("hosts", f"{folded(trouble.hosts)} {trouble.predicate}.", f"{trouble.cause}.", remedy)
+
+
+def _troubles(picture: ClusterSnapshot) -> list[Trouble]:
+    return by_reason(
+        (host, {"msg": seen["error"], "unreachable": not seen.get("reached")})
+        for host, seen in picture.hosts.items()
+        if seen.get("error")
+    )
 
 
 def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
@@ -546,7 +551,7 @@ def check_endpoints(picture: ClusterSnapshot) -> t.Iterator[Finding]:
 
 # Maps each check's title to its function and to the kinds of data that the function needs.
 CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
-    "Hosts can be reached": (check_hosts_reachable, ()),
+    "Hosts can be reached": (check_hosts_reachable, ("hosts",)),
     "Managers run": (check_managers_running, ("hosts",)),
     "Workers run and are registered": (check_workers_running, ("hosts", "cluster")),
     "There is a leader": (check_leader, ()),
@@ -565,10 +570,14 @@ def diagnose(picture: ClusterSnapshot) -> dict[str, list[Finding]]:
 
 def missing_data(picture: ClusterSnapshot) -> dict[str, str]:
     """Map each kind of data that could not be collected ("hosts", "processes" or "cluster") to the reason."""
-    silent = [host for host, seen in picture.hosts.items() if seen.get("error")]
+    unseen: dict[str, list[str]] = {}
+    for trouble in _troubles(picture):
+        unseen.setdefault(trouble.predicate, []).extend(trouble.hosts)
+    if picture.uninspected:
+        unseen[f"{_is_are(picture.uninspected)} not inspected with warren_load_endpoint"] = list(picture.uninspected)
     ended = [row["name"] for _host, row in picture.expected_processes() if not row["pid"]]
     found = {
-        "hosts": f"{_names(silent)} cannot be reached" if silent else "",
+        "hosts": " and ".join(f"{folded(hosts, MAX_NAMES)} {what}" for what, hosts in unseen.items()),
         "processes": f"{_names(ended)} {'does' if len(ended) == 1 else 'do'} not run" if ended else "",
         "cluster": "the cluster does not answer" if picture.cluster.get("msg") else "",
     }

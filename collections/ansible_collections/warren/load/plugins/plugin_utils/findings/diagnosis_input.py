@@ -43,9 +43,10 @@ class Containers(t.TypedDict, total=False):
 
 
 class HostEvidence(t.TypedDict, total=False):
-    """The state of a host. If the host was unreachable, ``error`` is the only key."""
+    """The state of a host. If it could not be reached or read, it has only ``error`` and ``reached``."""
 
     error: str
+    reached: bool
     processes: list[Process]
     disk_free: int | None
     disk_used: float

@@ -22,7 +22,10 @@
   warren.load.diagnose:
     managers: "{{ cluster_settings.manager_hosts }}"
     workers: "{{ cluster_settings.worker_hosts }}"
-    hosts: "{{ dict(cluster_looked | zip(cluster_looked | map('extract', hostvars, 'cluster_seen'))) }}"
+    hosts: >-
+      {{ dict(cluster_settings['_read_only'] | map(attribute='host') | product([{'skipped': true, '_listed': true}]))
+         | combine(dict(cluster_looked | zip(cluster_looked | map('extract', hostvars, 'cluster_seen'))))
+         | combine(dict(cluster_looked | zip(cluster_logins)), recursive=true) }}
     cluster: "{{ cluster_state }}"
     real_workers: "{{ cluster_settings.worker_hosts | difference(cluster_settings.hollow_hosts) | length > 0 }}"
     provider: "{{ warren_load_provider | default('') }}"
@@ -30,6 +33,9 @@
   register: cluster_diagnosis
   vars:
     cluster_settings: "{{ lookup('warren.load.cluster') }}"
+    cluster_logins: >-
+      {{ cluster_looked | map('extract', hostvars) | map(attribute='cluster_login', default={}) | map('dict2items')
+         | map('selectattr', 'key', 'equalto', '_trouble') | map('list') | map('items2dict') | list }}
     cluster_looked: >-
       {{ cluster_settings.samplers | map(attribute='host') | select('in', hostvars)
          | select('in', hostvars | dict2items | selectattr('value.cluster_seen', 'defined') | map(attribute='key')) | list }}

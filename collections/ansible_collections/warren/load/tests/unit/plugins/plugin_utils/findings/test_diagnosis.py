@@ -271,3 +271,21 @@ def test_hosts_are_compared_with_nodes_of_other_names(running: int, checks: list
 @pytest.mark.parametrize("name", ["disk", "leader_changes", "heartbeat"])
 def test_a_line_of_a_log_shows_its_age(name: str) -> None:
     assert "line (at least 42 s ago)" in said(lambda p: row(p, "m1").update(signs=sign(**{name: "line"})))
+
+
+def test_each_reason_for_a_silent_host_is_a_finding() -> None:
+    silent = {f"x{n}": {"error": f"ssh: connect to host 192.0.2.{n} port 22: No route"} for n in range(1, 5)}
+    findings = found(lambda p: p["hosts"].update(silent, y={"error": "no Python", "reached": True}))
+    assert [(one.what, one.how) for one in findings] == [
+        ("x[1:4] cannot be reached.", "No route."),
+        ("y cannot be read.", "no Python."),
+    ]
+
+
+def test_hosts_that_were_not_inspected_are_unknown_and_no_problem() -> None:
+    text = said(lambda p: p.update(uninspected=["w9"]))
+    assert "? Hosts can be reached: unknown, because w9 is not inspected with warren_load_endpoint" in text
+    assert [line for line in text.splitlines() if line[0] != "?"] == [
+        "✓ There is a leader",
+        "✓ Containers are placed and run",
+    ]
