@@ -17,6 +17,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes import is_numbered
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import worker_nodes
 from ansible_collections.warren.load.plugins.module_utils.units import clock, many, some
 
@@ -327,12 +328,17 @@ def _workers_beside(found: ClusterView, wanted: Requirements) -> Iterator[str]:
 
 def _hosts_seen(wanted: Requirements) -> Iterator[str]:
     programs: dict[str, list[str]] = {}
+    failed = (one for one in wanted.hosts if one.get("unreachable") or ("msg" in one and "host" not in one))
+    for trouble in by_reason((one.get("name", "a host"), one) for one in failed):
+        names = some(trouble.hosts, 10)
+        that_host, its = ("that host", "its") if len(trouble.hosts) == 1 else ("those hosts", "their")
+        missing = f"so there is no data about {that_host} and {its} processes"
+        if trouble.unreachable:
+            remedy = f"correct {its} ansible_host or {its} SSH key"
+            yield f"Ansible cannot log in to {names} ({trouble.cause}), {missing}: {remedy}."
+        else:
+            yield f"{names} cannot be read ({trouble.cause}), {missing}."
     for answer in wanted.hosts:
-        if answer.get("unreachable"):
-            yield (
-                f"Ansible cannot log in to {answer['name']} ({_line(answer.get('msg'))}), so there is no data about "
-                "that host and its processes: correct its ansible_host or its SSH key."
-            )
         if "host" not in answer:
             continue
         host = answer["host"]
@@ -383,10 +389,6 @@ def _may_be_voter(silent: ManagerRow, found: ClusterView) -> bool:
 
 def _is_hollow(name: str, wanted: Requirements) -> bool:
     return is_numbered(name, wanted.hollow_prefix)
-
-
-def _line(text: str | None) -> str:
-    return " ".join(str(text or "no reason was given").split()).removeprefix("Task failed: ")[:200].rstrip(".")
 
 
 # Deprecated aliases

@@ -15,9 +15,10 @@ import typing as t
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.api.members import is_host_only, on_one_host
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.node import addresses, warren_command
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostReport, ProcessFacts
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Sampler, Settings
 
 from .state import Result
@@ -25,6 +26,7 @@ from .state import Result
 _DEFAULT_MANAGER = warren_command.parse(["cluster", "init"])
 _FOREIGN = "the {} there belongs to another cluster than warren_load_endpoint"
 _UNPROVEN = "nothing shows that the {} there belongs to the cluster at warren_load_endpoint"
+_NO_NODE = "no node of the cluster was found there. If a manager has another port, set its warren_load_api_address"
 
 
 class _Node(t.NamedTuple):
@@ -170,17 +172,13 @@ class ListedHosts:
         for node, reason in self._rejected:
             hosts[reason.format(node.facts["kind"])].append(node.facts["name"])
         explained = self._member_hosts | {node.host for node, _reason in self._rejected}
-        for host in (host for host in self._listed if host not in explained):
-            hosts[_why_empty(self._inspected.get(host, {}))].append(host)
+        reports = {host: self._inspected.get(host, {}) for host in self._listed if host not in explained}
+        failed = {host: one for host, one in reports.items() if "msg" in one and "host" not in one}
+        for trouble in by_reason(failed.items()):
+            hosts[trouble.reason] += trouble.hosts
+        for host in (host for host in reports if host not in failed):
+            hosts[_NO_NODE if "host" in reports[host] else "the play left it out"].append(host)
         return [
-            f"{some(names, 3)} {'is' if len(names) == 1 else 'are'} listed, but not measured: {reason}."
+            f"{folded(names)} {'is' if len(names) == 1 else 'are'} listed, but not measured: {reason}."
             for reason, names in hosts.items()
         ]
-
-
-def _why_empty(report: HostReport) -> str:
-    if report.get("unreachable"):
-        return "Ansible cannot log in there"
-    if "host" in report:
-        return "no node of the cluster was found there. If a manager has another port, set its warren_load_api_address"
-    return " ".join(report.get("msg", "the play left it out").split())[:200].rstrip(".")

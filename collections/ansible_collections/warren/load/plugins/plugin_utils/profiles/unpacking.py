@@ -10,9 +10,11 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading, remarks, views
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
 from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import make_private
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     texts_at,
@@ -97,6 +99,7 @@ def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Row], list[st
     """Merge the ``profile`` module's results from all hosts. Return (metadata rows, notes on missing profiles)."""
     rows: list[Row] = []
     notes: list[str] = []
+    failed = []
     for result in results:
         if result.get("skipped"):
             continue
@@ -106,10 +109,8 @@ def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Row], list[st
             rows += [{**row, "host": host} for row in t.cast(list[Capture], result["rows"])]
             notes += texts_at(result, "unavailable")
             continue
-        reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")
-        if result.get("unreachable"):
-            reason = "Ansible cannot log in to the host"
-        notes.append(f"There are no profiles of {host}: {reason}.")
+        failed.append((host, result))
+    notes += [f"There are no profiles of {folded(one.hosts)}: {one.reason}." for one in by_reason(failed)]
     rows.sort(key=lambda row: (row["kind"], row["process"], row["began"]))
     return _add_worker_load(rows), list(dict.fromkeys(notes))
 

@@ -22,10 +22,12 @@ import statistics
 import typing as t
 from itertools import chain, pairwise
 
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.node.footprint import PROFILE_LABELS
 from ansible_collections.warren.load.plugins.module_utils.stats.slopes import quantile, slope
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 
 from .measurement import (
     list_at,
@@ -148,18 +150,21 @@ def leaks(
 
 
 def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tuple[str, str], Row]:
-    """Return the footprint rows by (host, process name), and append a note for each host that has none."""
+    """Return the footprint rows by (host, process name), and append notes on the hosts that have none."""
     rows: dict[tuple[str, str], Row] = {}
+    failed = []
     for result in results:
         if result.get("skipped"):
             continue
         host = text_at(result, "item.host") or "a host"
         if "rows" not in result:
-            reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")
-            notes.append(f"The processes on {host} cannot be checked for leaks: {reason}.")
+            failed.append((host, result))
             continue
         rows |= {(host, text_at(row, "name")): row for row in rows_at(result, "rows")}
         notes += texts_at(result, "unavailable")
+    notes += [
+        f"The processes on {folded(one.hosts)} cannot be checked for leaks: {one.reason}." for one in by_reason(failed)
+    ]
     return rows
 
 

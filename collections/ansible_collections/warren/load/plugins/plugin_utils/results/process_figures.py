@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, LOG_SOURCE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.stats import starvation
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 
 from .cpu_shortage import small_host
 from .measurement import (
@@ -57,12 +59,13 @@ def merge_sampler_results(
     asked = [result for result in results if not result.get("skipped")]
     if not asked:
         return {}
+    failed = by_reason((_host(result) or "a host", result) for result in asked if "rows" not in result)
+    unavailable += [f"There is no process data for {folded(one.hosts)}: {one.reason}." for one in failed]
     for result in asked:
         host, notes = _host(result), texts_at(result, "unavailable")
         wanted += [row for row in _warren_processes(result) if row["name"] not in texts_at(result, "_in_manager")]
         was_sampling = bool(result.get("started") and _warren_processes(result))
         if "rows" not in result:
-            unavailable.append(_unanswered(result))
             lost += _warren_processes(result)
             interrupted = interrupted or was_sampling
             continue
@@ -164,14 +167,6 @@ def _host(result: t.Mapping[str, object]) -> str:
 def _warren_processes(result: t.Mapping[str, object]) -> list[Row]:
     """Return the managers and workers that a sampler was asked to watch."""
     return [process for process in rows_at(result, "item.processes") if process["kind"] != "other"]
-
-
-def _unanswered(result: t.Mapping[str, object]) -> str:
-    host = _host(result) or "a host"
-    reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")
-    if result.get("unreachable"):
-        reason = "Ansible cannot log in to the host"
-    return f"There is no process data for {host}: {reason}."
 
 
 def _highest_memory_peak(rows: list[Row], expected: int, kind: str, share: float | None) -> Measurements | None:

@@ -242,6 +242,11 @@ def test_an_address_alone_is_compared_with_nothing() -> None:
         ),
         (
             {},
+            {"hosts": [{"name": name, "failed": True, "msg": "No Python."} for name in ("w1", "w2")]},
+            "w1, w2 cannot be read (No Python), so there is no data about those hosts and their processes.",
+        ),
+        (
+            {},
             {"hosts": [{"name": "manager-2", "unreachable": True, "msg": "Connection timed out"}]},
             "Ansible cannot log in to manager-2 (Connection timed out), so there is no data about that host and its "
             "processes: correct its ansible_host or its SSH key.",

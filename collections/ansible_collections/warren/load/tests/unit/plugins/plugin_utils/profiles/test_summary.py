@@ -161,7 +161,7 @@ def test_rows_of_all_hosts_and_sentences_of_those_without():
     ]
     assert notes == [
         "worker-2 has no profile.",
-        "There are no profiles of node-3: Ansible cannot log in to the host.",
+        "There are no profiles of node-3: Ansible cannot log in (timed out).",
         "There are no profiles of node-4: No space left on device.",
     ]
 

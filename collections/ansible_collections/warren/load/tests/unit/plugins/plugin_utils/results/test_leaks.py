@@ -224,7 +224,9 @@ def test_a_process_that_was_started_again_is_left_out():
 def test_a_host_that_is_gone_costs_a_sentence():
     gone = [{"item": {"host": "node-2"}, "msg": "it timed\nout.", "unreachable": True}]
     found = leaks(rounds(1), [moment(process(heap=0)), [*moment(process(heap=1024 * 50)), *gone]])
-    assert found["unavailable"] == ["The processes on node-2 cannot be checked for leaks: it timed out."]
+    assert found["unavailable"] == [
+        "The processes on node-2 cannot be checked for leaks: Ansible cannot log in (it timed out)."
+    ]
     assert [row["per_service"]["value"] for row in found["held"]] == [1.0]
 
 

@@ -180,7 +180,7 @@ def test_a_host_that_cannot_be_reached_costs_a_sentence():
         ]
     )
     assert told["unavailable"] == [
-        "There is no process data for node-2: Ansible cannot log in to the host.",
+        "There is no process data for node-2: Ansible cannot log in (ssh: no route to host).",
         "There is no process data for node-3: The sampler cannot use /x: No space left on device.",
     ]
 
