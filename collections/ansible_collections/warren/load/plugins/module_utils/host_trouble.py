@@ -18,7 +18,7 @@ TEMPORARY_FOLDER_ADVICE = (
 )
 # What Ansible and ssh print around the cause.
 PADDING = re.compile(
-    r"Task failed: |timed out waiting for ping module test: |Failed to connect to the host via ssh: "
+    r"Task failed: |timed out waiting for ping module test: (?!'ping')|Failed to connect to the host via ssh: "
     r"|Data could not be sent to remote host \S+ Make sure this host can be reached over (ssh|SSH): "
     r"|Warning: Permanently added .{1,200}? known hosts\. |@{10}.*(?=Host key verification failed)"
     r"|ssh: connect to host \S+ port \d+: |ssh: (?=Could not resolve)|(?<=Could not resolve hostname) \S+(?=: )"
