@@ -82,7 +82,7 @@ def test_code_for_hosts_imports_no_controller_code(graph):
         ("evidence", 28),
         ("footprint", 22),
         ("host_info", 18),
-        ("preflight", 57),
+        ("preflight", 58),
         ("process", 20),
         ("program", 15),
     ],
