@@ -299,7 +299,12 @@ def _manager_outage(run: Run) -> Sighting | None:
         marked = own.total("loss.down")
         # A worker that is marked down later was slow to return. After a pause, heartbeats race the reconciler.
         promptly = (value_at(own.measurements, "loss.detection.low") or 0.0) <= held + RECONCILER_TICK
-        outlasted = kind == "cut" and held >= NODE_DOWN_WITHIN and lookup(own.measurements, "failover.recovered")
+        long_cut = kind == "cut" and held * run.clock_factor >= NODE_DOWN_WITHIN
+        outlasted = long_cut and lookup(own.measurements, "failover.recovered")
+        # Workers can be back before the first poll. What then shows is that all their containers were given up.
+        stopped, expected = own.total("loss.bystanders"), own.total("recovery.expected")
+        if outlasted and not marked and stopped >= expected > 0 and lookup(own.measurements, "failover.imposed"):
+            return _share(expected, expected, "container", "ended with the outage")
         if (promptly if marked else outlasted) and lookup(own.measurements, "failover.imposed"):
             down, workers = down + marked, workers + own.total("loss.workers")
     return _share(down, workers, "worker", "went down")

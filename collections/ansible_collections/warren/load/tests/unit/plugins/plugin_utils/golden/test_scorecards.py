@@ -19,6 +19,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
+from ansible_collections.warren.load.plugins.plugin_utils.results import defects
 from ansible_collections.warren.load.plugins.plugin_utils.series import scorecard
 from ansible_collections.warren.load.plugins.plugin_utils.series.parts import Part, Qualification
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
@@ -210,3 +211,10 @@ def test_one_part_shows_only_its_rows(green):
     card = green.card()
     assert [row.check.id for row in card.rows] == ["outage", "writes", "others"]
     assert (card.green, "Only the part outage ran." in card.sentence) == (True, True)
+
+
+@pytest.mark.parametrize(("stopped", "state"), [(30, "seen"), (29, "absent")])
+def test_an_outage_shows_its_defect_even_if_no_poll_saw_a_worker_down(green, stopped, state):
+    run = green.runs["outage"]
+    run["measurements"]["loss"] |= {"down": 0, "bystanders": stopped}
+    assert defects.observe(run["measurements"], run["environment"], ["hollow"])["manager-outage"]["state"] == state
