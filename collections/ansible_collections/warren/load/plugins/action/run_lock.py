@@ -13,6 +13,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.warren.load.plugins.module_utils.ownership.lock import Lock, Locked
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import is_dead, owner
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
@@ -39,6 +40,9 @@ class ActionModule(ReachingAction):
         other = result["holder"]["controller"]
         visible = other and other["machine"] == own["machine"]
         ended = is_dead(other) if visible else boolean(self._task.args.get("force", False))
+        if visible and not ended:
+            alive = Locked(Lock(**result["holder"]), other["pid"])
+            return result | {"msg": str(alive), "_advice": alive.advice}
         if not ended:
             return result
         self._task.args["dead"] = result["holder"]["run_id"]

@@ -150,10 +150,9 @@ def test_a_cluster_that_somebody_tests(sandbox: Sandbox) -> None:
     """Before anything of it is started or used. The lock is that of a run which this very process holds."""
     held = lock.new_lock("sandbox", "20261123-120102-4f1a", 600, time.time(), os.getpid())
     lock.acquire(f"{sandbox.state}/sandbox/locks/sandbox.json", held, time.time())
-    told, command = refused(sandbox)
-    assert "cleanup" in command
+    (told,) = refused(sandbox)
     assert told.startswith(f"Cluster sandbox is in use by {held.owner} (run {held.run_id}, since ")
-    assert "wait for that run to end, or run the cleanup playbook if that run is dead:" in told
+    assert told.endswith(f"wait for that run to end, or stop its process {os.getpid()}.")
 
 
 # --- a cluster that is there ------------------------------------------------------------------------------------------

@@ -81,18 +81,22 @@ class Lock:
 
 
 class Locked(Exception):
-    """Another run holds the cluster's lock. str() is the message for the user."""
+    """Another run holds the cluster's lock. str() is the message for the user.
 
-    def __init__(self, lock: Lock) -> None:
+    ``running_pid`` is the owner's process, if the controller sees it run. No cleanup takes the lock of a live owner.
+    """
+
+    def __init__(self, lock: Lock, running_pid: int = 0) -> None:
         since = time.strftime("%H:%M:%S", time.localtime(lock.since))
         until = time.strftime("%H:%M:%S", time.localtime(lock.expires))
-        confirm = "" if lock.pid else " with -e confirm=yes"
+        pid = lock.pid if process_table.owner_alive(lock.machine, lock.pid, lock.pid_start) else running_pid
+        other = f"stop its process {pid}" if pid else "run the cleanup playbook with -e confirm=yes if that run is dead"
         super().__init__(
             f"Cluster {lock.cluster} is in use by {lock.owner} (run {lock.run_id}, since {since}, until {until} at "
-            f"the latest): wait for that run to end, or run the cleanup playbook{confirm} if that run is dead."
+            f"the latest): wait for that run to end, or {other}."
         )
         self.lock = lock
-        self.advice = {"playbook": "cleanup", **({"confirm": "yes"} if confirm else {})}
+        self.advice = {} if pid else {"playbook": "cleanup", "confirm": "yes"}
 
 
 def controller_pid(pid: int | None = None) -> int | None:

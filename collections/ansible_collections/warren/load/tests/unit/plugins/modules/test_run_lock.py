@@ -7,11 +7,15 @@ from __future__ import annotations
 
 import dataclasses
 import os
+import types
 
 import pytest
 
+from ansible_collections.warren.load.plugins.action.run_lock import ActionModule
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 from ansible_collections.warren.load.plugins.modules import run_lock
+from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import owner
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 
 
 @pytest.mark.parametrize(
@@ -46,3 +50,20 @@ def test_check_mode_predicts_an_acquisition(tmp_path):
     locks.acquire(path, locks.new_lock("sandbox", "one", 60.0, now, os.getpid()), now)
     with pytest.raises(locks.Locked):
         run_lock.acquire_lock(params, check_mode=True)
+
+
+@pytest.mark.parametrize("pid", [os.getpid(), None], ids=["here", "elsewhere"])
+def test_cleanup_is_offered_only_for_an_owner_that_cannot_be_seen(pid):
+    error = locks.Locked(locks.new_lock("sandbox", "one", 60.0, locks.uptime(), pid))
+    assert error.advice == ({} if pid else {"playbook": "cleanup", "confirm": "yes"})
+    assert str(error).endswith(f"or stop its process {pid}." if pid else "if that run is dead.")
+
+
+def test_cleanup_is_not_offered_for_an_owner_that_runs_on_the_controller(monkeypatch):
+    remote = locks.new_lock("sandbox", "one", 60.0, locks.uptime(), None)
+    error = locks.Locked(dataclasses.replace(remote, controller=owner(os.getpid())))
+    answer = {"failed": True, "msg": str(error), "holder": dataclasses.asdict(error.lock), "_advice": error.advice}
+    monkeypatch.setattr(ReachingAction, "act", lambda _self, _variables: answer)
+    action = ActionModule.__new__(ActionModule)
+    action._task = types.SimpleNamespace(args={"state": "absent", "force": True})
+    assert action.act({})["msg"].endswith(f"or stop its process {os.getpid()}.")
