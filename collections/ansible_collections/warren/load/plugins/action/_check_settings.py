@@ -191,7 +191,7 @@ class _Check:
         if "load_only_run" not in self.variables:  # the cleanup of an interrupted run gets all of that run's settings
             yield from unused.warnings(typed, reasons)
         for name, value in self.hosts["localhost"].items():
-            if name in self.used and name not in typed and value != self.public.given(name):
+            if name in SETTINGS and name not in typed and value != self.public.given(name):
                 yield (
                     f"{PREFIX}{name} in the inventory has no effect, because the playbook sets it. To change it, use "
                     "-e."

@@ -11,8 +11,9 @@ run starts.
 from __future__ import annotations
 
 import dataclasses
-import difflib
 import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.spelling import correction
 
 
 @dataclasses.dataclass(frozen=True)
@@ -949,8 +950,8 @@ def _field(within: Shape, name: str) -> Shape:
     if isinstance(within, Fields):
         if name in within.of:
             return within.of[name]
-        near = difflib.get_close_matches(name, within.of, 1)
-        hint = f"did you mean '{near[0]}'?" if near else f"available: {', '.join(within.of)}"
+        near = correction(name, within.of)
+        hint = f"did you mean '{near}'?" if near else f"available: {', '.join(within.of)}"
         raise UnknownPath(f"there is no '{name}' in the measurements ({hint})")
     if isinstance(within, Each):
         return within.of

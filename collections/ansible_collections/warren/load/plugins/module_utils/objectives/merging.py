@@ -9,10 +9,10 @@ The functions are pure and do not need jmespath, so they can run on the controll
 
 from __future__ import annotations
 
-import difflib
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_dict
+from ansible_collections.warren.load.plugins.module_utils.spelling import correction
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS, convert
 
 from .rows import REQUIRED, ObjectiveError
@@ -68,8 +68,8 @@ def _check_new(name: str, entry: Tree, built_in: list[str], *, disabled: bool) -
     missing = [key for key in REQUIRED if key not in entry]
     if not missing and not disabled:
         return
-    near = difflib.get_close_matches(name, built_in, 1)
-    hint = f"did you mean '{near[0]}'?" if near else f"available: {', '.join(built_in)}"
+    near = correction(name, built_in)
+    hint = f"did you mean '{near}'?" if near else f"available: {', '.join(built_in)}"
     remedy = (
         "correct its id" if disabled else f"correct its id, or add {', '.join(missing)} to define your own objective"
     )

@@ -9,7 +9,6 @@ PRIVATE to the collection.
 from __future__ import annotations
 
 import dataclasses
-import difflib
 import os
 import re
 import typing as t
@@ -19,6 +18,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
+from ansible_collections.warren.load.plugins.module_utils.spelling import correction
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, TASKS, USER_TASKS
 from ansible_collections.warren.load.plugins.plugin_utils.settings import declarations, objectives_file, user_yaml
@@ -182,8 +182,8 @@ def _set_up_for_faults(scenario: Scenario) -> None:
 def suggest(word: object, known: Collection[str]) -> str:
     """Return a hint for an unknown word: the closest known word, or else the list of all of them."""
     text = str(word).lower().removeprefix("warren_load_")
-    near = [one for one in known if one.endswith(f"_{text}")] or difflib.get_close_matches(text, known, 1)
-    return f"did you mean {near[0]}?" if near else f"use one of {', '.join(known)}."
+    near = next((one for one in known if one.endswith(f"_{text}")), "") or correction(text, known)
+    return f"did you mean {near}?" if near else f"use one of {', '.join(known)}."
 
 
 def _entries(scenario: Scenario, parent: dict[str, object], depth: int) -> list[Entry]:

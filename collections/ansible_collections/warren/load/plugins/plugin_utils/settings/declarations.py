@@ -18,6 +18,20 @@ from ansible_collections.warren.load.plugins.module_utils.units import duration_
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 
 PREFIX = "warren_load_"
+AB_ARGUMENTS = (
+    *(f"{side}_binary{suffix}" for side in ("base", "new") for suffix in ("", "_sha256")),
+    *("runs", "threshold", "playbook"),
+)
+# The variables that a playbook takes without the prefix, and that are no settings.
+ARGUMENTS = {
+    "report": ("run",),
+    "compare": ("base", "new", "threshold"),
+    "history": ("gate", "accept"),
+    "ab": AB_ARGUMENTS,
+    "qualify": ("part",),
+    "repeat": ("runs", "playbook"),
+    "profile-view": ("file", "view", "function", "base", "diff_base", "sample_type", "rows"),
+}
 NUMBER_LIMIT = 1e9  # exclusive upper bound of the numeric settings that declare no maximum
 UNITS = {"milliseconds": 0.001, "seconds": 1.0, "hours": 3600.0}
 # Matches the type and range at the end of a setting's description. The syntax is documented in argument_specs.yml.

@@ -5,9 +5,10 @@
 
 from __future__ import annotations
 
-import difflib
+import re
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
+from ansible_collections.warren.load.plugins.module_utils.spelling import correction
 
 from .values import Public
 
@@ -15,8 +16,8 @@ from .values import Public
 def fixed_defects(public: Public) -> list[str]:
     """Return the ids of the defects that the build no longer has, in the table's order. Records an unknown one."""
     given = public.get("fixed")
-    for name in (name for name in given if name not in DEFECTS):
-        close = difflib.get_close_matches(name.lower(), DEFECTS, 1)
-        remedy = f"write {close[0]} for {name}" if close else f"choose from {', '.join(DEFECTS)}"
+    if not set(given) <= set(DEFECTS):
+        meant = [correction(word, DEFECTS) for word in re.findall(r"""[^\s;+\[\]'"]+""", " ".join(given).lower())]
+        remedy = f"write {','.join(meant)}" if meant and all(meant) else f"choose from {', '.join(DEFECTS)}"
         public.record_invalid("fixed", public.given("fixed"), remedy)
     return [name for name in DEFECTS if name in given]

@@ -16,19 +16,9 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import split_args
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 
-from .declarations import PREFIX, SETTINGS, SHORT_NAMES
-from .public_variables import AB_ARGUMENTS
-from .values import EMPTY, closest
+from .declarations import ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES
+from .values import EMPTY, closest, name_hint
 
-ARGUMENTS = {
-    "report": ("run",),
-    "compare": ("base", "new", "threshold"),
-    "history": ("gate", "accept"),
-    "ab": AB_ARGUMENTS,
-    "qualify": ("part",),
-    "repeat": ("runs", "playbook"),
-    "profile-view": ("file", "view", "function", "base", "diff_base", "sample_type", "rows"),
-}
 _GATES = ("gate", "threshold")
 
 
@@ -53,7 +43,7 @@ def wrong_prefixes(variables: Iterable[str], used: Collection[str]) -> Iterator[
         for cut in (1, 2):
             prefixed = closest("".join(words[:cut]), ["warrenload"], 0.88)
             if prefixed and (name := closest("_".join(words[cut:]), SETTINGS, 0.8)):
-                yield Problem(f"There is no variable {variable}: did you mean {PREFIX}{name}?", name in used)
+                yield Problem(f"There is no variable {variable}: {name_hint('_'.join(words[cut:]))}", name in used)
                 break
 
 
@@ -71,7 +61,7 @@ def missing_prefixes(
         name = bare if bare in SETTINGS else closest(bare, SETTINGS, 0.83)
         if name in used and str(typed[variable]) != str(given[name]):
             fatal = name == bare and name in critical and given[name] is None
-            yield Problem(f"{variable} is not a setting: did you mean {PREFIX}{name}?", fatal)
+            yield Problem(f"{variable} is not a setting: {name_hint(bare)}", fatal)
 
 
 def misspelt_arguments(playbook: str, typed: Collection[str], variables: Collection[str]) -> Iterator[Problem]:
@@ -107,18 +97,45 @@ def dropped_words(options: Iterable[str]) -> Iterator[Problem]:
     """Report words that Ansible silently drops from -e options, such as `30m` in ``-e "hold=1h 30m"``."""
     for option in (one for one in options if one[:1] not in "@[{"):
         variable = ""
+        values: dict[str, list[str]] = {}
         for word in filter(None, map(str.strip, split_args(option))):
-            first = re.split(r"[:,]", word)[0]
+            first, *others = re.split(r"[:,]", word)
             if "=" in word[1:]:
-                variable = word.partition("=")[0]
-            elif setting_of(variable):
-                example = f'''-e "{variable}='one two'"'''
-                yield Problem(f"-e ends the value of {variable} at a space: quote it, as in {example}.", True)
-            elif not variable and (setting_of(first) or first in SETTINGS):
-                name = first if setting_of(first) else PREFIX + first
-                yield Problem(f"-e {first} sets nothing: write -e {name}=VALUE, without spaces.", True)
-            elif not variable and re.fullmatch(r".+\.(ya?ml|json)", word):
+                variable, _equals, value = word.partition("=")
+                values.setdefault(variable, [value])
+            elif variable:
+                values[variable].append(word)
+            elif _names_setting(first):
+                names = (one if setting_of(one) else PREFIX + one for one in (first, *filter(_names_setting, others)))
+                options_meant = " ".join(f"-e {name}=VALUE" for name in names)
+                yield Problem(f"-e {first} sets nothing: write {options_meant}, without spaces.", True)
+            elif re.fullmatch(r".+\.(ya?ml|json)", word):
                 yield Problem(f"-e {word} sets nothing: to read that file, write -e @{word}.", True)
+        for variable, (value, *dropped) in values.items():
+            if dropped and setting_of(variable):
+                remedy = _remedy_for_space(variable, value, dropped)
+                yield Problem(f"-e ends the value of {variable} at a space: {remedy}.", True)
+
+
+def _names_setting(word: str) -> bool:
+    return bool(setting_of(word)) or word in SETTINGS
+
+
+def _remedy_for_space(variable: str, value: str, dropped: list[str]) -> str:
+    """Return how to pass the words after a value: as a part of it if they can be one, and otherwise on their own."""
+    setting = SETTINGS[setting_of(variable)]
+    apart = "give it one value, each other setting as -e NAME=VALUE, and each file as -e @FILE"
+    if any(setting_of(word) or word.startswith("@") for word in dropped):
+        return apart
+    if setting.kind == "List":
+        return "separate its items with commas, without spaces"
+    try:
+        setting.parse(" ".join([value, *dropped]).strip())
+    except ValueError:
+        return apart
+    if not value and len(dropped) == 1:
+        return "remove the space after ="
+    return f'''quote it, as in -e "{variable}='one two'"'''
 
 
 def _words(variable: str) -> list[str]:

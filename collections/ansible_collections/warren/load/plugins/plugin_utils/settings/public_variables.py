@@ -20,15 +20,11 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 
-from .declarations import PREFIX, SETTINGS, SHORT_NAMES
+from .declarations import AB_ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES
 from .values import EMPTY, Public
 
 # The settings that size the latency test. Any two of them determine the third.
 LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}
-AB_ARGUMENTS = (
-    *(f"{side}_binary{suffix}" for side in ("base", "new") for suffix in ("", "_sha256")),
-    *("runs", "threshold", "playbook"),
-)
 SERIES_ARGUMENTS = (*AB_ARGUMENTS, "part")
 PYTHON = "ansible_python_interpreter"
 # Ansible options that break a run and that a play cannot override, as (constant name, ansible.cfg key, reason).

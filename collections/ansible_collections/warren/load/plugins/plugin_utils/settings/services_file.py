@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import copy
 import dataclasses
-import difflib
 import functools
 import os
 import re
@@ -21,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.masking import is_secret
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, REPLICATED, Kind, Workload
+from ansible_collections.warren.load.plugins.module_utils.spelling import correction
 
 from . import user_yaml
 
@@ -182,8 +182,8 @@ def _validate_entry(entry: Entry, path: str) -> _KindArguments:
                     "them; remove the key."
                 )
             if key not in KEYS:
-                near = difflib.get_close_matches(key.lower(), KEYS, 1, 0.6)
-                hint = f"did you mean {near[0]}?" if near else f"the valid keys are {', '.join(KEYS)}."
+                near = correction(key.lower(), KEYS)
+                hint = f"did you mean {near}?" if near else f"the valid keys are {', '.join(KEYS)}."
                 raise ValueError(f"there is no key {_describe(key)}: {hint}")
             if value != "":
                 given[key] = parsers.get(key, _whole_number)(value, key)

@@ -37,7 +37,8 @@ SIZING_SETTINGS = in_sections("Size of the load") | {
 _OF_A_RUN = ALL - HOST_CREATION - {"orphans"} | {"ssh_public_key"}
 # The settings that each playbook reads. The keys are the values of the `settings_playbook` variable.
 USED: dict[str, Collection[str]] = {
-    **dict.fromkeys(("run", "ab", "repeat"), _OF_A_RUN),
+    **dict.fromkeys(("run", "repeat"), _OF_A_RUN),
+    "ab": _OF_A_RUN - {"binary", "binary_sha256"},  # it sets them from its arguments
     "qualify": _OF_A_RUN
     - in_sections("Faults", "Capacity search", "Soak and leak detection")
     - {"scenario_file", "scale_to"},

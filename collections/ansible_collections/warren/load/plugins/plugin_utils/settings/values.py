@@ -9,9 +9,10 @@ import dataclasses
 import difflib
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.spelling import correction
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 
-from .declarations import PREFIX, SETTINGS, SHORT_NAMES, as_text
+from .declarations import ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES, as_text
 from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName, OptionalIntName, TextName
 
 EMPTY = (None, "", "None")
@@ -107,16 +108,21 @@ def closest(name: str, names: t.Iterable[str], cutoff: float) -> str:
     return next(iter(difflib.get_close_matches(name, names, 1, cutoff)), "")
 
 
+def name_hint(name: str, names: t.Iterable[str] = SETTINGS, cutoff: float = 0.7, prefix: str = PREFIX) -> str:
+    """Return the setting that an unprefixed name misspells, as a question, or else how to list the settings."""
+    is_argument = any(name in arguments for arguments in ARGUMENTS.values())
+    if not is_argument and (near := correction(name, names, cutoff)):
+        return f"did you mean {prefix}{near}?"
+    return f"this command lists all of them: {shell.ansible('doc', '-t', 'role', 'warren.load.cluster')}"
+
+
 def _misspelling_errors(
     values: t.Iterable[str], known: t.Collection[str], extra_var_names: t.Iterable[str]
 ) -> t.Iterator[str]:
     """Yield an error for each unknown `warren_load_*` variable, and for each misspelt short name of a setting."""
     for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known):
         # Compare the names without `warren_load_`, because the shared prefix would make all names look similar.
-        near = closest(name.removeprefix(PREFIX).lower(), SETTINGS, 0.7)
-        listing = shell.ansible("doc", "-t", "role", "warren.load.cluster")
-        hint = f"did you mean {PREFIX}{near}?" if near else f"this command lists all of them: {listing}"
-        yield f"There is no variable {name}: {hint}"
+        yield f"There is no variable {name}: {name_hint(name.removeprefix(PREFIX).lower())}"
     for name in sorted(name for name in extra_var_names if not name.startswith(PREFIX) and name not in SHORT_NAMES):
-        if near := closest(name, SHORT_NAMES, 0.8):
-            yield f"There is no variable {name}: did you mean {near}?"
+        if closest(name, SHORT_NAMES, 0.8):
+            yield f"There is no variable {name}: {name_hint(name, SHORT_NAMES, prefix='')}"

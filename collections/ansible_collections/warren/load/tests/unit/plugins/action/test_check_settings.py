@@ -206,3 +206,31 @@ def test_a_total_of_hollow_workers_that_only_their_hosts_see_is_refused(check):
         "refused: warren_load_workers is the total for the group hollow_workers, but its value on g differs"
     )
     assert not check(inventory="warren_load_workers=10\n[hollow_workers]\nh1")
+
+
+@pytest.mark.parametrize(
+    ("option", "remedy"),
+    [
+        ("hold=1h 30m", "quote it"),
+        ("warren_load_fixed=placement records", "with commas"),
+        ("scale= large", "remove the space"),
+        ("services=500 replicas 5", "-e NAME=VALUE"),
+        ("services=5 6", "-e NAME=VALUE"),
+        ("warren_load_results_dir=/r wipe", "-e NAME=VALUE"),
+        ("warren_load_results_dir=/r @more.yml", "-e @FILE"),
+        ("services:500,replicas:5", "write -e services=VALUE -e replicas=VALUE,"),
+    ],
+)
+def test_a_dropped_word_gets_the_remedy_that_fits_it(check, option, remedy):
+    (found,) = check(option)
+    assert remedy in found
+
+
+@pytest.mark.parametrize("name", ["container_memory_gb", "WARREN_LOAD_CONTAINER_MEMORY_GB"])
+def test_a_name_with_a_unit_is_reported_without_a_correction(check, name):
+    (found,) = check(f"{name}=2")
+    assert "did you mean" not in found
+
+
+def test_ab_offers_its_own_argument_for_a_binary(check):
+    assert check("binary=/w", playbook="ab") == ["warning: binary has no effect: did you mean new_binary?"]

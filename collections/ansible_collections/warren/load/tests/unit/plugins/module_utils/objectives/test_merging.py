@@ -76,6 +76,7 @@ def test_rows_are_added_and_switched_off():
         ([{"id": "list-average", "disabled": "yes"}], "'list-average': 'disabled' must be true or false"),
         ([{"id": "list-averag", "limits": {"target": 1}}], "did you mean 'list-average'?): correct its id, or add"),
         ([{"id": "list-averag", "disabled": True}], "did you mean 'list-average'?): correct its id."),
+        ([{"id": "list-average list-p99", "disabled": True}], "(available: "),
         ([{"id": "own", "limits": {"target": 1}}], "add sentence, source, statistic, path, unit, direction to define"),
         ([{"id": "list-average", "limits": {"target": 1, "acceptable": 0}}], "'list-average': limits must rise"),
         ([{"id": "list-average", "path": "latency.mena"}], "'list-average': 'path'"),

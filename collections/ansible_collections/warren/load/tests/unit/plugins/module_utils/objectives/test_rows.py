@@ -61,6 +61,7 @@ def test_scales_replace_single_limits():
         ({"path": "resources["}, "is not a JMESPath expression"),
         ({"path": "resources.nothing"}, "there is no 'nothing'"),
         ({"path": "resources.manager_rss_maxx"}, "did you mean 'manager_rss_max'"),
+        ({"path": "resources.manager_rss_max_gb"}, "available: "),
         ({"path": "latency"}, "group of values"),
         ({"path": "latency.errors"}, "group of values"),
         ({"path": "create.causes[0]"}, "uses a list operation"),

@@ -52,6 +52,7 @@ def test_values_are_taken_as_they_are_written():
         ("[" * 50 + "]" * 50, "nested more than 40 levels"),
         ("- nginx", "line 1: this is a string: give a list of services"),
         ("- {}\n- {replica: 2}", "line 2: there is no key 'replica': did you mean replicas?"),
+        ("- {max_replicas: 2}", "line 1: there is no key 'max_replicas': the valid keys are"),
         (
             "- {ports: 80}",
             "there is no key 'ports': the valid keys are image, replicas, env, command, weight, mode, failing.",

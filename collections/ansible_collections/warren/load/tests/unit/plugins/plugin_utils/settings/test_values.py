@@ -129,3 +129,21 @@ def test_churn_is_a_percentage() -> None:
     found = facts({"churn": 10, "hold": "15m"})
     assert (found["churn"], found["replaced"]) == (10, 70)
     assert facts({"hold": "15m"})["replaced"] == 0
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        *(f"warren_load_{name}" for name in ("expires_after_days", "netns_latency_s", "latency_minutes", "no_wipe")),
+        *("warren_load_new_binary", "warren_load_runs", "nowipe", "unconfirm"),
+    ],
+)
+def test_no_name_is_offered_that_means_something_else(name: str) -> None:
+    (found,) = Public({name: 2}, KNOWN, [name]).errors
+    assert found.startswith(f"There is no variable {name}: this command lists all of them: ")
+
+
+@pytest.mark.parametrize(("given", "meant"), [("statedir", "state_dir"), ("end_point", "endpoint"), ("kep", "keep")])
+def test_a_slip_of_the_keyboard_is_corrected(given: str, meant: str) -> None:
+    (found,) = Public({f"warren_load_{given}": 2}, KNOWN).errors
+    assert found.endswith(f"did you mean warren_load_{meant}?")
