@@ -201,6 +201,8 @@ class Cluster:
     def _other_shape(self) -> t.Iterator[str]:
         if self.wants_real and self.running:
             yield "hollow workers instead of real ones"
+        elif self._wants_workers_apart() and self._found_workers_apart() is False:
+            yield "all workers in one process instead of one each"  # a fault could not hit just one of them
         if not (self.network and self.network["labels"]):
             return
         if not self.wants_real:
@@ -241,8 +243,9 @@ class Cluster:
         )
         count = self.public.get("managers", max(1, default))
         if count > there > 0:
+            possible = "1" if self.single_manager or there < 3 else "1 or 3" if there < 5 else "1, 3 or 5"
             self.public.errors.append(
-                f"warren_load_managers is {count}, but the inventory has {there} managers: ask for 1, 3 or 5."
+                f"warren_load_managers is {count}, but the inventory has {there} managers: ask for {possible}."
             )
         return count
 
@@ -288,14 +291,16 @@ class Cluster:
         """
         if self.wants_real:
             return []
-        wanted = self.sandbox and self.public.get("fault_target") == "worker"
-        apart = self.found.get("workers_apart") == "yes" if self.running and "workers" in self.found else wanted
-        if wanted and not apart:
-            self.public.errors.append(
-                "All workers of the running sandbox share one process, so a fault cannot hit just one of them: stop "
-                "the sandbox first (playbook cluster-down), or start it with warren_load_fault_target=worker."
-            )
+        found = self._found_workers_apart()
+        apart = self._wants_workers_apart() if found is None else found
         return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
+
+    def _wants_workers_apart(self) -> bool:
+        return self.sandbox and self.public.get("fault_target") == "worker"
+
+    def _found_workers_apart(self) -> bool | None:
+        """Return whether each running hollow worker has its own process, or None if none runs."""
+        return self.found.get("workers_apart") == "yes" if self.running and "workers" in self.found else None
 
     def _fleets(self) -> dict[str, Fleet]:
         """Return each host's share of the hollow workers: their process name, first worker number and count."""

@@ -170,7 +170,7 @@ def test_one_process_of_all_workers_cannot_lose_one():
     fleet = {"node": "hollow-workers", "name": "hollow-workers", "labels": {"workers": "2"}}
     found = facts({"warren_load_fault_target": "worker"}, running=[fleet])
     assert found["workers_apart"] == []
-    assert any(error.startswith("All workers of the running sandbox share one process") for error in found["errors"])
+    assert (found["errors"], found["_other_shape"]) == ([], ["all workers in one process instead of one each"])
     apart = [{**fleet, "node": f"worker-{n}", "labels": {"workers": "2", "workers_apart": "yes"}} for n in (1, 2)]
     found = facts({}, running=apart)  # as cluster-down finds them
     assert found["workers_apart"] == ["worker-1", "worker-2"]
@@ -245,7 +245,27 @@ def test_fixed_defects_lift_assumptions_but_change_no_simulated_manager():
     assert "--repair stop-reports" in " ".join(found["_flags"]["hollow"])
 
 
-@pytest.mark.parametrize(("given", "remedy"), [("Placment", "write placement for"), ("all", "choose from placement,")])
+@pytest.mark.parametrize(
+    ("given", "remedy"),
+    [
+        ("Placment", ": write placement."),
+        ("placement recods", ": write placement,records."),
+        ("records;placement", ": write records,placement."),
+        ("[placement, records]", ": write placement,records."),
+        ("manager-join manager-restart", ": write manager-join,manager-restart."),
+        *(
+            (given, "choose from placement,")
+            for given in ("all", "placment,all", "no-placement", "!placement", "placement=false")
+        ),
+    ],
+)
 def test_an_unknown_defect_is_refused(given, remedy):
     (error,) = facts({"warren_load_fixed": given})["errors"]
     assert remedy in error
+
+
+@pytest.mark.parametrize(("there", "offered"), [(2, "1"), (3, "1 or 3"), (4, "1 or 3")])
+def test_only_numbers_of_managers_that_the_inventory_has_are_offered(there, offered):
+    groups = {"managers": [f"manager-{number + 1}" for number in range(there)]}
+    (error,) = facts({"warren_load_managers": 5}, groups=groups)["errors"]
+    assert error.endswith(f"ask for {offered}.")
