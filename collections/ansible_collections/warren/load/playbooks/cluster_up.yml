@@ -39,3 +39,4 @@
 
 - name: Start the cluster
   ansible.builtin.import_playbook: bring_up.yml
+  vars: {settings_playbook: cluster-up}

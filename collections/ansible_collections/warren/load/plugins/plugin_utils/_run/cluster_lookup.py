@@ -31,6 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations 
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import SANDBOX_RANGE, Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import ALL, USED
 
 # No task changes these inventory variables, so they can be cached.
 # Caching matters: fetching a host's variables takes 2 ms, and every host reads those of every other host.
@@ -164,6 +165,7 @@ def derive(
         root=state_folder.is_root(),
         is_base=bool(variables.get("_load_is_base")),
         cuts_power=cuts_power,
+        plans_load="services" in USED.get(templar.template(variables.get("settings_playbook", "")), ALL),
         folder=caller_folder(),
         running=running_nodes,
         network=sandbox_network.read,

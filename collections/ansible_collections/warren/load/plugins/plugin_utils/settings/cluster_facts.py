@@ -274,14 +274,15 @@ def _processes(cluster: Cluster) -> MonitoringSettings:
 
 
 def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
-    public, size = cluster.public, load_plan.workload(cluster)
+    public, earlier = cluster.public, len(cluster.public.errors)
+    size = load_plan.workload(cluster)
     clock_factor = float(public.get("clock_factor", cluster.found.get("clock_factor")))
     fault = _fault(cluster, samplers, size["services"])
     rate, concurrency = public.get("create_rate"), public.get("create_concurrency")
     # In a run with a fault, spread the creates over the fault's duration, and send them concurrently as some may hang.
     if fault:
         rate, concurrency = fault["create_rate"], max(concurrency, MIN_FAULT_CONCURRENCY)
-    return {
+    load: LoadSettings = {
         **size,
         **load_plan.deadlines(public, size["services"], size["containers"], rate),
         **load_plan.hold_plan(public, size["services"]),
@@ -295,6 +296,9 @@ def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
         "keep_left": public.get("left_containers") == "keep",
         "remove_orphans": public.get("orphans") == "remove",
     }
+    if not cluster.around.plans_load:  # such a playbook gets only some of a load's settings, such as its scale
+        del public.errors[earlier:]
+    return load
 
 
 def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPlan | None:
