@@ -14,6 +14,8 @@ from pathlib import Path
 import yaml
 from ansible import constants, context
 
+from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED
+
 from .ansible_compat import parse_kv
 from .shell import INHERITED, Command, shell
 from .wording import display_path
@@ -107,6 +109,13 @@ def _expanded(path: str) -> str:
     return full if os.path.exists(os.path.dirname(fixed) if placeholder else full) else path
 
 
+class _TagHidingLoader(yaml.SafeLoader):
+    """Reads a value with one of Ansible's tags, such as !vault, as a secret."""
+
+
+_TagHidingLoader.add_multi_constructor("!", lambda _loader, _tag, _node: REMOVED)
+
+
 def _variables(given: str) -> dict[str, object]:
     """Parse the argument of -e as Ansible does, but read no file and decrypt nothing."""
     if given.startswith("@"):
@@ -114,8 +123,8 @@ def _variables(given: str) -> dict[str, object]:
     if not given.startswith("{"):
         return {str(name): str(value) for name, value in parse_kv(given).items()}
     try:
-        return dict(json.loads(json.dumps(yaml.safe_load(given), default=str)))
-    except yaml.YAMLError:  # it has a tag, such as !vault
+        return dict(json.loads(json.dumps(yaml.load(given, _TagHidingLoader), default=str)))
+    except yaml.YAMLError:  # Ansible refuses it too
         return {}
 
 
