@@ -13,6 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import (
@@ -39,6 +40,7 @@ class ActionModule(ControllerAction):
             for host, one in hosts.items()
             if not one.get("skipped")
         }
+        settings = cluster_lookup.derive(task_vars, self._templar, self._loader)
         picture = ClusterSnapshot(
             options["managers"],
             options["workers"],
@@ -46,6 +48,8 @@ class ActionModule(ControllerAction):
             cluster,
             real_workers=options["real_workers"],
             provider=options["provider"],
+            ours=settings["ours"],
+            embedded=settings["_embedded"],
         )
         found = diagnose(picture)
         report, folder = (

@@ -71,8 +71,9 @@ def restore_notes(killed: list[str], role: str, restored: bool, error: str, ours
     if restored and error:
         return [
             advise(
-                f"{names} could not be brought back: {split_error(error)[0]} Replace the cluster.",
-                "cluster-up",
+                f"{names} could not be brought back: {split_error(error)[0]} Delete the cluster before you start it "
+                "again with cluster-up.",
+                "cluster-down",
                 wipe="true",
             )
         ]

@@ -55,6 +55,8 @@ class ClusterSnapshot:
     image: str = ""
     real_workers: bool = True
     provider: str = ""
+    ours: bool = True  # whether these playbooks start and stop the cluster
+    embedded: bool = False  # whether it is the sandbox
 
     def expected_processes(self, kind: str = "") -> t.Iterator[tuple[str, Process]]:
         """Yield (host, process) for every expected process, or only for those of the given kind."""
@@ -80,8 +82,21 @@ class ClusterSnapshot:
 Check = t.Callable[[ClusterSnapshot], t.Iterator[Finding]]
 
 
-def _wiping(remedy: str) -> str:
-    return advise(remedy, "cluster-down", wipe="true")
+def _restart(picture: ClusterSnapshot, advice: str, *, manager: bool = False, anew: bool = False) -> str:
+    """Complete advice to start nodes: workers, a ``manager``, or the whole cluster ``anew``."""
+    if not picture.ours:
+        empty = " on empty data directories" if anew else ""
+        return (
+            f"{advice}{empty}. Do that yourself: these playbooks start nodes only with warren_load_binary "
+            "and without an endpoint."
+        )
+    if anew:
+        return advise(f"{advice} with cluster-up, after you have deleted its data", "cluster-down", wipe="true")
+    if manager and not picture.embedded:  # only the sandbox's managers always start on empty folders
+        return advise(
+            f"{advice} with cluster-up, which must delete a stopped manager's data", "cluster-up", wipe="true"
+        )
+    return advise(f"{advice} with cluster-up", "cluster-up")
 
 
 def _names(names: t.Iterable[str]) -> str:
@@ -157,15 +172,16 @@ def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         if row["pid"]:
             continue
         signs = row.get("signs", {})
-        remedy = "Start it with cluster-up."
+        advice = "Start it"
         if "bootstrap" in signs:
-            remedy = _wiping("It refused to start on a used data directory, so wipe the cluster before cluster-up")
+            advice = "It refused to start on a used data directory, so start the cluster again"
         elif "in_use" in signs:
-            remedy = "Another program uses one of the manager's ports: stop that program, then run cluster-up."
+            advice = "Another program uses one of the manager's ports: stop that program, then start the manager"
         elif "disk" in signs:
-            remedy = advise("Free disk space on the host, and start the manager again", "cluster-up")
+            advice = "Free disk space on the host, and start the manager again"
         elif "panic" in signs:
-            remedy = advise("The manager's log has the stack trace. Start the manager again", "cluster-up")
+            advice = "The manager's log has the stack trace. Start the manager again"
+        remedy = _restart(picture, advice, manager=True, anew="bootstrap" in signs)
         stopped.setdefault(remedy, {})[host] = _exit_evidence(row)
     for remedy, known in stopped.items():
         several = "{count} managers are not running: {who}."
@@ -181,14 +197,16 @@ def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     for name, row in (
         (host, row) for host, row in picture.expected_processes() if host in dead and row["name"] in dead
     ):
-        remedy = "Start it with cluster-up."
+        remedy = _restart(picture, "Start it")
         signs = row.get("signs", {})
         if "containerd" in signs:
-            remedy = "The worker needs containerd and runc: install them on its host, then run cluster-up."
+            remedy = _restart(picture, "The worker needs containerd and runc: install them on its host, then start it")
         elif "certificate" in signs:
-            remedy = _wiping("The worker has another cluster's certificates, so wipe the cluster before cluster-up")
+            remedy = _restart(
+                picture, "The worker has another cluster's certificates, so start the cluster again", anew=True
+            )
         elif "not_leader" in signs:
-            remedy = "The worker's manager is not the leader: run cluster-up to connect the worker to the leader."
+            remedy = _restart(picture, "The worker's manager is not the leader: connect the worker to the leader")
         stopped.setdefault(remedy, {})[name] = _exit_evidence(row)
     for remedy, known in stopped.items():
         several = "{count} workers are not running: {who}."
@@ -205,7 +223,11 @@ def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "workers",
             f"{_names(missing)} {_is_are(missing)} not registered.",
             f"The cluster knows {len(nodes)} nodes.",
-            "See the worker's log in the archive. To register all workers again, run cluster-down and cluster-up.",
+            _restart(
+                picture,
+                "See the worker's log in the archive. To register all workers, start the cluster again",
+                anew=True,
+            ),
         )
     if not nodes:
         yield Finding(
@@ -235,9 +257,11 @@ def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "leader",
             "The cluster has no leader, so it cannot create or delete anything.",
             f"{len(answering)} of {len(voters)} voters answer, and none leads.",
-            _wiping(
+            _restart(
+                picture,
                 "A majority of the voters must run and reach each other on port 7946; if the majority is lost for "
-                "good, wipe the cluster before cluster-up"
+                "good, start the cluster again",
+                anew=True,
             ),
         )
     down = [row["name"] for row in managers if not row["reachable"]]
@@ -246,7 +270,7 @@ def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "leader",
             f"{_names(down)} {_is_are(down)} not reachable on the API port.",
             f"{len(answering)} of {len(managers)} managers answer; dead managers still count as Raft voters.",
-            "Run cluster-up to rejoin them.",
+            _restart(picture, "Rejoin them", manager=True),
         )
     yield from _grouped_finding(
         "leader",
@@ -289,7 +313,7 @@ def check_cpu_and_disk(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         },
         "The disk of {who} is nearly full.",
         "The disks of {count} hosts are nearly full: {who}.",
-        _wiping("Raft stops when the disk is full: free some space. To delete Warren's data, run"),
+        _restart(picture, "Raft stops when the disk is full: free some space, or start the cluster again", anew=True),
     )
     yield from _grouped_finding(
         "disk",
@@ -423,7 +447,7 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
 
 def _heartbeat_remedy(picture: ClusterSnapshot) -> str:
     if picture.symptom_matches("not_leader", "worker"):
-        return "Workers logged that their manager is not the leader: run cluster-up to connect them to the leader."
+        return _restart(picture, "Workers logged that their manager is not the leader: connect them to the leader")
     return (
         "Look for heartbeat errors in the workers' logs. If the workers cannot reach the leader, cluster-up reconnects "
         "them; if their calls time out, the leader may be slow."
@@ -531,7 +555,9 @@ def check_endpoints(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         },
         "Port 9090 of {who} belongs to another program.",
         "Port 9090 of {count} hosts belongs to another program: {who}.",
-        "Stop that program (Prometheus also uses this port), then run cluster-down and cluster-up.",
+        _restart(
+            picture, "Stop that program (Prometheus also uses this port), then start the cluster again", anew=True
+        ),
     )
     if picture.real_workers:
         bare = [host for host in picture.workers if picture.hosts.get(host, {}).get("containerd") is False]

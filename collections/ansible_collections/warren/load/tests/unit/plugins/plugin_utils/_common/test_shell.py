@@ -260,4 +260,9 @@ def test_advice_ends_with_the_whole_command(monkeypatch):
     line = f"sudo {PROGRAM} -i mine warren.load.%s -e warren_load_state_dir=/s"
     assert shell.split_error(unreached_result("a", OSError("gone"))["msg"])[1] == line % "cleanup"
     (note,) = restore_notes(["a"], "manager", True, "It crashed.", True)
-    assert shell.split_error(note)[1] == line % "cluster_up" + " -e wipe=true"
+    assert shell.split_error(note)[1] == line % "cluster_down" + " -e wipe=true"
+
+
+def test_a_tagged_value_becomes_a_placeholder_beside_its_neighbours(monkeypatch):
+    monkeypatch.setattr(context, "CLIARGS", {"extra_vars": ['{"services": 7, "warren_load_binary": !vault "0123"}']})
+    assert command_line.typed().text().endswith(" -e services=7 -e warren_load_binary=YOUR_BINARY")

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import types
 
 import pytest
@@ -26,3 +27,8 @@ def test_workers_share_the_syncs_of_the_raft_log(sync, warned):
     settings = {"containers": 600, "nodes": 100, "per_node": 6, "simulated": False}
     found = notes.slow_disk_notes(types.SimpleNamespace(state=state, settings=settings))
     assert ["above 3.57 ms" in one for one in found] == [True] * warned
+
+
+def test_a_cluster_that_could_not_be_restored_is_taken_down_first():
+    (note,) = notes.restore_notes(["manager-1"], "leader", True, "The join failed.", True)
+    assert re.search(r"cluster.down\S* .*-e wipe=true$", note)

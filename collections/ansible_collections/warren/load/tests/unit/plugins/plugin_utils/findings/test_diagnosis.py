@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import copy
+import re
 from typing import Any
 
 import pytest
@@ -252,8 +253,10 @@ def test_what_is_wrong_is_said_with_how_it_is_known_and_what_to_do(case: str) ->
 
 
 @pytest.mark.parametrize("symptom", ["disk", "panic"])
-def test_a_crashed_manager_is_restarted_without_a_wipe(symptom: str) -> None:
-    findings = found(lambda p: row(p, "m1").update(pid=None, signs=sign(**{symptom: "line"})))
+def test_a_crashed_manager_of_the_sandbox_is_restarted_without_a_wipe(symptom: str) -> None:
+    findings = found(
+        lambda p: (row(p, "m1").update(pid=None, signs=sign(**{symptom: "line"})), p.update(embedded=True))
+    )
     (remedy,) = [one.remedy for one in findings if one.check == "managers"]
     assert split_error(remedy)[1].endswith(("cluster-up.yml", "cluster_up"))
 
@@ -271,3 +274,18 @@ def test_hosts_are_compared_with_nodes_of_other_names(running: int, checks: list
 @pytest.mark.parametrize("name", ["disk", "leader_changes", "heartbeat"])
 def test_a_line_of_a_log_shows_its_age(name: str) -> None:
     assert "line (at least 42 s ago)" in said(lambda p: row(p, "m1").update(signs=sign(**{name: "line"})))
+
+
+@pytest.mark.parametrize("signs", [{}, sign(panic="panic: x"), sign(disk="no space"), sign(in_use="in use")])
+@pytest.mark.parametrize("embedded", [False, True])
+def test_a_manager_on_a_host_starts_again_only_without_its_data(signs: dict[str, Any], embedded: bool) -> None:
+    first, *_others = found(lambda p: (row(p, "m1").update(pid=None, signs=signs), p.update(embedded=embedded)))
+    command = split_error(first.remedy)[1]
+    assert "cluster-up" in command.replace("_", "-")
+    assert command.endswith("-e wipe=true") != embedded
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_no_playbook_is_offered_to_restart_the_nodes_of_somebody_else(name: str) -> None:
+    for one in found(lambda p: (CASES[name][0](p), p.update(ours=False))):
+        assert not re.search(r"cluster.down|cluster_up|(with|run) cluster-up", one.remedy)
