@@ -44,6 +44,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat, shell
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import (
     Variables,
     inventory_sources,
@@ -77,10 +78,10 @@ class LookupModule(LookupBase):
         if source in parsed:
             return []
         if not os.path.exists(source):
-            return [
-                f"Inventory {source} does not exist: correct -i, ANSIBLE_INVENTORY or ansible.cfg, or write the "
-                f"standard inventories:\n{shell.Command([shell.playbook('init')]).text()}"
-            ]
+            error = f"Inventory {source} does not exist: correct -i, ANSIBLE_INVENTORY or ansible.cfg"
+            if not _is_written_by_init(source):
+                return [f"{error}."]
+            return [f"{error}, or write the standard inventories:\n{shell.Command([shell.playbook('init')]).text()}"]
         files = _inventory_files(source)
         if not files:
             return [f"Inventory {source} contains no inventory file: add one, or correct the path."]
@@ -100,6 +101,11 @@ class LookupModule(LookupBase):
         except (AnsibleError, OSError):
             return False
         return isinstance(content, dict) and "plugin" in content
+
+
+def _is_written_by_init(source: str) -> bool:
+    name = os.path.relpath(source, caller_folder())
+    return not name.startswith(os.pardir) and os.path.exists(os.path.join(COLLECTION, "starter", name))
 
 
 def _is_user_specified(source: str) -> bool:

@@ -34,6 +34,8 @@ CASES = [
     (["/dev/null"], True, {}, None),
     ([], True, {}, None),
     (["typo"], True, {}, "typo does not exist"),
+    (["inventories/prod"], True, {}, "prod does not exist: correct -i, ANSIBLE_INVENTORY or ansible.cfg."),
+    (["inventories/netns"], True, {}, "or write the standard inventories:\n"),
     (["typo"], False, {}, "typo does not exist"),
     (["good", "typo"], True, {}, "typo does not exist"),
     (["broken.yml"], True, {}, "broken.yml could not be parsed"),
