@@ -62,8 +62,8 @@ def cluster_problems(playbook: str, public: Public, cluster: Settings, other: in
     if (cluster["_embedded"] or playbook in STOPPING) and (theirs := _their_folder(public, cluster, other)):
         # If both accounts run one, each must still be able to use and stop its own.
         both = cluster["_network"]["running"] or ours in _running_folders(cluster, os.geteuid())
-        # A start under sudo may need root, and ab.yml needs new clusters: the other account could not run these.
-        stop = both or playbook == "ab" or (playbook in STARTING and other != 0)
+        # A start under sudo may need root, and ab and qualify need new clusters: the other account could not run these.
+        stop = both or playbook in ("ab", "qualify") or (playbook in STARTING and other != 0)
         command = follow_up("cluster-down") if stop else command_line.repeated()
         if cluster["_embedded"] and os.path.dirname(theirs) != _state_dirs(public, other)[0]:
             command = command.setting(warren_load_state_dir=os.path.dirname(theirs))

@@ -169,3 +169,8 @@ def test_root_with_a_state_home_finds_the_sandbox_in_another_home(machine, monke
     machine.start(PAT, "/x/warren-load")
     machine.uid = 0
     assert machine.meets().endswith("warren_load_state_dir=/x/warren-load")
+
+
+def test_qualify_cannot_use_roots_sandbox_with_sudo_either(machine):
+    machine.start(0, ROOTS)
+    assert machine.meets("qualify") == f"The sandbox runs as root, so stop it first: sudo {DOWN}"
