@@ -86,7 +86,7 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "simulator_checksum": worker_hosts.simulator_checksum,
     "sandbox_hosts": sandbox_hosts.to_add,
     "sandbox_hosts_unused": sandbox_hosts.are_unused,
-    "replacement_advice": lambda _run: survey.replacement_advice(),
+    "replacement_advice": survey.replacement_advice,
     "replaces_kept": lambda run: run.state.replaces_kept,
     "restores": lambda run: run.state.restores,
     "claimed_by_another": lambda run: "claims" in run.state.preflight,

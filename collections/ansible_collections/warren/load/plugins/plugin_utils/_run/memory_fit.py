@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import collections
 import math
+import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
 from ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks import Requirements
@@ -20,9 +22,14 @@ from ansible_collections.warren.load.plugins.module_utils.node.host_report impor
     runs_containers,
     worker_nodes,
 )
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_settings
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings, WorkloadSettings
 
+from . import cluster_lookup
 from .run import Run
+from .variables import Variables
 
 WORKER_MB = 64  # the least that a worker and its containerd take, if they are yet to start
 HEADROOM = 0.9  # the share of the free memory that a suggested load takes, because free memory varies
@@ -86,20 +93,55 @@ def need(run: Run) -> MemoryNeed:
 
 def refusal(run: Run) -> str:
     """Return why the load does not fit, with a command that works on these hosts, or "" if it fits."""
-    there, settings = need(run), run.settings
+    settings, hosts = run.settings, hosts_of_workers(run)
     each = settings["container_memory"]
+    there = MemoryNeed() if settings["resume"] else forecast(run).tightest_fit(hosts, each)
     if not (problem := shortage(there, each)):
         return ""
-    problem += f" warren_load_container_memory sets their size.{forecast(run).assumption(hosts_of_workers(run))}"
+    problem += f" warren_load_container_memory sets their size.{forecast(run).assumption(hosts)}"
     if settings["provider"] == "lima":
         size = f"-e services={math.ceil(there['needed'] / each / there.get('share', 1))} -e replicas=1"
         problem += f" hosts-up.yml with {size} tells how to resize its VM."
-    services = math.floor(settings["services"] * HEADROOM * there["available"] / there["needed"])
-    # A scenario's steps may set their own sizes, which -e services does not change.
-    can_shrink = services and run.sizes["services"] == settings["services"]
+    services = _services_that_fit(run, hosts, there)
     if not settings["ours"]:
-        return f"{problem} Run a smaller load" + (f":\n{with_settings(services=services)}" if can_shrink else ".")
-    if can_shrink:
-        other = "use hollow workers (-e warren_load_worker_kind=hollow), or run a smaller load"
+        return f"{problem} Run a smaller load" + (f":\n{with_settings(services=services)}" if services else ".")
+    hollow, replacing = {"warren_load_worker_kind": "hollow"}, ""
+    if settings["_network"]["running"]:
+        hollow |= run.program_to_repeat | {"wipe": "true"}
+        replacing = " in a new sandbox, which deletes the running one's services and data"
+    if services:
+        options = " ".join(f"-e {shell.quote(shell.assignment(*one))}" for one in hollow.items())
+        other = f"use hollow workers{replacing} ({options}), or run a smaller load"
         return f"{problem} On these hosts, {other}:\n{with_settings(services=services)}"
-    return f"{problem} On these hosts, use hollow workers:\n{with_settings(warren_load_worker_kind='hollow')}"
+    return f"{problem} On these hosts, use hollow workers{replacing}:\n{with_settings(**hollow)}"
+
+
+def _services_that_fit(run: Run, hosts: dict[str, HostFacts], there: MemoryNeed) -> int:
+    """Return a value of -e services with which the load fits, or 0 if there is none.
+
+    Each value is tried, because services may be unequal, and a scenario's steps may set their own sizes.
+    """
+    services, each = run.settings["services"], run.settings["container_memory"]
+    while shortage(there, each):
+        fewer = max(1, math.floor(services * HEADROOM * there["available"] / there["needed"]))
+        if fewer == services or not (smaller := _with_services(run, fewer)):
+            return 0
+        services, there = fewer, forecast(smaller).tightest_fit(hosts, each)
+    return services
+
+
+def _with_services(run: Run, services: int) -> Run | None:
+    """Return the run as -e services would make it, or None if it would be refused for its settings or its steps."""
+    raw, templar, loader = run.variables.context
+    changed = collections.ChainMap(
+        {"services": services, "warren_load_services": services}, t.cast(dict[str, t.Any], raw)
+    )
+    other = Run(Variables(changed, templar, loader), run.state)
+    derived = cluster_lookup.derive(*other.variables.context)
+    workload = {name: value for name, value in derived.items() if name in WorkloadSettings.__annotations__}
+    other.settings = t.cast(Settings, {**run.settings, **workload})
+    try:
+        other.scenario = other.read_scenario()
+    except ScenarioError:
+        return None
+    return None if set(derived["errors"]) - set(run.settings["errors"]) else other

@@ -438,6 +438,13 @@ class Run:
         return any(lookup(self.variables.of_host(host, "manager_founded"), "labels.run") == "yes" for host in first)
 
     @property
+    def program_to_repeat(self) -> dict[str, str]:
+        """The variable that names the running sandbox's program, if none was given: a new one would be simulated."""
+        if not self.settings["binary"] or self.variables.get("warren_load_binary"):
+            return {}
+        return {"warren_load_binary": self.settings["found"].get("binary") or self.settings["binary"]}
+
+    @property
     def costs(self) -> str:
         """The name of the simulated managers' cost model, or "real" if the managers are not simulated."""
         return self.settings["costs"] if "simulator" in self.marks else "real"

@@ -15,16 +15,18 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
 from ansible_collections.warren.load.plugins.module_utils.units import some
-from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_settings
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import typed, with_settings
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, start_settings
-from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise, follow_up, set_by_play
 
 from . import builds, memory_fit, sandbox_hosts, watch, worker_hosts
 from .host import Host, StageError, require_success
 from .run import Run
 from .state import Difference, Lifetime, Result
+
+_REPLACE = "To replace it, which deletes its services and data, run"
 
 
 def choose_hosts(run: Run, _host: Host) -> None:
@@ -118,7 +120,7 @@ def given_files(run: Run) -> dict[str, dict[str, str]]:
 def decide(run: Run, _host: Host) -> None:
     """Raise StageError if a load test must not go on. In check mode, the plan shows the reason instead."""
     with run.phase("preflight"):
-        refusal = _power_refusal(run) or _cluster_refusal(run)
+        refusal = _power_refusal(run) or _cluster_refusal(run, run.settings["resume"])
         refusal = refusal or (memory_fit.refusal(run) if run.settings["ours"] else "")
         if refusal and not run.check_mode:
             raise StageError(refusal)
@@ -136,7 +138,8 @@ def _power_refusal(run: Run) -> str:
     settings = run.settings
     if not settings["_cuts_power"]:
         return ""
-    if obstacle := power_loss.obstacle(settings):
+    obstacle = power_loss.obstacle(settings)
+    if obstacle and not obstacle.lifted_by_sudo:  # sudo is offered only once nothing else is in the way
         return obstacle.refusal
     if run.variables.get("load_cannot_replace"):
         return "Fault `power_loss` needs a sandbox of its own, but role load starts none: use playbook scenario."
@@ -146,12 +149,15 @@ def _power_refusal(run: Run) -> str:
             "name, or delete it with its services and data",
             "cluster-down",
         )
-    obstacle = power_loss.setting_obstacle(settings)
+    obstacle = power_loss.setting_obstacle(settings) or obstacle
     return obstacle.refusal if obstacle else ""
 
 
-def _cluster_refusal(run: Run) -> str:
-    """Return why the running cluster cannot be used, or "" if it can, or if it is to be replaced."""
+def _cluster_refusal(run: Run, resumed: str = "") -> str:
+    """Return why the running cluster cannot be used, or "" if it can, or if it is to be replaced.
+
+    ``resumed`` is the id of a run that is to go on. It needs its services, so its cluster is never replaced.
+    """
     settings = run.settings
     kept = bool(settings["kept_nodes"] or settings["_network"]["kept"])
     found = [Difference(node="the sandbox", what=one, ours=True, kept=kept) for one in settings["_other_shape"]]
@@ -169,19 +175,23 @@ def _cluster_refusal(run: Run) -> str:
             "warren_load_binary to test it as it is."
         )
     problem += _way_to_keep(run, found)
+    if resumed:
+        problem += (
+            f" To resume run {resumed}, give the build and settings that it began with. A new cluster needs a new run."
+        )
     if run.variables.get("load_cannot_replace"):  # role load starts no nodes
-        return f"{problem} {replacement_advice()}"
-    # Without a program, the new sandbox would be simulated.
-    lacks_binary = settings["binary"] and not run.variables.get("warren_load_binary")
-    if settings["wipe"] and not lacks_binary:
+        return f"{problem} {replacement_advice(run)}"
+    changes = run.program_to_repeat | ({"resume": ""} if resumed else {})
+    if settings["wipe"] and not changes:
         run.state.replaces, run.state.replaces_kept = True, any(one["kept"] for one in found)
         return ""
-    binary = {"warren_load_binary": settings["found"].get("binary") or settings["binary"]} if lacks_binary else {}
-    return f"{problem} To replace it, which deletes its services and data, run:\n{with_settings(**binary, wipe='true')}"
+    return f"{problem} {_REPLACE}:\n{with_settings(**changes, wipe='true')}"
 
 
-def replacement_advice() -> str:
-    return advise("To replace it, which deletes its services and data, run", "cluster-up", wipe="true")
+def replacement_advice(run: Run) -> str:
+    """Return the cluster-up that starts what the play asks for. Tasks of other collections have not noted that."""
+    asked = typed().setting(**set_by_play(*run.variables.context), **run.program_to_repeat)
+    return f"{_REPLACE}:\n{follow_up('cluster-up', asked).setting(wipe='true').text()}"
 
 
 def _way_to_keep(run: Run, found: list[Difference]) -> str:

@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.variable_files import names_in_files
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 
-from .declarations import PREFIX, SHORT_NAMES
+from .declarations import PER_HOST, PREFIX, SHORT_NAMES
 from .public_variables import host_settings
 from .unused import USED
 
@@ -31,19 +31,27 @@ RISKY = frozenset(_OFF)  # another command never inherits these
 _TEMPLATE = re.compile(r"\{[{%].*?[%}]\}")
 _SHORT_NUMBER = re.compile(r"v?\d{1,3}(\.\d{1,3}){0,2}")
 _SELECTORS = tuple(PREFIX + name for name in ("cluster", "state_dir", "endpoint"))
+# settings.yml sets `sandbox` by itself, and -e would give one host's value to all hosts.
+_OF_A_NEW_CLUSTER = sorted(set(USED["cluster-up"]) - RISKY - PER_HOST - {"sandbox"})
 _selected_by_play: dict[str, object] = {}  # for the current task, which Ansible runs in a process of its own
 
 
 def remember_cluster(variables: Variables, templar: Templar, loader: DataLoader) -> None:
     """Note the cluster that a task's play selected. Another playbook sees only -e and the inventory."""
     _selected_by_play.clear()
-    magic = magic_variables(variables)
-    names = [name for name in _SELECTORS if name in variables and name not in load_extra_vars(loader)]
-    if names and "hostvars" in magic:
-        listed = inventory_variables(magic["hostvars"], magic.get("inventory_hostname", "localhost"))
-        own = {name: variables[name] for name in names if variables[name] != listed.get(name)}
-        for name, value in host_settings(own, templar.template).items():
-            _selected_by_play[PREFIX + name] = value
+    _selected_by_play.update(set_by_play(variables, templar, loader))
+
+
+def set_by_play(variables: Variables, templar: Templar, loader: DataLoader) -> dict[str, object]:
+    """Return the variables with which a task's play describes its cluster, unless -e overrides them."""
+    magic, typed = magic_variables(variables), set(map(setting_of, load_extra_vars(loader)))
+    names = [PREFIX + name for name in _OF_A_NEW_CLUSTER if PREFIX + name in variables and name not in typed]
+    if not (names and "hostvars" in magic):
+        return {}
+    listed = inventory_variables(magic["hostvars"], magic.get("inventory_hostname", "localhost"))
+    own = {name: variables[name] for name in names if variables[name] != listed.get(name)}
+    found = {PREFIX + name: value for name, value in host_settings(own, templar.template).items()}
+    return {name: found[name] for name in (*_SELECTORS, *found) if name in found}
 
 
 def follow_up(playbook: str, after: shell.Command | None = None) -> shell.Command:
@@ -51,7 +59,9 @@ def follow_up(playbook: str, after: shell.Command | None = None) -> shell.Comman
 
     For example: ``follow_up("cluster-down").setting(wipe="true").text(sudo=True)``.
     """
-    before, settings = (after or command_line.typed()).setting(**_selected_by_play), set(USED[playbook]) - RISKY
+    # cluster-up must start the cluster that the play asked for. The others only have to find it.
+    of_play = {name: one for name, one in _selected_by_play.items() if playbook == "cluster-up" or name in _SELECTORS}
+    before, settings = (after or command_line.typed()).setting(**of_play), set(USED[playbook]) - RISKY
     if playbook == "report":  # it needs these to find the journal of a killed run
         settings |= {"state_dir", "cluster", "endpoint"}
     if playbook != "cluster-up":  # the others start no program, so spare the user a placeholder for its URL

@@ -24,6 +24,7 @@ class Obstacle(t.NamedTuple):
 
     need: str
     remedy: str
+    lifted_by_sudo: bool = False
 
     @property
     def refusal(self) -> str:
@@ -51,7 +52,7 @@ def machine_obstacle() -> Obstacle | None:
     if sys.platform != "linux":
         return Obstacle("Linux", f"run the playbook in a Linux VM, or {_OTHER_FAULT}.")
     if not state_folder.is_root():
-        return Obstacle("root", f"run the playbook with sudo:\n{with_sudo()}")
+        return Obstacle("root", f"run the playbook with sudo:\n{with_sudo()}", lifted_by_sudo=True)
     if error := loop_disk.mount_error():
         return Obstacle(
             f"ext4 on a loop device, which this machine cannot mount ({error})",

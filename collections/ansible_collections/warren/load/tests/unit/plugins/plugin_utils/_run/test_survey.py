@@ -6,21 +6,30 @@
 from __future__ import annotations
 
 import hashlib
+import re
 import struct
 import sys
 
 import pytest
 from ansible import context
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
-from ansible_collections.warren.load.plugins.plugin_utils._run import builds, memory_fit, sandbox_hosts, worker_hosts
+from ansible_collections.warren.load.plugins.plugin_utils._run import (
+    builds,
+    cluster_lookup,
+    memory_fit,
+    sandbox_hosts,
+    worker_hosts,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import build_text
 from ansible_collections.warren.load.plugins.plugin_utils.series.request import Program
-from ansible_collections.warren.load.plugins.plugin_utils.settings import sandbox_network
-from ansible_collections.warren.load.tests.support.runs import Tasks
+from ansible_collections.warren.load.plugins.plugin_utils.settings import follow_up, sandbox_network
+from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
 
 STEPS = "steps: [{phase: create}, {phase: await}]"
 ELF = b"\x7fELF\x02\x01" + bytes(12) + struct.pack("<H", 62)
+REAL = {"cluster": {"worker_hosts": ["localhost"], "hollow_workers": 0}}
 OLD = "0123456789ab" + "c" * 52
 SHA = hashlib.sha256(ELF).hexdigest()
 
@@ -208,3 +217,94 @@ def test_only_the_new_side_is_judged_by_the_fixed_defects(run, binary, side, jud
     variables = Program(f"{side}_binary", binary).variables()
     settings = run(STEPS, variables, fixed="placement").settings
     assert (settings["fixed"], settings["judged_fixed"]) == (["placement"], judged)
+
+
+def test_the_role_offers_a_cluster_with_the_settings_of_its_play(run):
+    running = {"labels": {"binary": "", "costs": "ideal"}}
+    given = run(STEPS, {"load_cannot_replace": True}, costs="measured", hold=5, log_file="/log")
+    command = decided(given, running)[1].splitlines()[-1]
+    kept = ("state_dir", "costs", "results_dir")
+    assert re.findall(r"-e (\w+)=", command) == [*(f"warren_load_{one}" for one in kept), "wipe"]
+
+
+def test_only_cluster_up_gets_more_of_a_play_than_its_cluster(run, monkeypatch):
+    monkeypatch.setattr(follow_up, "_selected_by_play", {})
+    follow_up.remember_cluster(*run(STEPS, scale="large").variables.context)
+    assert follow_up.follow_up("cluster-up").variables["warren_load_scale"] == "large"
+    assert list(follow_up.follow_up("cleanup").variables) == ["warren_load_state_dir"]
+
+
+@pytest.mark.parametrize("playbook", ["cleanup", "cluster-down", "cluster-up", "diagnose", "capture-profiles"])
+@pytest.mark.parametrize(
+    ("scenario", "given"),
+    [
+        (STEPS, {"scale": "custom", "replicas": 2}),
+        ("worker-loss", {"fault_target": "worker", "workers": 1, "fault_anyway": True}),
+        ("leader-loss", {"fault_target": "follower", "managers": 1, "fault_anyway": True}),
+        ("leader-loss", {"fault_target": "leader", "managers": 1, "fault": "pause"}),
+    ],
+)
+def test_the_settings_of_an_offered_playbook_have_no_error(run, scenario, given, playbook):
+    assert run(scenario, {"settings_playbook": "run"}, **given).settings["errors"] == []
+    typed = shell.Command(["load.yml"], variables={f"warren_load_{name}": value for name, value in given.items()})
+    offered = follow_up.follow_up(playbook, typed).variables
+    assert run(STEPS, {"settings_playbook": playbook, **offered}).settings["errors"] == []
+
+
+@pytest.mark.parametrize("playbook", ["run", "ab", "hosts-up", ""])
+def test_a_custom_load_still_needs_its_size(run, playbook):
+    (error,) = run(STEPS, {"settings_playbook": playbook}, scale="custom").settings["errors"]
+    assert "has no preset size" in error
+
+
+def test_a_sandbox_whose_workers_share_a_process_is_replaced_for_a_worker_fault(run, monkeypatch):
+    fleet = {"node": "hollow-workers", "name": "hollow-workers", "pid": 0, "labels": {"workers": "2"}}
+    monkeypatch.setattr(cluster_lookup, "running_nodes", lambda _folder: [fleet])
+    assert decided(run("worker-loss"))[1].endswith(" -e wipe=true")
+    tasks, refusal = decided(run("worker-loss", wipe=True))
+    assert (refusal, tasks.run().state.replaces) == ("", True)
+
+
+@pytest.mark.parametrize("wipe", [False, True])
+def test_the_cluster_of_a_resumed_run_is_never_replaced(run, monkeypatch, wipe):
+    monkeypatch.setitem(context.CLIARGS, "extra_vars", [f"resume={RUN_ID}"])
+    given = run(STEPS, costs="measured", resume=RUN_ID, wipe=wipe)
+    tasks, refusal = decided(given, {"labels": {"binary": "", "costs": "ideal"}})
+    assert refusal.endswith(" -e resume= -e wipe=true")
+    assert not tasks.run().state.replaces
+
+
+def test_fewer_services_are_not_offered_if_a_step_has_its_own(run, binary):
+    steps = "steps: [{phase: create, with: {services: 50, replicas: 12}}, {phase: await}]"
+    refusal = decided(run(steps, REAL, binary=binary), memory=1664)[1]
+    assert refusal.endswith(" -e warren_load_worker_kind=hollow")
+
+
+def test_the_offered_number_of_unequal_services_fits(run, binary, tmp_path):
+    (tmp_path / "kinds.yml").write_text("- {replicas: 100}\n" + "- {replicas: 1}\n" * 4)
+    given = {"binary": binary, "services_file": str(tmp_path / "kinds.yml")}
+    refusal = decided(run(STEPS, REAL, services=20, **given), memory=1264)[1]
+    offered = int(refusal.rpartition(" -e services=")[2])
+    assert not decided(run(STEPS, REAL, services=offered, **given), memory=1264)[1]
+
+
+def test_hollow_workers_replace_the_real_ones_of_a_running_sandbox(run, binary):
+    given = run("steps: [{phase: create, with: {services: 500}}]", REAL, binary=binary)
+    given.variables.raw("load_cluster")["_network"]["running"] = True
+    tasks, _refusal = decided(given, memory=1664)
+    tasks.run().state.hosts_to_survey = ["localhost"]
+    assert memory_fit.refusal(tasks.run()).endswith(" -e warren_load_worker_kind=hollow -e wipe=true")
+
+
+@pytest.mark.parametrize(
+    ("facts", "keep", "remedy"),
+    [
+        ({}, True, "leave out warren_load_keep"),
+        ({"load_cannot_replace": True}, False, "starts none"),
+        ({}, False, "sudo"),
+    ],
+)
+def test_a_power_loss_asks_for_sudo_last(run, binary, monkeypatch, facts, keep, remedy):
+    monkeypatch.setattr(sys, "platform", "linux")
+    monkeypatch.setattr(sandbox_network.state_folder, "is_root", lambda: False)
+    assert remedy in decided(run("leader-loss", facts, binary=binary, fault="power_loss", keep=keep))[1]
