@@ -1,7 +1,7 @@
 ---
 # Private. Warren's certificates begin at the manager's time, and a clock that jumps later makes workers look dead.
 - name: Correct the clocks of our own VMs
-  hosts: "{{ lookup('warren.load.cluster')['_own_vms'] if clocks_wanted | default(true) else [] }}"
+  hosts: "{{ lookup('warren.load.cluster')['_own_vms'] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [bring_up]
@@ -10,3 +10,5 @@
       warren.load._set_clock:
       # The tasks that need the host report it.
       ignore_unreachable: true
+      # The inventory's settings are unknown while the play's hosts are chosen.
+      when: clocks_wanted and lookup('warren.load.cluster').ours

@@ -146,19 +146,17 @@ def _hosts(cluster: Cluster) -> HostSettings:
     # Lima VMs created by hosts-up are marked with lima_owner, because the Lima inventory also lists other VMs.
     mark = OWNER_MARKS.get(public.get("provider"))
     created_by_us = bool(mark and around.variables_of(around.host).get(mark))
-    vms = (
-        inventory.hosts_to_check(around, include_root=True) if cluster.ours and public.get("provider") == "lima" else []
-    )
+    remote = inventory.hosts_to_check(around, include_root=True)
     # The nodes of an externally managed cluster need no root access, because we only read their memory usage.
     need_root = inventory.hosts_to_check(around) if cluster.ours else [cluster.generator]
     return {
         "local": around.local,
-        "logins": inventory.hosts_to_check(around, include_root=True),
+        "logins": remote,
         "refusals": list(inventory.login_errors(around, need_root)),
         # The run's lock is stored on a manager host, where all controllers can see it even if Warren is down.
         # lock_host is empty if the inventory has no manager host that we log in to.
         "lock_host": "" if cluster.embedded else next(iter(cluster.inventory), ""),
-        "_own_vms": [host for host in vms if around.variables_of(host).get(OWNER_MARKS["lima"])],
+        "_own_vms": [host for host in remote if around.variables_of(host).get(OWNER_MARKS["lima"])],
         "manager_hosts": cluster.hosts,
         "worker_hosts": cluster.workers,
         "workers_to_spare": int(len(cluster.workers) * public.get("missing_workers") / 100),

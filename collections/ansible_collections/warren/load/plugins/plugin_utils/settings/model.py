@@ -179,7 +179,7 @@ class HostSettings(t.TypedDict):
     worker_kind: str
     install_runtime: bool
     python: str
-    _own_vms: list[str]  # the Lima VMs that hosts-up created, if these playbooks start the cluster on them
+    _own_vms: list[str]  # the Lima VMs that hosts-up created
 
 
 class PathSettings(t.TypedDict):

@@ -11,10 +11,10 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import ssh_aliase
 from ansible_collections.warren.load.tests.support.runs import make_run
 
 
-def settings_of(tmp_path, hosts, generator="localhost", **settings):
+def settings_of(tmp_path, hosts, generator="localhost"):
     groups = {"managers": list(hosts), "generators": [generator], "all": [*hosts, generator]}
     facts = {"groups": groups, "hostvars": {generator: {}, **hosts}}
-    return make_run(tmp_path, "load", facts, sandbox=False, **settings).settings
+    return make_run(tmp_path, "load", facts, sandbox=False).settings
 
 
 @pytest.mark.skipif(not shutil.which("ssh"), reason="needs ssh")
@@ -36,10 +36,7 @@ def test_an_ssh_alias_gives_the_address_if_nothing_else_does(
     assert settings["managers"][0]["api_address"] == f"{address}:8080"
 
 
-@pytest.mark.parametrize(
-    ("settings", "own"),
-    [({"provider": "lima", "binary": __file__}, ["ours"]), ({"provider": "lima"}, []), ({"binary": __file__}, [])],
-)
-def test_only_our_own_vms_have_their_clocks_set_and_only_before_we_start_warren(tmp_path, settings, own):
+def test_our_own_vms_are_known_without_any_setting(tmp_path):
+    """A play chooses its hosts before the settings of the inventory are known."""
     hosts = {"ours": {"ansible_host": "192.0.2.1", "lima_owner": "me"}, "theirs": {"ansible_host": "192.0.2.2"}}
-    assert settings_of(tmp_path, hosts, **settings)["_own_vms"] == own
+    assert settings_of(tmp_path, hosts)["_own_vms"] == ["ours"]
