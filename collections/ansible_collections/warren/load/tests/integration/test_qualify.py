@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import os
 import signal
 
 import pytest
@@ -40,20 +39,20 @@ def test_one_part_on_the_simulator(place):
 
 
 @pytest.mark.long
-def test_ctrl_c_leaves_nothing_and_the_rest_can_be_resumed(place):
-    play = place.start("qualify", warren_load_clock_factor=3)
+def test_ctrl_c_leaves_nothing_and_the_part_can_be_resumed(place):
+    options = {"part": "leader-loss", "warren_load_clock_factor": 3}
+    play = place.start("qualify", **options)
 
-    def second_part_loads():
-        return any("\ncreate " in log.read_text() for log in place.results.glob("latest-qualify/logs/02*.log"))
+    def is_loaded():
+        return any("\ncreate " in log.read_text() for log in place.results.glob("latest-qualify/logs/*.log"))
 
-    play.until(second_part_loads, "the creates of the second part")
+    play.until(is_loaded, "the creates")
     assert play.strike(signal.SIGINT) != 0
     place.wait_until_gone()
     assert place.locks() == []
 
-    play = place.start("qualify", warren_load_clock_factor=3, resume="latest")
+    play = place.start("qualify", **options, resume="latest")
     assert play.wait() == 0, play.output
-    assert "(load)" not in play.output
+    assert len(list(place.results.glob("qualify-*"))) == 1
     _summary, rows = scorecard(place)
-    assert [rows[name] for name in ("worker-loss", "leader-loss", "power-cut")] == ["passed", "passed", "not tested"]
-    assert (rows["outage"] == "not tested") == (os.geteuid() != 0)
+    assert rows["leader-loss"] == rows["writes"] == "passed"

@@ -218,3 +218,8 @@ def test_an_outage_shows_its_defect_even_if_no_poll_saw_a_worker_down(green, sto
     run = green.runs["outage"]
     run["measurements"]["loss"] |= {"down": 0, "bystanders": stopped}
     assert defects.observe(run["measurements"], run["environment"], ["hollow"])["manager-outage"]["state"] == state
+
+
+def test_a_resumed_series_repeats_no_part_not_even_a_broken_one(green):
+    green.series.attempts[1:] = [Attempt("services", "", "The port is in use.", 1.0)]
+    assert green.series.pending() == ["worker-loss", "outage", "power-cut"]
