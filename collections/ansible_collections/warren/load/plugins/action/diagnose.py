@@ -15,7 +15,6 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
-from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import (
@@ -49,7 +48,6 @@ class ActionModule(ControllerAction):
         unfetched = by_reason(
             (host, {"msg": one["unavailable"]}) for host, one in asked.items() if one.get("unavailable")
         )
-        settings = cluster_lookup.derive(task_vars, self._templar, self._loader)
         picture = ClusterSnapshot(
             options["managers"],
             options["workers"],
@@ -58,8 +56,8 @@ class ActionModule(ControllerAction):
             real_workers=options["real_workers"],
             provider=options["provider"],
             uninspected=[host for host, one in hosts.items() if one.get("_listed")],
-            ours=settings["ours"],
-            embedded=settings["_embedded"],
+            ours=options["_ours"],
+            embedded=options["_embedded"],
         )
         found = diagnose(picture)
         notes = [f"- The logs of {folded(one.hosts)} could not be fetched: {one.cause}." for one in unfetched]

@@ -52,6 +52,14 @@ options:
     description: The provider of the hosts, such as V(lima), if this collection created them.
     type: str
     default: ""
+  _ours:
+    description: Private. Whether the playbooks start and stop the cluster.
+    type: bool
+    default: true
+  _embedded:
+    description: Private. Whether the cluster is the sandbox.
+    type: bool
+    default: false
   folder:
     description: The folder with the evidence.
     type: path

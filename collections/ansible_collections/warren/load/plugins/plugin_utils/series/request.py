@@ -119,7 +119,7 @@ def check_cluster(kind: str, cluster: Settings, running: Sequence[RunningNode]) 
     if not cluster["ours"]:
         remedy = (
             "leave out warren_load_endpoint"
-            if cluster["endpoint"] or kind == "ab"
+            if kind == "ab" or cluster["endpoint"]
             else "give the program in warren_load_binary"
         )
         other = "repeat.yml and compare.yml" if kind == "ab" else "load-small.yml"

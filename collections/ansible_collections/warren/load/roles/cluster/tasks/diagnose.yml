@@ -29,6 +29,8 @@
     cluster: "{{ cluster_state }}"
     real_workers: "{{ cluster_settings.worker_hosts | difference(cluster_settings.hollow_hosts) | length > 0 }}"
     provider: "{{ warren_load_provider | default('') }}"
+    _ours: "{{ cluster_settings.ours }}"
+    _embedded: "{{ cluster_settings['_embedded'] }}"
     folder: "{{ cluster_evidence_dir }}"
   register: cluster_diagnosis
   vars:

@@ -118,6 +118,8 @@ def of_diagnose(folder: Path, text: str) -> dict[str, str]:
         "cluster": {},
         "real_workers": True,
         "provider": "",
+        "_ours": True,
+        "_embedded": False,
         "folder": str(folder / "diagnosis"),
     }
     result = action.act(options, {"my_password": VALUE})

@@ -28,6 +28,7 @@ CASES = Path(__file__).with_name("comparisons")
 
 
 @pytest.mark.parametrize("name", sorted(path.name.partition(".")[0] for path in CASES.glob("*.tar.xz")))
+@pytest.mark.usefixtures("plain_shell")
 def test_summary(name, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     home = tmp_path / "results"
