@@ -363,6 +363,16 @@ def test_hetzner_from_up_to_down(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
 
 @on_hetzner
 @pytest.mark.long
+def test_a_deprecated_hetzner_image_is_refused_by_the_plan(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
+    cloud, api = hetzner_cloud
+    api.image["deprecation"] = {"announced": "2026-10-01T00:00:00Z", "unavailable_after": "2027-01-01T00:00:00Z"}
+    refused = cloud.play("hosts-up", workers=1)
+    assert (refused.returncode, counts(api)) == (2, {})
+    assert "Hetzner has deprecated the image debian-12" in refused.output
+
+
+@on_hetzner
+@pytest.mark.long
 def test_hetzner_refuses_what_cannot_work_before_it_creates_anything(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
     cloud, api = hetzner_cloud
     refused = cloud.follow("hetzner", "hosts-up", managers=3, workers=100, scale="massive")

@@ -124,6 +124,7 @@ class Hetzner:
         self.requests: list[str] = []
         self.closed: set[str] = set()  # locations that take no new servers
         self.sold_out: set[str] = set()  # server types
+        self.image = dict(IMAGE)
         self.page_limit = 50
         self.budget = float(HOURLY_REQUESTS)
         self.throttle: set[str] = set()  # requests such as "POST /v1/servers" that another client's traffic blocks
@@ -157,7 +158,7 @@ class Hetzner:
         fixed: dict[str, list[Record]] = {
             "locations": list(LOCATIONS.values()),
             "server_types": [self.server_type(each["name"]) for each in TYPES],
-            "images": [IMAGE],
+            "images": [self.image],
         }
         found = fixed[kind] if kind in fixed else list(self.there[kind].values())
         if "name" in query:
