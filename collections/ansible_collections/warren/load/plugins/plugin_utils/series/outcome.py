@@ -98,7 +98,7 @@ def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score
     green = {part.name for part in parts if part.green}
     for row in rows:
         if row.owed and (row.part is None or row.part.green):
-            problem = Problem("not judged", f"The row “{row.check.label}” was not tested, because {row.reason}.")
+            problem = Problem("not judged", f"The row {row.check.id} was not tested, because {row.reason}.")
             yield of_part(problem, row.part.name if row.part else row.check.parts[0])
     for defect, (part, note) in untested_defects(plan, parts).items():
         if part in green:
