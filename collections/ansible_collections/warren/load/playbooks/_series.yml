@@ -40,7 +40,7 @@
 - name: Check the settings
   ansible.builtin.import_playbook: settings.yml
   vars:
-    settings_playbook: "{{ load_series }}"
+    settings_playbook: "{{ load_series | default('repeat') }}"
 
 - name: Look for a running cluster
   hosts: "{{ groups['managers'] | default([]) }}"
