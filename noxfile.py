@@ -109,7 +109,7 @@ def yamllint(session: nox.Session) -> None:
 
 @nox.session(python=False, tags=["test", "lint", "check"])
 def imports(session: nox.Session) -> None:
-    """The layers of the controller's packages, which pyproject.toml lists."""
+    """The layers of module_utils and plugin_utils, which pyproject.toml lists."""
     session.run("lint-imports", "--no-cache", "--no-logo", env={"PYTHONPATH": str(ROOT / "collections")})
 
 

@@ -61,28 +61,75 @@ plugin_routing:
     netns: {action_plugin: warren.load._framed}
     resume: {action_plugin: warren.load._framed}
   module_utils:
+    checks.confirmed_lists: {redirect: warren.load.common.confirmed_lists}
     engine.audit: {redirect: warren.load.engine.generator_audit}
     objectives.shape: {redirect: warren.load.objectives.measurement_schema}
     objectives.units: {redirect: warren.load.units}
+    phases.calibration: {redirect: warren.load.timing.calibration}
+    phases.calling: {redirect: warren.load.timing.calling}
+    phases.calls_under_faults: {redirect: warren.load.timing.calls_under_faults}
+    phases.capacity: {redirect: warren.load.capacity.phase}
     phases.claim: {redirect: warren.load.ownership.claim}
     phases.claims: {redirect: warren.load.ownership.claims}
-    phases.container_ids: {redirect: warren.load.removal.container_ids}
+    phases.cluster_view: {redirect: warren.load.common.cluster_view}
+    phases.container_ids: {redirect: warren.load.common.container_ids}
+    phases.fault_marks: {redirect: warren.load.common.fault_marks}
     phases.fitness: {redirect: warren.load.checks.preflight_checks}
+    phases.messages: {redirect: warren.load.common.messages}
+    phases.methods: {redirect: warren.load.timing.methods}
+    phases.observing: {redirect: warren.load.common.observing}
     phases.preflight_checks: {redirect: warren.load.checks.preflight_checks}
+    phases.probe_results: {redirect: warren.load.timing.probe_results}
+    phases.probe_services: {redirect: warren.load.timing.probe_services}
+    phases.record_watch: {redirect: warren.load.common.record_watch}
+    phases.retries: {redirect: warren.load.common.retries}
+    phases.sharing: {redirect: warren.load.timing.sharing}
+    phases.slow_calls: {redirect: warren.load.timing.slow_calls}
+    phases.timed_reads: {redirect: warren.load.timing.timed_reads}
+    phases.warming: {redirect: warren.load.timing.warming}
     phases.wiring: {redirect: warren.load.phases.runner}
+    phases.withdrawal: {redirect: warren.load.common.withdrawal}
+    phases.workload: {redirect: warren.load.common.workload}
+    removal.container_ids: {redirect: warren.load.common.container_ids}
 import_redirection:
+  ansible_collections.warren.load.plugins.module_utils.checks.confirmed_lists:
+    redirect: ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists
   ansible_collections.warren.load.plugins.module_utils.engine.audit: {redirect: ansible_collections.warren.load.plugins.module_utils.engine.generator_audit}
   ansible_collections.warren.load.plugins.module_utils.objectives.shape:
     redirect: ansible_collections.warren.load.plugins.module_utils.objectives.measurement_schema
   ansible_collections.warren.load.plugins.module_utils.objectives.units: {redirect: ansible_collections.warren.load.plugins.module_utils.units}
+  ansible_collections.warren.load.plugins.module_utils.phases.calibration: {redirect: ansible_collections.warren.load.plugins.module_utils.timing.calibration}
+  ansible_collections.warren.load.plugins.module_utils.phases.calling: {redirect: ansible_collections.warren.load.plugins.module_utils.timing.calling}
+  ansible_collections.warren.load.plugins.module_utils.phases.calls_under_faults:
+    redirect: ansible_collections.warren.load.plugins.module_utils.timing.calls_under_faults
+  ansible_collections.warren.load.plugins.module_utils.phases.capacity: {redirect: ansible_collections.warren.load.plugins.module_utils.capacity.phase}
   ansible_collections.warren.load.plugins.module_utils.phases.claim: {redirect: ansible_collections.warren.load.plugins.module_utils.ownership.claim}
   ansible_collections.warren.load.plugins.module_utils.phases.claims: {redirect: ansible_collections.warren.load.plugins.module_utils.ownership.claims}
+  ansible_collections.warren.load.plugins.module_utils.phases.cluster_view: {redirect: ansible_collections.warren.load.plugins.module_utils.common.cluster_view}
   ansible_collections.warren.load.plugins.module_utils.phases.container_ids:
-    redirect: ansible_collections.warren.load.plugins.module_utils.removal.container_ids
+    redirect: ansible_collections.warren.load.plugins.module_utils.common.container_ids
+  ansible_collections.warren.load.plugins.module_utils.phases.fault_marks: {redirect: ansible_collections.warren.load.plugins.module_utils.common.fault_marks}
   ansible_collections.warren.load.plugins.module_utils.phases.fitness: {redirect: ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks}
+  ansible_collections.warren.load.plugins.module_utils.phases.messages: {redirect: ansible_collections.warren.load.plugins.module_utils.common.messages}
+  ansible_collections.warren.load.plugins.module_utils.phases.methods: {redirect: ansible_collections.warren.load.plugins.module_utils.timing.methods}
+  ansible_collections.warren.load.plugins.module_utils.phases.observing: {redirect: ansible_collections.warren.load.plugins.module_utils.common.observing}
   ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks:
     redirect: ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks
+  ansible_collections.warren.load.plugins.module_utils.phases.probe_results:
+    redirect: ansible_collections.warren.load.plugins.module_utils.timing.probe_results
+  ansible_collections.warren.load.plugins.module_utils.phases.probe_services:
+    redirect: ansible_collections.warren.load.plugins.module_utils.timing.probe_services
+  ansible_collections.warren.load.plugins.module_utils.phases.record_watch: {redirect: ansible_collections.warren.load.plugins.module_utils.common.record_watch}
+  ansible_collections.warren.load.plugins.module_utils.phases.retries: {redirect: ansible_collections.warren.load.plugins.module_utils.common.retries}
+  ansible_collections.warren.load.plugins.module_utils.phases.sharing: {redirect: ansible_collections.warren.load.plugins.module_utils.timing.sharing}
+  ansible_collections.warren.load.plugins.module_utils.phases.slow_calls: {redirect: ansible_collections.warren.load.plugins.module_utils.timing.slow_calls}
+  ansible_collections.warren.load.plugins.module_utils.phases.timed_reads: {redirect: ansible_collections.warren.load.plugins.module_utils.timing.timed_reads}
+  ansible_collections.warren.load.plugins.module_utils.phases.warming: {redirect: ansible_collections.warren.load.plugins.module_utils.timing.warming}
   ansible_collections.warren.load.plugins.module_utils.phases.wiring: {redirect: ansible_collections.warren.load.plugins.module_utils.phases.runner}
+  ansible_collections.warren.load.plugins.module_utils.phases.withdrawal: {redirect: ansible_collections.warren.load.plugins.module_utils.common.withdrawal}
+  ansible_collections.warren.load.plugins.module_utils.phases.workload: {redirect: ansible_collections.warren.load.plugins.module_utils.common.workload}
+  ansible_collections.warren.load.plugins.module_utils.removal.container_ids:
+    redirect: ansible_collections.warren.load.plugins.module_utils.common.container_ids
   ansible_collections.warren.load.plugins.plugin_utils.anatomy: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.anatomy}
   ansible_collections.warren.load.plugins.plugin_utils.banner: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.banner}
   ansible_collections.warren.load.plugins.plugin_utils.columns: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.columns}

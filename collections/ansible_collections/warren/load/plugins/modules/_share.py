@@ -61,8 +61,8 @@ measurements:
   sample: {calls: 1500, sent: 1500}
 """
 
-from ansible_collections.warren.load.plugins.module_utils.phases import sharing
 from ansible_collections.warren.load.plugins.module_utils.phases.runner import CALLS, Arguments, run_phase
+from ansible_collections.warren.load.plugins.module_utils.timing import sharing
 
 ARGUMENTS: Arguments = {
     **CALLS,

@@ -207,10 +207,10 @@ rpcs:
   version_added: 0.3.0
 """
 
+from ansible_collections.warren.load.plugins.module_utils.capacity import phase as capacity
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import FAIL_AT
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCALES
-from ansible_collections.warren.load.plugins.module_utils.phases import capacity
 from ansible_collections.warren.load.plugins.module_utils.phases.runner import CALLS, Arguments, run_phase
 
 ARGUMENTS: Arguments = {

@@ -136,7 +136,7 @@ silent:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node.calls import containers_call
+from ansible_collections.warren.load.plugins.module_utils.node_calls import containers_call
 
 ARGUMENTS = containers_call.ARGUMENTS
 clean = containers_call.clean

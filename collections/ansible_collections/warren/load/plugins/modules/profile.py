@@ -135,7 +135,7 @@ ended:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node.calls import profile_call
+from ansible_collections.warren.load.plugins.module_utils.node_calls import profile_call
 
 ARGUMENTS = profile_call.ARGUMENTS
 run_action = profile_call.run_action

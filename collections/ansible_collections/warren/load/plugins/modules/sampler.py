@@ -339,7 +339,7 @@ fetched:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node.calls import sampler_call
+from ansible_collections.warren.load.plugins.module_utils.node_calls import sampler_call
 
 ARGUMENTS = sampler_call.ARGUMENTS
 start = sampler_call.start

@@ -47,7 +47,7 @@ async def engine(address: str, resolved: Resolved, dialect: Dialect) -> Figures:
     async with LeanClient(address, resolved, dialect) as client:
         raw = client.raw(METHOD, 10.0)
 
-        def call(_index: int) -> Awaitable[bytes]:  # as phases/calling.py does
+        def call(_index: int) -> Awaitable[bytes]:  # as timing/calling.py does
             return raw(b"")
 
         ReplyTally().check(await closed_loop(call, 500, OUTSTANDING), ExpectedServices([]), 0.0)  # warm

@@ -28,12 +28,12 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import Series
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row, load_rows
-from ansible_collections.warren.load.plugins.module_utils.phases import probe_results
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import add_tick_intervals
-from ansible_collections.warren.load.plugins.module_utils.phases.calling import shortfall, summarize_open_loop
 from ansible_collections.warren.load.plugins.module_utils.phases.latency import Options
-from ansible_collections.warren.load.plugins.module_utils.phases.probe_services import PLACEMENT_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
+from ansible_collections.warren.load.plugins.module_utils.timing import probe_results
+from ansible_collections.warren.load.plugins.module_utils.timing.calling import shortfall, summarize_open_loop
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_services import PLACEMENT_TIMEOUT
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import SCAN
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures

@@ -13,6 +13,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import watch_records
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging
 from ansible_collections.warren.load.plugins.module_utils.ownership import claims
 from ansible_collections.warren.load.plugins.module_utils.phases import (
@@ -22,8 +24,6 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     latency,
     settle,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watch_records
-from ansible_collections.warren.load.plugins.module_utils.phases.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.removal import purge
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import DELETE_ATTEMPTS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
@@ -198,7 +198,7 @@ def test_wrong_replies_are_one_failure_with_their_true_latency(tmp_path, defect)
 )
 def test_lost_writes_are_one_failure(tmp_path, defect, finding, sentence, monkeypatch):
     monkeypatch.setattr(
-        "ansible_collections.warren.load.plugins.module_utils.phases.probe_services.SUFFICIENT_PROBES", 0
+        "ansible_collections.warren.load.plugins.module_utils.timing.probe_services.SUFFICIENT_PROBES", 0
     )
     results = changed(defect, tmp_path)
     assert failed(results) == {"writes-applied"}

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import hollow_nodes
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import service_name
-from ansible_collections.warren.load.plugins.module_utils.phases import withdrawal
+from ansible_collections.warren.load.plugins.module_utils.common import withdrawal
 from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes
 from ansible_collections.warren.load.tests.support.phases import run_phase
 

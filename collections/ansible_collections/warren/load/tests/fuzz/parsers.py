@@ -26,16 +26,15 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.common import container_ids, observing
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, write_audit
 from ansible_collections.warren.load.plugins.module_utils.node import containerd_events, footprint
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
 from ansible_collections.warren.load.plugins.module_utils.ownership import claims
-from ansible_collections.warren.load.plugins.module_utils.phases import observing
 from ansible_collections.warren.load.plugins.module_utils.pprof import flame, reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError, Sample
-from ansible_collections.warren.load.plugins.module_utils.removal import container_ids
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import profile_views

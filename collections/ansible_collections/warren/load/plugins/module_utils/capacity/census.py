@@ -11,15 +11,15 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import Slot, slot_of, slots
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import is_active, is_running
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.common.observing import is_active, is_running
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord
-    from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.workload import Kind
 
 
 @dataclasses.dataclass(frozen=True)

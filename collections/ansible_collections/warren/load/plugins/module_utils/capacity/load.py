@@ -10,9 +10,9 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_node
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL, Kind, workload
 from ansible_collections.warren.load.plugins.module_utils.phases import create
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, workload
 from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import Cleanup, suppress_container_reports
 from ansible_collections.warren.load.plugins.module_utils.units import many

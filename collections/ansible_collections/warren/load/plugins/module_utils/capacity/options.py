@@ -9,10 +9,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.common.observing import check_positive, check_run_id
+from ansible_collections.warren.load.plugins.module_utils.common.workload import workload
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, Row, load_rows
-from ansible_collections.warren.load.plugins.module_utils.phases.methods import DEFAULT, parse_mix
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import check_positive, check_run_id
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import DEFAULT, parse_mix
 
 from .search import DIMENSIONS
 

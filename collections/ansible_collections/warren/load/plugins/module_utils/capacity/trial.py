@@ -18,13 +18,13 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, NODE_DOWN_WITHIN, SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.checks.events import EXCUSED
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplySummary, merge_summaries
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, ready_workers
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watch_records
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge, limit_text
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, ready_workers
-from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import default_count
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes, watch_records
 from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_results import default_count
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity
 
 from .answer import CPU, GENERATOR, HOLLOW, WARREN, Failure, failed_creates, rank_failures

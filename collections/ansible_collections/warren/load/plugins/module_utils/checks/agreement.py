@@ -16,8 +16,8 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotLeader, Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run
-from ansible_collections.warren.load.plugins.module_utils.phases.fault_marks import read_episodes
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import ELECTION_SECONDS
+from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import read_episodes
+from ansible_collections.warren.load.plugins.module_utils.common.observing import ELECTION_SECONDS
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster

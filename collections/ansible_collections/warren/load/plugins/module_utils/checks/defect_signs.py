@@ -18,7 +18,7 @@ from .expected_services import FAULT_PHASES, ExpectedServices
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import (
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import (
         ContainerRecord,
         NodeRecord,
         ServiceRecord,

@@ -12,10 +12,10 @@ from __future__ import annotations
 import json
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import EVENT as CAME
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import MOVED, RECORDS
+from ansible_collections.warren.load.plugins.module_utils.common.workload import workload
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, CANARY, ENDED, read
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import EVENT as CAME
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import MOVED, RECORDS
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping

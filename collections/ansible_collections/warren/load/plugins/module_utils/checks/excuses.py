@@ -25,9 +25,9 @@ import typing as t
 from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_failing
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import EVENT as CAME
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import MOVED, RECORDS
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import EVENT as CAME
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import MOVED, RECORDS
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
 
 from .events import BACK, EDITED, EXCUSED, HIT, KILLED, LOST, UNDELETED, intact
 

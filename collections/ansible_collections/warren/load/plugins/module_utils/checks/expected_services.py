@@ -13,8 +13,8 @@ import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL, Kind, Workload, workload
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, Workload, workload
 
 from .events import CREATING_PHASES, EDITED, LOST, UNDELETED, intact
 

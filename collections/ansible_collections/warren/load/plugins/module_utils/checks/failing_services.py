@@ -10,7 +10,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import REMOVED
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import REMOVED
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
 from .excuses import History
@@ -18,7 +18,7 @@ from .excuses import History
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord
 
 # The record of an ended container has leaked once it is this many seconds old, and twice as old as the oldest that
 # Warren deleted in this run. v1.6.0 needs at most two reconciler passes, a poll and a heartbeat: 28 s.

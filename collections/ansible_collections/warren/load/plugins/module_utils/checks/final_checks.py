@@ -13,18 +13,18 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.ownership.claims import renewing
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import (
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
     ELECTION_SECONDS,
     Observer,
     is_active,
     nanoseconds,
     ready_workers,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes
-from ansible_collections.warren.load.plugins.module_utils.phases.retries import Retries
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.ownership.claims import renewing
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import agreement, defect_signs, failing_services, invariants, lost_writes, read_checks, reported, retirements
@@ -36,12 +36,12 @@ if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import (
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import (
         ContainerRecord,
         NodeRecord,
         ServiceRecord,
     )
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
     from .reply_checks import ReplySummary
 

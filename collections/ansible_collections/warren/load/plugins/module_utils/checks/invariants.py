@@ -16,12 +16,11 @@ import math
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.phases.await_report import MAX_NODES, describe_skipped_nodes
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
 from .events import LOST, UNDELETED
 from .excuses import History, Service
-from .placement import Slot
+from .placement import MAX_NODES, Slot, describe_skipped_nodes
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

@@ -12,12 +12,12 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import SCHEDULABLE_ROLES, nanoseconds
+from ansible_collections.warren.load.plugins.module_utils.common.observing import SCHEDULABLE_ROLES, nanoseconds
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import NodeRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import NodeRecord
 
 
 def defects(replies: Sequence[Sequence[NodeRecord]]) -> Iterator[str]:

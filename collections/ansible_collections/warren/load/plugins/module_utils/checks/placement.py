@@ -10,17 +10,20 @@ import dataclasses
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import is_active, ready_workers
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.common.observing import is_active, ready_workers
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import (
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import (
         ContainerRecord,
         NodeRecord,
         ServiceRecord,
     )
+
+MAX_NODES = 3  # maximum number of nodes that are reported individually
 
 Sizes = dict[str, "int | None"]
 """The replica count of each service, by name. It is None for a global service."""
@@ -81,3 +84,16 @@ class Spread:
     def follows_nodes(self) -> bool:
         """Whether every ready node has a container of each service, and no other node has any."""
         return all(nodes.keys() == self.ready for nodes in self.containers.values())
+
+
+def describe_skipped_nodes(skipped: Iterable[Slot]) -> list[str]:
+    """Return a message that names the ready nodes on which global services have no container, if there are any."""
+    skipped = list(skipped)
+    nodes, services = sorted({one.node for one in skipped}), {one.service for one in skipped}
+    if not skipped:
+        return []
+    verb = "skipped" if len(nodes) <= MAX_NODES else "skipped, or has not yet reached,"  # a backlog affects many nodes
+    return [
+        f"The scheduler {verb} {some(nodes, MAX_NODES)}, which {'is' if len(nodes) == 1 else 'are'} ready: "
+        f"{many(len(services), 'global service')} got no container there."
+    ]

@@ -26,8 +26,8 @@ from .worker_memory import Forecast, MemoryNeed, Spread, shortage
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from ansible_collections.warren.load.plugins.module_utils.common.cluster_view import ClusterView, ManagerRow
     from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostFacts, HostReport
-    from ansible_collections.warren.load.plugins.module_utils.phases.cluster_view import ClusterView, ManagerRow
 
 MAX_NAMES_LISTED = 5  # maximum number of items to name in one message
 MANAGER_MEMORY_MB = 256  # a manager's memory target in Warren's load testing guide, in MB

@@ -24,10 +24,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     is_transient,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import is_running
+from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists import is_revivable, must_stay
+from ansible_collections.warren.load.plugins.module_utils.common.observing import is_running
 
 from . import node_states
-from .confirmed_lists import is_revivable, must_stay
 from .reply_checks import MAX_EXAMPLES, ReplySummary
 
 if t.TYPE_CHECKING:
@@ -36,12 +36,12 @@ if t.TYPE_CHECKING:
     from google.protobuf.message import Message
 
     from ansible_collections.warren.load.plugins.module_utils.api.client import Client
-    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import (
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import (
         ContainerRecord,
         NodeRecord,
         ServiceRecord,
     )
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
     Fields = dict[str, object]  # the fields of a record that are set, by name
 

@@ -23,23 +23,23 @@ from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WRONG_REPLY, ErrorText, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
+from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists import is_revivable, must_stay
+from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import read_episodes
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG_REPLY_PREFIX
-from ansible_collections.warren.load.plugins.module_utils.phases.fault_marks import read_episodes
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
-from .confirmed_lists import is_revivable, must_stay
 from .expected_services import EDITABLE, ExpectedServices, Service
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
     from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ServiceRecord
 
 CLOCK_SLACK = 0.05  # allowed difference between the journal's timestamps and the calls' timestamps, in seconds
 FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader

@@ -11,15 +11,15 @@ from __future__ import annotations
 import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import is_running
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import container_times
+from ansible_collections.warren.load.plugins.module_utils.common.observing import is_running
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import container_times
 
 from .excuses import History
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord
 
 
 class Reported(t.TypedDict):

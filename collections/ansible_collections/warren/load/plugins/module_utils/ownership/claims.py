@@ -22,8 +22,8 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.errors import AlreadyExists, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import claim_name, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, nanoseconds
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import Stop
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, nanoseconds
 
 from .claim import RENEWAL_INTERVAL, Claim
 
@@ -31,8 +31,8 @@ if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Collection, Iterable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import NodeRecord, ServiceRecord
-    from ansible_collections.warren.load.plugins.module_utils.phases.retries import Retries
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import NodeRecord, ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 
 IMAGE = "warren-load/claim"  # never pulled, because a claim's service has no replicas
 DEADLINE = 10.0  # timeout in seconds for creating or deleting a claim, including any leader changes

@@ -20,17 +20,17 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import HEAR
 from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes, read_back
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, is_running
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes
+from ansible_collections.warren.load.plugins.module_utils.common.workload import Kind, workload
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_running
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, workload
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
 
     from google.protobuf.message import Message
 
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord, ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, ServiceRecord
 
     from .side import Side
     from .spec import Spec, Tree

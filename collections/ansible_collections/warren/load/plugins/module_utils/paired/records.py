@@ -9,11 +9,11 @@ import dataclasses
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.common.observing import nanoseconds
 from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import scheduler_ticks
-from ansible_collections.warren.load.plugins.module_utils.phases.calling import COLUMNS, summarize_calls
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import nanoseconds
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
+from ansible_collections.warren.load.plugins.module_utils.timing.calling import COLUMNS, summarize_calls
 
 from .load import MIX, NEED_CONTAINERS, Load
 from .spec import PAIRED

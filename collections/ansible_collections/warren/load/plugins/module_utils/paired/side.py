@@ -32,8 +32,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash, Starts
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ServiceRecord
 
     from .spec import SideSpec, Start, Tree
 

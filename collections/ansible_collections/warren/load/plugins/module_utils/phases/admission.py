@@ -21,10 +21,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     is_transient,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.files import is_issued_certificate
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-
-from .retries import Query, Retries
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Sequence

@@ -13,8 +13,10 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_canary
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.checks.confirmed_lists import ConfirmedList
 from ansible_collections.warren.load.plugins.module_utils.checks.events import intact
+from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists import ConfirmedList
+from ansible_collections.warren.load.plugins.module_utils.common.observing import check_run_id
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import (
     AMBIGUOUS,
@@ -25,14 +27,10 @@ from ansible_collections.warren.load.plugins.module_utils.engine.write_audit imp
 )
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from .observing import check_run_id
-from .retries import Retries
-
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-
-    from .messages import ServiceRecord
 
 LEADER_PATIENCE = 30.0  # maximum seconds to wait for a leader to acknowledge a write
 # A pending write can take effect for up to this many seconds. After that, it is safe to send again.

@@ -19,16 +19,30 @@ from ansible_collections.warren.load.plugins.module_utils.checks import lost_wri
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import (
     Sizes,
     Slot,
+    describe_skipped_nodes,
     journaled_size,
     size_of,
     slot_of,
     slots,
 )
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import service_histories
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    check_positive,
+    check_run_id,
+    is_running,
+    nanoseconds,
+    ready_workers,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import ENDED, Changes, watched_records
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
+from ansible_collections.warren.load.plugins.module_utils.common.workload import CAP, CAPPED
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, samples
 from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.failure_reasons import generalise
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import service_histories
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, censored, number, summary
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_services import ProbeServices, check_probes
+from ansible_collections.warren.load.plugins.module_utils.timing.slow_calls import profile_probes_if_slow
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .await_pace import ProgressMonitor
@@ -37,23 +51,15 @@ from .await_report import (
     add_tick_intervals,
     adjust_for_polling,
     container_timeline,
-    describe_skipped_nodes,
     explain_missing,
     scheduler_ticks,
 )
 from .early_sightings import PollResults, from_journal
-from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
-from .probe_services import ProbeServices, check_probes
-from .record_watch import ENDED, Changes, watched_records
-from .retries import Retries
-from .slow_calls import profile_probes_if_slow
-from .workload import CAP, CAPPED
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, NodeRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-
-    from .messages import ContainerRecord, NodeRecord
 
 POLL_INTERVAL_FACTOR = 20  # wait at least this many times a poll's duration between polls, to keep the polling load low
 DECODE_SECONDS = 7.4e-6  # CPU seconds that a manager spends on each polled record (measured with Warren's own decoder)

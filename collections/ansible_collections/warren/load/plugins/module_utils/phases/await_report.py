@@ -14,25 +14,23 @@ import statistics
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.checks import placement
+from ansible_collections.warren.load.plugins.module_utils.checks.placement import MAX_NODES
+from ansible_collections.warren.load.plugins.module_utils.common.observing import is_running, nanoseconds, ready_workers
 from ansible_collections.warren.load.plugins.module_utils.failure_reasons import generalise
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
-
-from .observing import is_running, nanoseconds, ready_workers
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from ansible_collections.warren.load.plugins.module_utils.checks.placement import Slot
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, NodeRecord
     from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
-
-    from .messages import ContainerRecord, NodeRecord
 
 ROW_SECONDS = 5.0  # default number of seconds covered by each row of the container timeline
 LATE_HEARTBEAT_SECONDS = 10.0  # report a node's heartbeat as late after this many seconds
 # The scheduler is considered busy for this many seconds after it last created a container record.
 SCHEDULER_BUSY_SECONDS = 5.0
 MAX_ROWS = 200  # maximum number of timeline rows; in a longer wait, each row covers more time
-MAX_NODES = 3  # maximum number of nodes that are reported individually
 PAUSE = 1.0  # a gap of more than this many seconds between placements starts a new scheduler tick
 
 Row = dict[str, float]
@@ -218,19 +216,6 @@ def explain_missing(
     return found + _describe_failures(failed)
 
 
-def describe_skipped_nodes(skipped: Iterable[Slot]) -> list[str]:
-    """Return a message that names the ready nodes on which global services have no container, if there are any."""
-    skipped = list(skipped)
-    nodes, services = sorted({one.node for one in skipped}), {one.service for one in skipped}
-    if not skipped:
-        return []
-    verb = "skipped" if len(nodes) <= MAX_NODES else "skipped, or has not yet reached,"  # a backlog affects many nodes
-    return [
-        f"The scheduler {verb} {some(nodes, MAX_NODES)}, which {'is' if len(nodes) == 1 else 'are'} ready: "
-        f"{many(len(services), 'global service')} got no container there."
-    ]
-
-
 def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) -> str:
     what = f"{many(count, 'container')} without a record"
     if ready == []:
@@ -282,3 +267,4 @@ QUIET = LATE_HEARTBEAT_SECONDS
 RECENT = SCHEDULER_BUSY_SECONDS
 tick_length = seconds_per_row
 ticks = container_timeline
+describe_skipped_nodes = placement.describe_skipped_nodes

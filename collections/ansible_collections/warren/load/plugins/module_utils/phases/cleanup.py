@@ -25,10 +25,18 @@ from ansible_collections.warren.load.plugins.module_utils.checks import read_bac
 from ansible_collections.warren.load.plugins.module_utils.checks.events import read_intact
 from ansible_collections.warren.load.plugins.module_utils.checks.excuses import History
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
+from ansible_collections.warren.load.plugins.module_utils.common import withdrawal
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import service_histories
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    check_positive,
+    check_run_id,
+    is_running,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, container_times
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import release, renewing
 from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes, canaries
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import service_histories
 from ansible_collections.warren.load.plugins.module_utils.removal.leftovers import UNDECIDED, UNTOUCHED, count_fates
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import FAST_POLL_INTERVAL as HURRY
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import (
@@ -47,11 +55,6 @@ from ansible_collections.warren.load.plugins.module_utils.removal.purge import C
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import ContainerRef as Known
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
-
-from . import withdrawal
-from .observing import check_positive, check_run_id, is_running
-from .record_watch import Changes, container_times
-from .retries import Query, Retries
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster

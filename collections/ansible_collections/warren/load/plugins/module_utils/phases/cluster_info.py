@@ -23,19 +23,32 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 from ansible_collections.warren.load.plugins.module_utils.api.members import is_issued_to
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    check_positive,
+    count_by_run,
+    foreign_service_names,
+    nanoseconds,
+    ready_workers,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import ENDED
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import claims_among, leaders_time
-
-from .observing import Observer, check_positive, count_by_run, foreign_service_names, nanoseconds, ready_workers
-from .record_watch import ENDED
-from .retries import Query, Retries
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-
-    from .cluster_view import ClusterView, ManagerRow, NodeRow
-    from .messages import ClusterInfo, ContainerRecord, NodeRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.cluster_view import (
+        ClusterView,
+        ManagerRow,
+        NodeRow,
+    )
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import (
+        ClusterInfo,
+        ContainerRecord,
+        NodeRecord,
+    )
 
 PAUSE = 0.5  # seconds between polls while waiting
 MAX_ENDED_CONTAINERS = 50  # maximum number of ended containers to report

@@ -15,15 +15,14 @@ import dataclasses
 import typing as t
 from collections import defaultdict
 
+from ansible_collections.warren.load.plugins.module_utils.common.observing import is_running
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import ENDED
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
-
-from .observing import is_running
-from .record_watch import ENDED
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from .messages import ContainerRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord
 
 Bounded = dict[str, t.Any]  # a measured value with lower and upper bounds, but no sample count
 # Assume that one replica replaced another without an outage if the two polls are at most this many seconds apart.

@@ -14,6 +14,15 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import text_of
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import service_name
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    check_positive,
+    check_run_id,
+    most_frequent,
+    ready_workers,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
+from ansible_collections.warren.load.plugins.module_utils.common.workload import CAP, CAPPED, GLOBAL, Workload, workload
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
     CUT_OFF,
@@ -27,13 +36,10 @@ from ansible_collections.warren.load.plugins.module_utils.engine.live_figures im
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
 from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
+from ansible_collections.warren.load.plugins.module_utils.timing.slow_calls import SlowCalls
+from ansible_collections.warren.load.plugins.module_utils.timing.timed_reads import TimedReads
 
 from .early_sightings import Poller
-from .observing import Observer, check_positive, check_run_id, most_frequent, ready_workers
-from .retries import Retries
-from .slow_calls import SlowCalls
-from .timed_reads import TimedReads
-from .workload import CAP, CAPPED, GLOBAL, Workload, workload
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster

@@ -18,9 +18,8 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, is_running
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-
-from .observing import Observer, is_running
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping

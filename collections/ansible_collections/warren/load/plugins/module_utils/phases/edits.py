@@ -16,17 +16,15 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks.events import EDITED
 from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import USER_TASKS_PHASE
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, nanoseconds
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import Journal
-
-from .observing import Observer, nanoseconds
-from .retries import Query, Retries
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-
-    from .messages import ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ServiceRecord
 
 PATIENCE = 15.0  # seconds to wait for a manager to answer
 

@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     Defect,
     assuming,
 )
+from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import load_began
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import (
     ADD_WORKERS,
     ANYWAY,
@@ -29,15 +30,13 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
 from . import cluster_info
-from .fault_marks import load_began
 from .recovery import LOAD_OVER
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-
-    from .cluster_view import ClusterView
+    from ansible_collections.warren.load.plugins.module_utils.common.cluster_view import ClusterView
 
 ROLES = ("leader", "follower", "worker")
 LEADER_PATIENCE = 10.0  # seconds to wait for a leader to be found

@@ -20,6 +20,17 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import Sizes, size_of
+from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import read_episodes
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    check_positive,
+    check_run_id,
+    is_running,
+    ready_workers,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watched_records
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL, Workload, workload
 from ansible_collections.warren.load.plugins.module_utils.removal.leftovers import (
     MARKED,
     REMOVED,
@@ -31,19 +42,12 @@ from ansible_collections.warren.load.plugins.module_utils.removal.leftovers impo
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import Cleanup, suppress_container_reports
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 
-from .fault_marks import read_episodes
-from .observing import Observer, check_positive, check_run_id, is_running, ready_workers
-from .record_watch import Changes, watched_records
-from .retries import Retries
-from .workload import GLOBAL, Workload, workload
-
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-
-    from .messages import ContainerRecord
 
 POLL_INTERVAL_FACTOR = 50  # polling uses at most 1/50 of the time
 ROWS = 120

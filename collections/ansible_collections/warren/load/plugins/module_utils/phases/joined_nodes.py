@@ -9,9 +9,8 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
-
-from .observing import nanoseconds
-from .retries import PAUSE, Query, Retries
+from ansible_collections.warren.load.plugins.module_utils.common.observing import nanoseconds
+from ansible_collections.warren.load.plugins.module_utils.common.retries import PAUSE, Query, Retries
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

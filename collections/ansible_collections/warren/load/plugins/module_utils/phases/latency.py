@@ -12,6 +12,9 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
+from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import read_episodes
+from ansible_collections.warren.load.plugins.module_utils.common.observing import check_positive
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import answers
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import closed_loop, open_loop
@@ -20,9 +23,8 @@ from ansible_collections.warren.load.plugins.module_utils.engine.live_figures im
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
 from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
-
-from .calibration import calibrate
-from .calling import (
+from ansible_collections.warren.load.plugins.module_utils.timing.calibration import calibrate
+from ansible_collections.warren.load.plugins.module_utils.timing.calling import (
     COLUMNS,
     GAVE_UP,
     CallOptions,
@@ -36,16 +38,17 @@ from .calling import (
     summarize_calls,
     summarize_open_loop,
 )
-from .calls_under_faults import around_faults, reconnecting, touched
-from .fault_marks import read_episodes
-from .methods import parse_mix
-from .observing import check_positive
-from .probe_results import add_scheduler_ticks
-from .probe_services import ProbeServices, check_probes
-from .retries import Retries
-from .sharing import Sender
-from .slow_calls import profile_if_slow
-from .warming import WarmUp
+from ansible_collections.warren.load.plugins.module_utils.timing.calls_under_faults import (
+    around_faults,
+    reconnecting,
+    touched,
+)
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import parse_mix
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_results import add_scheduler_ticks
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_services import ProbeServices, check_probes
+from ansible_collections.warren.load.plugins.module_utils.timing.sharing import Sender
+from ansible_collections.warren.load.plugins.module_utils.timing.slow_calls import profile_if_slow
+from ansible_collections.warren.load.plugins.module_utils.timing.warming import WarmUp
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

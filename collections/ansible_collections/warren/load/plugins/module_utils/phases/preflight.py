@@ -20,20 +20,19 @@ from ansible_collections.warren.load.plugins.module_utils.checks.preflight_check
     refusals,
     unreachable_message,
 )
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, check_positive, check_run_id
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
+from ansible_collections.warren.load.plugins.module_utils.common.withdrawal import failure_text
 from ansible_collections.warren.load.plugins.module_utils.ownership.claim import Claim
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import Claimant
 
 from .cluster_info import read_state
-from .observing import Observer, check_positive, check_run_id
-from .retries import Query, Retries
-from .withdrawal import failure_text
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-
-    from .cluster_view import ClusterView
+    from ansible_collections.warren.load.plugins.module_utils.common.cluster_view import ClusterView
 
 
 @dataclasses.dataclass(frozen=True)

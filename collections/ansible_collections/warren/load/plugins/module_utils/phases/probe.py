@@ -30,6 +30,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     WarrenError,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
+from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import read_episodes
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    check_positive,
+    check_run_id,
+    most_frequent,
+)
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics
@@ -43,13 +49,11 @@ from ansible_collections.warren.load.plugins.module_utils.stats.outages import (
     timing_uncertainty,
 )
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
+from ansible_collections.warren.load.plugins.module_utils.timing.calling import describe, tally
+from ansible_collections.warren.load.plugins.module_utils.timing.calls_under_faults import around_faults
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import requests
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .calling import describe, tally
-from .calls_under_faults import around_faults
-from .fault_marks import read_episodes
-from .methods import requests
-from .observing import check_positive, check_run_id, most_frequent
 from .writes_at_risk import WritesAtRisk
 
 if t.TYPE_CHECKING:

@@ -39,19 +39,26 @@ from ansible_collections.warren.load.plugins.module_utils.checks.placement impor
     slot_of,
     slots,
 )
+from ansible_collections.warren.load.plugins.module_utils.common import fault_marks
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    check_positive,
+    check_run_id,
+    is_active,
+    is_running,
+    nanoseconds,
+    ready_workers,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watched_records
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
-from . import fault_marks
-from .observing import Observer, check_positive, check_run_id, is_active, is_running, nanoseconds, ready_workers
-from .record_watch import Changes, watched_records
 from .restart_watch import CatchUp, RestartWatch, state_of
-from .retries import Retries
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, NodeRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-
-    from .messages import ContainerRecord, NodeRecord
 
 FAULT_OVER = journal.FAULT_OVER  # a deprecated alias, kept for existing imports
 

@@ -12,22 +12,27 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.checks.events import KILLED
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    check_positive,
+    check_run_id,
+    is_active,
+    is_running,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watched_records
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .await_pace import STANDSTILL
-from .observing import Observer, check_positive, check_run_id, is_active, is_running
-from .record_watch import Changes, watched_records
-from .retries import Retries
 from .victims import Victim
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-
-    from .messages import ContainerRecord
 
 POLL_INTERVAL_FACTOR = 10  # polling uses at most a tenth of the time
 

@@ -19,18 +19,20 @@ from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotLeader, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.common import fault_marks
+from ansible_collections.warren.load.plugins.module_utils.common.observing import LEADER_PATIENCE, is_active
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER
-
-from . import fault_marks
-from .observing import LEADER_PATIENCE, is_active
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
     from pathlib import Path
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-
-    from .messages import ContainerRecord, NodeRecord, ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import (
+        ContainerRecord,
+        NodeRecord,
+        ServiceRecord,
+    )
 
 POLL_INTERVAL = 0.2
 PAUSE_FACTOR = 4  # large lists keep a manager that is catching up busy for at most a fifth of the time

@@ -10,9 +10,9 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.common.observing import check_positive, check_run_id
 
 from .convergence import Target
-from .observing import check_positive, check_run_id
 from .rollout import Rollout
 
 if t.TYPE_CHECKING:

@@ -14,23 +14,27 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Outc
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import size_of
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    is_running,
+    most_frequent,
+    ready_workers,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watched_records
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .await_pace import STANDSTILL
 from .convergence import Target, availability, by_service, time_to_converge
-from .observing import Observer, is_running, most_frequent, ready_workers
-from .record_watch import Changes, watched_records
-from .retries import Retries
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-
-    from .messages import ContainerRecord, ServiceRecord
 
 COLUMNS = ("origin_unix_s", "time_s", "desired", "running", "updated", "stopping", "fewest_of_a_service")
 CONCURRENCY = 16  # maximum number of requests in flight

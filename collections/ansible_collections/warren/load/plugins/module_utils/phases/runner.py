@@ -35,6 +35,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.http2 import HPACK_IMPORT_ERROR
 from ansible_collections.warren.load.plugins.module_utils.api.schema import PROTOBUF_IMPORT_ERROR
+from ansible_collections.warren.load.plugins.module_utils.common import withdrawal
+from ansible_collections.warren.load.plugins.module_utils.common.observing import most_frequent
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import watch_records
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS, RENAMED
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import Stop, run
@@ -42,12 +46,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.reporter import
 from ansible_collections.warren.load.plugins.module_utils.libraries import lacking
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import renewing
-
-from . import withdrawal
-from .methods import DEFAULT
-from .observing import most_frequent
-from .record_watch import watch_records
-from .retries import Retries
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import DEFAULT
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping

@@ -10,12 +10,12 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.common.observing import check_positive, check_run_id
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 from .convergence import Target
-from .observing import check_positive, check_run_id
 from .rollout import Rollout
-from .workload import GLOBAL
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster

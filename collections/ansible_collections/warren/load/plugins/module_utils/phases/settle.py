@@ -15,10 +15,14 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    check_positive,
+    check_run_id,
+    is_running,
+)
 from ansible_collections.warren.load.plugins.module_utils.removal.leftovers import MARKED, UNTOUCHED, count_fates
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import Cleanup
-
-from .observing import Observer, check_positive, check_run_id, is_running
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster

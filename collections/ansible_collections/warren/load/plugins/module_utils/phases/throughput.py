@@ -23,6 +23,8 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
+from ansible_collections.warren.load.plugins.module_utils.common.observing import check_positive
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import answers
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share, schedule, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, closed_loop, merged, open_loop
@@ -33,9 +35,8 @@ from ansible_collections.warren.load.plugins.module_utils.engine.samples import 
 from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.stats import starvation
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, rate_number
-
-from .calibration import calibrate
-from .calling import (
+from ansible_collections.warren.load.plugins.module_utils.timing.calibration import calibrate
+from ansible_collections.warren.load.plugins.module_utils.timing.calling import (
     COLUMNS,
     GAVE_UP,
     CallOptions,
@@ -49,14 +50,12 @@ from .calling import (
     summarize_calls,
     summarize_open_loop,
 )
-from .methods import parse_mix
-from .observing import check_positive
-from .probe_results import add_scheduler_ticks
-from .probe_services import ProbeServices, check_probes
-from .retries import Retries
-from .sharing import Sender
-from .slow_calls import profile_if_slow
-from .warming import MAX_CALLS, WarmUp
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import parse_mix
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_results import add_scheduler_ticks
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_services import ProbeServices, check_probes
+from ansible_collections.warren.load.plugins.module_utils.timing.sharing import Sender
+from ansible_collections.warren.load.plugins.module_utils.timing.slow_calls import profile_if_slow
+from ansible_collections.warren.load.plugins.module_utils.timing.warming import MAX_CALLS, WarmUp
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Sequence

@@ -15,18 +15,22 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks.events import KILLED
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import size_of
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    is_active,
+    is_running,
+    ready_workers,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import Journal
 
 from .convergence import by_service
-from .observing import Observer, is_active, is_running, ready_workers
-from .retries import Query, Retries
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Collection, Iterable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-
-    from .messages import ContainerRecord, ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, ServiceRecord
 
 PHASE = "kill_containers"
 COUNT = 3

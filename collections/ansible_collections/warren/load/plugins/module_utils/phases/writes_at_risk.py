@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_canary_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.common import fault_marks
 from ansible_collections.warren.load.plugins.module_utils.engine import canary_writes
 from ansible_collections.warren.load.plugins.module_utils.engine.canary_writes import (
     CREATE,
@@ -38,7 +39,6 @@ from ansible_collections.warren.load.plugins.module_utils.engine.journal import 
 from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import ACKNOWLEDGED, AMBIGUOUS, REFUSED
 from ansible_collections.warren.load.plugins.module_utils.removal import canaries
 
-from . import fault_marks
 from .audit_writes import LEADER_PATIENCE, SETTLE_SECONDS
 
 if t.TYPE_CHECKING:

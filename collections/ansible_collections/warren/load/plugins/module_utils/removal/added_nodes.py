@@ -20,10 +20,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_foreign, run_id_of_node
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_active, nanoseconds
-from ansible_collections.warren.load.plugins.module_utils.phases.retries import Query, Retries
-from ansible_collections.warren.load.plugins.module_utils.phases.withdrawal import failure_text
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, is_active, nanoseconds
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
+from ansible_collections.warren.load.plugins.module_utils.common.withdrawal import failure_text
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
 from .purge import next_report
@@ -32,7 +32,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import (
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import (
         ContainerRecord,
         NodeRecord,
         ServiceRecord,

@@ -40,13 +40,13 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
 from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import ContainerRecorder
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
-from ansible_collections.warren.load.plugins.module_utils.phases.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .container_ids import ContainerRecorder
 from .leftovers import Leftovers
 from .timed_deletes import TimedDeletes
 
@@ -54,8 +54,8 @@ if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord, ServiceRecord
 
 WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
 FAST_POLL_INTERVAL = 0.1  # seconds between polls while workers keep resetting records to "running"

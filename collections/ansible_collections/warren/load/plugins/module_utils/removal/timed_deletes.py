@@ -10,9 +10,9 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.phases.slow_calls import SlowCalls
-from ansible_collections.warren.load.plugins.module_utils.phases.timed_reads import TimedReads
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
+from ansible_collections.warren.load.plugins.module_utils.timing.slow_calls import SlowCalls
+from ansible_collections.warren.load.plugins.module_utils.timing.timed_reads import TimedReads
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator

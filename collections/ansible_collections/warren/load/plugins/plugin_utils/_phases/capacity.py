@@ -31,8 +31,8 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.options impor
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS, format_load_size
 from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import holder
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL, workload
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, heartbeat_errors
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, workload
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import clock, many, number, quantity, some

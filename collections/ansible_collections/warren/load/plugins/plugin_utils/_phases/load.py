@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 

@@ -9,7 +9,7 @@ A probe service is an extra service with one replica, created only to time the c
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule_duration
-from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import (
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_results import (
     MAX_EXTRA_PROBES,
     SUFFICIENT_PROBES,
     default_count,

@@ -12,13 +12,13 @@ from __future__ import annotations
 import json
 import time
 
+from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import HIT, HITTING
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER, FAULT_STAYS
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import (
     FATAL,
     RESTARTING,
     UNRESPONSIVE_KINDS,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.fault_marks import HIT, HITTING
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.recovery import Recovery
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step

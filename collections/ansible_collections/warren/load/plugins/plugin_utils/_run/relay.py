@@ -4,7 +4,7 @@
 """Pass messages between load generators that send the calls of one step together. PRIVATE to the collection.
 
 Each generator runs a load engine, which its Ansible task polls. After each poll, the task's relay answers the engine's
-requests, such as a request for the common start time. The engine's side is in module_utils/phases/sharing.py.
+requests, such as a request for the common start time. The engine's side is in module_utils/timing/sharing.py.
 The relays cannot reach each other directly, so they exchange files in a folder on the controller (see lanes.py).
 """
 

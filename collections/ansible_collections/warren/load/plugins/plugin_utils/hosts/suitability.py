@@ -16,13 +16,13 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     MANAGER_JOIN,
     PLACEMENT,
 )
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL, Kind, Workload
 from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     ANY,
     ProgramError,
     check_platform,
     detect_dialect,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, Workload
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import (

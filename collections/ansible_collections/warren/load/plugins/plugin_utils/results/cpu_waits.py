@@ -18,8 +18,8 @@ import statistics
 import typing as t
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import WRITES
 
 from .measurement import (
     lookup,

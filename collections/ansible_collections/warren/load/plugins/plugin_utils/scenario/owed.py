@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 )
 from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row
-from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES, parse_mix
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import WRITES, parse_mix
 from ansible_collections.warren.load.plugins.plugin_utils._phases import calls, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import MIN_STEADY_SECONDS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.rollout import rollout_options

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import holder
 from ansible_collections.warren.load.plugins.module_utils.engine.canary_writes import MAX_CANARIES
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import samples_needed
-from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES, parse_mix
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import WRITES, parse_mix
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of, timing
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import NOTE, Remark, Span

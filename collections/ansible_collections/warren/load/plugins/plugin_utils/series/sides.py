@@ -11,9 +11,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.common.workload import workload
 from ansible_collections.warren.load.plugins.module_utils.files import ISSUED_CERTIFICATE, is_issued_certificate
 from ansible_collections.warren.load.plugins.module_utils.paired.namespaces import ADDRESSES
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
 from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import node_flags

@@ -10,9 +10,9 @@ import math
 
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.api.timers import window
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL, Kind, Workload
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share, schedule_duration
-from ansible_collections.warren.load.plugins.module_utils.phases.methods import DEFAULT, parse_mix
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, Workload
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import DEFAULT, parse_mix
 
 from . import services_file
 from .folders import path_setting

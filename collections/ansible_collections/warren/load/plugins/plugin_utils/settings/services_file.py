@@ -18,8 +18,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL, REPLICATED, Kind, Workload
 from ansible_collections.warren.load.plugins.module_utils.masking import is_secret
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, REPLICATED, Kind, Workload
 from ansible_collections.warren.load.plugins.module_utils.spelling import correction
 
 from . import user_yaml

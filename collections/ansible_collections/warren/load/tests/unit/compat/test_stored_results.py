@@ -21,7 +21,8 @@ from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.module_utils.node import containerd_events
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging, merging, rows
-from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, calling, create, probe
+from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, create, probe
+from ansible_collections.warren.load.plugins.module_utils.timing import calling
 from ansible_collections.warren.load.plugins.plugin_utils._released import outcome
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit

@@ -11,7 +11,7 @@ import random
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable
-from ansible_collections.warren.load.plugins.module_utils.phases import retries
+from ansible_collections.warren.load.plugins.module_utils.common import retries
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import compute_changes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude

@@ -12,10 +12,10 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.capacity import load
+from ansible_collections.warren.load.plugins.module_utils.capacity import phase as capacity
 from ansible_collections.warren.load.plugins.module_utils.capacity.census import take_census
 from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import WorkerProcesses
-from ansible_collections.warren.load.plugins.module_utils.phases import capacity
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind
+from ansible_collections.warren.load.plugins.module_utils.common.workload import Kind
 from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes, purge
 from ansible_collections.warren.load.tests.support.memory_warren import IMAGE, Warren, run_phase
 from ansible_collections.warren.load.tests.support.searches import objectives

@@ -15,12 +15,12 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.call_times import CallTimes
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
+from ansible_collections.warren.load.plugins.module_utils.capacity import phase as capacity
 from ansible_collections.warren.load.plugins.module_utils.capacity import room, trial
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import bracketing_rows
 from ansible_collections.warren.load.plugins.module_utils.capacity.census import take_census
 from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import time_calls
 from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import ResourceUsage
-from ansible_collections.warren.load.plugins.module_utils.phases import capacity
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.tests.support.searches import objectives
 

@@ -15,9 +15,9 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.checks.invariants import check
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import Spread
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes
 
 pytestmark = pytest.mark.usefixtures("virtual_clock")
 

@@ -13,10 +13,10 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.checks import failing_services
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, cleanup, create
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
 

@@ -16,14 +16,14 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
-from ansible_collections.warren.load.plugins.module_utils.checks.confirmed_lists import ConfirmedList
 from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks, ReplyTally
+from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists import ConfirmedList
 from ansible_collections.warren.load.plugins.module_utils.engine import loop, replies
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import create
-from ansible_collections.warren.load.plugins.module_utils.phases.calling import encoded_requests
+from ansible_collections.warren.load.plugins.module_utils.timing.calling import encoded_requests
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
 
 NAME = f"wl-{RUN_ID}-0001"

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.shares import (
     pack,
     unpack,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.calling import summarize_calls
+from ansible_collections.warren.load.plugins.module_utils.timing.calling import summarize_calls
 
 FIT = {
     **dict.fromkeys(("send_lag_p99_ms", "run_delay_ms_per_s", "gc_pause_max_ms", "loop_stall_max_ms"), 1.0),

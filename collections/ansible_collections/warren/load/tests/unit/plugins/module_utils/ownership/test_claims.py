@@ -13,10 +13,10 @@ from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.ownership import claim, claims
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
-from ansible_collections.warren.load.plugins.module_utils.phases.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.removal import purge
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import OTHER_RUN_ID, RUN_ID
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.test_cleanup import fill, ticking

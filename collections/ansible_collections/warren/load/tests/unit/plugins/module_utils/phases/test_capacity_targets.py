@@ -10,7 +10,7 @@ import types
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases import capacity
+from ansible_collections.warren.load.plugins.module_utils.capacity import phase as capacity
 from ansible_collections.warren.load.tests.support.searches import objectives
 
 from .conftest import RUN_ID

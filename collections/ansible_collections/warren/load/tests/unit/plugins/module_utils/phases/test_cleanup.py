@@ -12,10 +12,11 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, OutcomeUnknown, Unreachable
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.common import retries
 from ansible_collections.warren.load.plugins.module_utils.engine import loop, status
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, retries
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
 from ansible_collections.warren.load.plugins.module_utils.removal import purge
 
 from .conftest import OTHER_RUN_ID, RUN_ID, DoubleClient

@@ -13,7 +13,8 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     Unreachable,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases import cluster_info, preflight, retries
+from ansible_collections.warren.load.plugins.module_utils.common import retries
+from ansible_collections.warren.load.plugins.module_utils.phases import cluster_info, preflight
 
 
 def look(cluster, query, options):

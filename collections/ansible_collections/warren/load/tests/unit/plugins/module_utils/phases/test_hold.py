@@ -13,14 +13,8 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Created
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
-from ansible_collections.warren.load.plugins.module_utils.phases import (
-    await_containers,
-    cleanup,
-    create,
-    hold,
-    retries,
-    settle,
-)
+from ansible_collections.warren.load.plugins.module_utils.common import retries
+from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, cleanup, create, hold, settle
 from ansible_collections.warren.load.plugins.module_utils.removal import purge
 
 from .conftest import OTHER_RUN_ID, RUN_ID

@@ -16,7 +16,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
-from ansible_collections.warren.load.plugins.module_utils.phases import calling, latency, methods
+from ansible_collections.warren.load.plugins.module_utils.phases import latency
+from ansible_collections.warren.load.plugins.module_utils.timing import calling, methods
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 from .conftest import RUN_ID, DoubleLeanClient

@@ -13,7 +13,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     NoLeader,
     Unreachable,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases import cluster_info, preflight, retries
+from ansible_collections.warren.load.plugins.module_utils.common import retries
+from ansible_collections.warren.load.plugins.module_utils.phases import cluster_info, preflight
 
 from .conftest import RUN_ID
 

@@ -13,9 +13,9 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.checks import invariants
+from ansible_collections.warren.load.plugins.module_utils.common import container_ids
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER, read
 from ansible_collections.warren.load.plugins.module_utils.phases import create, recovery
-from ansible_collections.warren.load.plugins.module_utils.removal import container_ids
 
 from .conftest import RUN_ID
 

@@ -8,8 +8,8 @@ import collections
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import add_tick_intervals
-from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import Probe, measurements
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_results import Probe, measurements
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps

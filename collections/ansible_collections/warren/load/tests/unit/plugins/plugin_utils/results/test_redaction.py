@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.errors import classify
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS
 from ansible_collections.warren.load.plugins.module_utils.phases import probe
-from ansible_collections.warren.load.plugins.module_utils.phases.calling import describe
+from ansible_collections.warren.load.plugins.module_utils.timing.calling import describe
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import (
     REMOVED,
     Secrets,

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import container_times
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import service_histories
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import service_histories
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import container_times
 from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import container_metrics
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.call_times import CallTimes
 from ansible_collections.warren.load.plugins.module_utils.api.errors import ErrorText, facts_of, from_message
-from ansible_collections.warren.load.plugins.module_utils.phases.calling import describe
+from ansible_collections.warren.load.plugins.module_utils.timing.calling import describe
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 

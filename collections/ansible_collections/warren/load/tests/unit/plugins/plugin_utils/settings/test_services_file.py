@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload, workload
+from ansible_collections.warren.load.plugins.module_utils.common.workload import Kind, Workload, workload
 from ansible_collections.warren.load.plugins.plugin_utils.settings.services_file import (
     ServicesFileError,
     parse,

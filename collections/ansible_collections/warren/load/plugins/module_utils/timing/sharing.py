@@ -23,6 +23,8 @@ import json
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.common.observing import check_positive
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import LEAD, Share, open_loop
@@ -48,8 +50,6 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 
 from .calling import COLUMNS, CallOptions, Calls, describe, encoded_requests, find_manager, give_up_predicate, shortfall
 from .methods import parse_mix
-from .observing import check_positive
-from .retries import Retries
 from .warming import WarmUp
 
 if t.TYPE_CHECKING:

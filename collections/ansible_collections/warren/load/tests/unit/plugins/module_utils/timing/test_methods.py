@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.module_utils.phases import methods
+from ansible_collections.warren.load.plugins.module_utils.timing import methods
 
 MIXES = st.dictionaries(st.sampled_from(methods.METHODS), st.integers(1, 20), min_size=1)
 

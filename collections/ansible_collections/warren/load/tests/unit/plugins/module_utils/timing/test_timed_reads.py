@@ -16,16 +16,12 @@ from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
-from ansible_collections.warren.load.plugins.module_utils.phases import (
-    await_containers,
-    create,
-    timed_reads,
-)
+from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, create
+from ansible_collections.warren.load.plugins.module_utils.timing import timed_reads
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import merge_rounds
 from ansible_collections.warren.load.tests.confusion.concurrent_reads import reads
 from ansible_collections.warren.load.tests.confusion.worlds import rows
-
-from .conftest import RUN_ID, DoubleLeanClient
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID, DoubleLeanClient
 
 pytestmark = pytest.mark.usefixtures("virtual_clock")
 

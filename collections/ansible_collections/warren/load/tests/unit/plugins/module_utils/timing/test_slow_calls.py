@@ -16,10 +16,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Outc
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, latency, slow_calls, throughput
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, latency, throughput
 from ansible_collections.warren.load.plugins.module_utils.removal import purge
-
-from .conftest import RUN_ID, DoubleLeanClient
+from ansible_collections.warren.load.plugins.module_utils.timing import slow_calls
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID, DoubleLeanClient
 
 
 def requested(folder):

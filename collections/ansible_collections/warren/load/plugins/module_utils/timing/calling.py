@@ -29,6 +29,11 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.api.timers import periods
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    check_positive,
+    check_run_id,
+    most_frequent,
+)
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, parts, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
@@ -36,17 +41,15 @@ from ansible_collections.warren.load.plugins.module_utils.stats import stalls as
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary, number, summary
 
 from .methods import DEFAULT, WRITES, Mix, join_method_names, parse_mix, requests, shuffled_methods
-from .observing import check_positive, check_run_id, most_frequent
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.api.client import Client
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-
-    from .retries import Retries
 
 LEADER_PATIENCE = 15.0  # seconds to wait for a leader to be found
 # Extra seconds allowed, on top of 5 % of the planned duration, before the load generator counts as behind schedule.

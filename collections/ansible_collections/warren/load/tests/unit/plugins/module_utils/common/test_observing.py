@@ -14,9 +14,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     WarrenError,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
-
-from .conftest import DoubleClient
+from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import DoubleClient
 
 
 def test_a_list_without_a_message_is_no_answer(cluster):

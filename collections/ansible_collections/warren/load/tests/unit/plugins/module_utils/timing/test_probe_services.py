@@ -20,26 +20,19 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     service_name,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.common import container_ids
+from ansible_collections.warren.load.plugins.module_utils.common.observing import count_by_run, foreign_service_names
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.phases import (
-    await_containers,
-    cleanup,
-    latency,
-    probe_services,
-    slow_calls,
-    throughput,
-)
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import count_by_run, foreign_service_names
-from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import (
+from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, cleanup, latency, throughput
+from ansible_collections.warren.load.plugins.module_utils.timing import probe_services, slow_calls
+from ansible_collections.warren.load.plugins.module_utils.timing.probe_results import (
     Probe,
     add_scheduler_ticks,
     measurements,
     probe_times,
 )
-from ansible_collections.warren.load.plugins.module_utils.removal import container_ids
-
-from .conftest import OTHER_RUN_ID, RUN_ID
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import OTHER_RUN_ID, RUN_ID
 
 pytestmark = pytest.mark.usefixtures("virtual_clock")
 

@@ -13,6 +13,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
+from ansible_collections.warren.load.plugins.module_utils.common.observing import most_frequent
 from ansible_collections.warren.load.plugins.module_utils.stats.periods import timer_period
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import (
     Number,
@@ -22,8 +23,6 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
     summary,
 )
 from ansible_collections.warren.load.plugins.module_utils.units import many
-
-from .observing import most_frequent
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import Sec
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected, SecurityError, Unreachable
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.common import retries
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import (
     await_containers,
@@ -28,7 +29,6 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     latency,
     preflight,
     probe,
-    retries,
     settle,
 )
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.api.conftest import (
@@ -38,8 +38,7 @@ from ansible_collections.warren.load.tests.unit.plugins.module_utils.api.conftes
     info_of,
     running,
 )
-
-from .conftest import RUN_ID
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
 
 __all__ = ["certificates"]  # a fixture
 

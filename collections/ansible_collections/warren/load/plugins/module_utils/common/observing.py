@@ -18,7 +18,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     from_rpc,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id, owning_run
-from ansible_collections.warren.load.plugins.module_utils.checks.confirmed_lists import (
+
+from .confirmed_lists import (
     ConfirmedList,
     is_revivable,
     must_stay,

@@ -17,9 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.engine import loop, nu
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.node.standalone import source
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
-from ansible_collections.warren.load.plugins.module_utils.phases.calibration import calibrate
-
-from .conftest import RUN_ID
+from ansible_collections.warren.load.plugins.module_utils.timing.calibration import calibrate
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
 
 
 def calibrated(folder, seconds, rate, reply_bytes):

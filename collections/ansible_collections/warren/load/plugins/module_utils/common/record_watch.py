@@ -22,16 +22,16 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import EVENT as CAME
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import (
+
+from . import observing
+from .container_ids import EVENT as CAME
+from .container_ids import (
     MOVED,
     RECORDS,
     ContainerRecorder,
     nodes_of,
     service_histories,
 )
-
-from . import observing
 from .observing import Observer, is_active, is_running
 
 if t.TYPE_CHECKING:

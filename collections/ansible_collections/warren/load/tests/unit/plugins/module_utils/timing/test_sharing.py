@@ -20,15 +20,15 @@ from ansible_collections.warren.load.plugins.module_utils.engine import loop, sh
 from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
-from ansible_collections.warren.load.plugins.module_utils.phases import latency, sharing, throughput
+from ansible_collections.warren.load.plugins.module_utils.phases import latency, throughput
 from ansible_collections.warren.load.plugins.module_utils.phases.runner import CONNECTION, RUN
+from ansible_collections.warren.load.plugins.module_utils.timing import sharing
 from ansible_collections.warren.load.plugins.modules import _share
 from ansible_collections.warren.load.plugins.plugin_utils._run import relay
 from ansible_collections.warren.load.plugins.plugin_utils._run.lanes import Lanes
 from ansible_collections.warren.load.tests.support.joined_samples import ROUNDING, own_samples, percentiles, rows_of
-
-from .conftest import RUN_ID
-from .test_latency import ROWS
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.test_latency import ROWS
 
 NAMES = ["a", "b", "c"]
 

@@ -12,17 +12,15 @@ import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import ABOUT_LEADER, facts_of
+from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import read_episodes
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, summary
-
-from .fault_marks import read_episodes
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable, Collection, Sequence
     from pathlib import Path
 
+    from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import Episode
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
-
-    from .fault_marks import Episode
 
 POLL_INTERVAL = 0.1  # seconds between looks at the markers
 RECONNECT_TIME = 0.5  # seconds that the generator gets after a fault to see its end and open a new connection

@@ -17,7 +17,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
     from ansible_collections.warren.load.plugins.module_utils.engine.journal import Journal
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord
+
+    from .messages import ContainerRecord
 
 EVENT = "containers"
 RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import (
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import (
     ContainerRecorder,
     ids_by_run,
     service_histories,
 )
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 
 def record(container, service):

@@ -14,18 +14,29 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_claim
-from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
+from ansible_collections.warren.load.plugins.module_utils.checks.events import EXCUSED
+from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    Observer,
+    foreign_service_names,
+    ready_workers,
+)
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
+from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL, workload
+from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
+from ansible_collections.warren.load.plugins.module_utils.units import clock, some
+
+from .answer import (
     WARREN,
     add_conclusions,
     bracketing_rows,
     rank_failures,
     searched_target,
 )
-from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import WorkerProcesses
-from ansible_collections.warren.load.plugins.module_utils.capacity.load import LeftoversError, Load, LoadSize
-from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options
-from ansible_collections.warren.load.plugins.module_utils.capacity.room import NextStep, next_step
-from ansible_collections.warren.load.plugins.module_utils.capacity.search import (
+from .fleets import WorkerProcesses
+from .load import LeftoversError, Load, LoadSize
+from .options import Options
+from .room import NextStep, next_step
+from .search import (
     DOUBLE,
     GROWTH,
     format_load_size,
@@ -33,15 +44,8 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.search import
     next_size,
     sizes_after_doubling,
 )
-from ansible_collections.warren.load.plugins.module_utils.capacity.trial import TrialRunner
-from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import ResourceMonitor
-from ansible_collections.warren.load.plugins.module_utils.checks.events import EXCUSED
-from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
-from ansible_collections.warren.load.plugins.module_utils.units import clock, some
-
-from .observing import Observer, foreign_service_names, ready_workers
-from .retries import Retries
-from .workload import GLOBAL, workload
+from .trial import TrialRunner
+from .vitals import ResourceMonitor
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster

@@ -21,6 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.client import deco
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
+from ansible_collections.warren.load.plugins.module_utils.common.observing import LEADER_PATIENCE, most_frequent
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Stalls
@@ -28,7 +29,6 @@ from ansible_collections.warren.load.plugins.module_utils.engine.samples import 
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 
 from .calling import COLUMNS, describe, slowest_calls, tally
-from .observing import LEADER_PATIENCE, most_frequent
 from .slow_calls import SlowCalls
 
 if t.TYPE_CHECKING:

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from .messages import ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ServiceRecord
 
 READS = (
     "GetClusterInfo",

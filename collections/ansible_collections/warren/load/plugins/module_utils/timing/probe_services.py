@@ -22,23 +22,22 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import NotF
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, run_id_of_probe
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import ContainerRecorder
+from ansible_collections.warren.load.plugins.module_utils.common.observing import nanoseconds
+from ansible_collections.warren.load.plugins.module_utils.common.workload import Kind
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import stalled_midway
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import ContainerRecorder
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .observing import nanoseconds
 from .probe_results import SUFFICIENT_PROBES, Probe, measurements, probe_times, probing_time
-from .workload import Kind
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-
-    from .messages import ContainerRecord
 
 MAX_PROBES = 1000  # maximum value of the ``probes`` option
 CREATE_TIMEOUT = 30.0  # seconds, including retries after a change of leader

@@ -14,12 +14,11 @@ import time
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, classify, text_of
+from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import Episode, read_episodes
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.phases import create, hold, latency
-from ansible_collections.warren.load.plugins.module_utils.phases.calls_under_faults import around_faults, touched
-from ansible_collections.warren.load.plugins.module_utils.phases.fault_marks import Episode, read_episodes
-
-from .conftest import RUN_ID
+from ansible_collections.warren.load.plugins.module_utils.timing.calls_under_faults import around_faults, touched
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
 
 MANAGERS = ("manager-1", "manager-2", "manager-3")
 

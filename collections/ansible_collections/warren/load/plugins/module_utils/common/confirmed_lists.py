@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.worker_limits impo
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-    from ansible_collections.warren.load.plugins.module_utils.phases.messages import HasId
+    from .messages import HasId
 
     _Item = t.TypeVar("_Item", bound=HasId)
 

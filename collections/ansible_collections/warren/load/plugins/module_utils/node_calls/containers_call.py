@@ -12,8 +12,8 @@ import functools
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import ids_by_run
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers
-from ansible_collections.warren.load.plugins.module_utils.removal.container_ids import ids_by_run
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 if t.TYPE_CHECKING:

@@ -19,6 +19,7 @@ import typing as t
 from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import open_loop
@@ -32,7 +33,6 @@ from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import
 
 from .calling import describe
 from .methods import WRITES
-from .retries import Retries
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping

@@ -8,12 +8,11 @@ import asyncio
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.common import container_ids, record_watch
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.phases import record_watch, settle
-from ansible_collections.warren.load.plugins.module_utils.removal import container_ids
-
-from .conftest import RUN_ID
+from ansible_collections.warren.load.plugins.module_utils.phases import settle
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
 
 
 @pytest.fixture
