@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.api import call_times,
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_canary_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.removal import canaries
+from ansible_collections.warren.load.plugins.module_utils.common import canaries
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.checks import read_bac
 from ansible_collections.warren.load.plugins.module_utils.checks.events import read_intact
 from ansible_collections.warren.load.plugins.module_utils.checks.excuses import History
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
-from ansible_collections.warren.load.plugins.module_utils.common import withdrawal
+from ansible_collections.warren.load.plugins.module_utils.common import canaries, withdrawal
 from ansible_collections.warren.load.plugins.module_utils.common.container_ids import service_histories
 from ansible_collections.warren.load.plugins.module_utils.common.observing import (
     check_positive,
@@ -36,7 +36,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.record_watch im
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import release, renewing
-from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes, canaries
+from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes
 from ansible_collections.warren.load.plugins.module_utils.removal.leftovers import UNDECIDED, UNTOUCHED, count_fates
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import FAST_POLL_INTERVAL as HURRY
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import (

@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_canary_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.common import fault_marks
+from ansible_collections.warren.load.plugins.module_utils.common import canaries, fault_marks
 from ansible_collections.warren.load.plugins.module_utils.engine import canary_writes
 from ansible_collections.warren.load.plugins.module_utils.engine.canary_writes import (
     CREATE,
@@ -37,7 +37,6 @@ from ansible_collections.warren.load.plugins.module_utils.engine.canary_writes i
 )
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import CANARY, FAULT_OVER
 from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import ACKNOWLEDGED, AMBIGUOUS, REFUSED
-from ansible_collections.warren.load.plugins.module_utils.removal import canaries
 
 from .audit_writes import LEADER_PATIENCE, SETTLE_SECONDS
 

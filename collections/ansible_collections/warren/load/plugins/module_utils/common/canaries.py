@@ -17,8 +17,9 @@ from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_canary
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer
-from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
+
+from .observing import Observer
+from .retries import Query, Retries
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
