@@ -58,6 +58,12 @@ _ROLES = {"sleeping": CODE, "raft": COMMITS, "disk": COMMITS}
 
 
 def disk(evidence: Evidence) -> Iterator[Finding]:
+    """Report the managers' disks that are slow or nearly full.
+
+    A median sync above SLOW_SYNC is always slow. The stricter limit for the load's heartbeats assumes a commit for each
+    container. It therefore applies only if the workers were late, and the manager made enough commits to spend half
+    of its time syncing, for two heartbeat intervals.
+    """
     syncing = {text_at(site, "process"): site for site in evidence.table("sites") if site["kind"] == "disk"}
     slow: list[tuple[float, str]] = []
     containers, nodes, fullest = _load_with_late_heartbeats(evidence)

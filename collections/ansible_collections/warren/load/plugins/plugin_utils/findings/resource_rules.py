@@ -82,7 +82,10 @@ class _Lines(t.NamedTuple):
 
 
 def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
-    """Split a process's errors into those that a fault explains, because it hit one end of a connection, and others."""
+    """Split a process's errors into those that a fault explains, because it hit one end of a connection, and others.
+
+    Errors are matched with a fault by node and not by time, because Warren prints some errors without a timestamp.
+    """
     name, groups = text_at(row, "name"), rows_at(row, "log.error_groups")
     if not groups:
         yield _Lines(name, count_at(row, "log.error") or 0, text_at(row, "log.first_error"))

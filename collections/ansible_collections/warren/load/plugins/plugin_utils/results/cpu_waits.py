@@ -196,7 +196,7 @@ def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, 
 
     Return None unless the run's overall create rate is based on the probe services.
     The fraction is capped for the manager that served the read calls, because longer CPU waits would also have slowed
-    those calls.
+    those calls. For example, if reads take 2 ms, the wait explains at most 20 ms of a create.
     """
     latency = tree_at(measurements, "latency")
     create, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
@@ -220,6 +220,9 @@ def _max_scheduler_work(measurements: Measurements) -> float | None:
     The bound is 4 times the longest measured scheduler pass: a service waits for at most two passes, and a pass may
     take twice as long as measured, because on average only half of the containers existed at the time.
     The duration of the slowest API call is added, to allow for a stall of the whole manager.
+
+    Only this time can be excused, because a busy host does not prolong the scheduler's timer. For example, a pass of
+    1.5 s and a call of 1 s give 7 s, of which a CPU wait of 40 % excuses 2.8 s.
 
     Return None if no probe services or scheduler passes were measured.
     """

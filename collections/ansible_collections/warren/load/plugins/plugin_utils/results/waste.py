@@ -184,6 +184,12 @@ def _usual_write(row: Measurements, start: float) -> float:
 
 
 def _excess_writes(row: Measurements, work: _Work, per_commit: float) -> float:
+    """Return the bytes written beyond ``per_commit`` for each commit.
+
+    Each interval between two scrapes is checked separately, so that quiet periods cannot hide a burst. For example, if
+    the median commit writes 50 KB, an interval with 100 commits may write 15 MB. If the interval writes 100 MB,
+    the excess of 85 MB is more than the spare 64 MB (WRITTEN_SLACK), and is reported.
+    """
     parts = [(one.size, one.commits) for one in _intervals(row)]
     whole = [((value_at(row, "disk.written") or 0.0) * MB, work.commits)]
     return sum(max(0.0, size - commits * per_commit) for size, commits in parts or whole)
