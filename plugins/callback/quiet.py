@@ -25,9 +25,4 @@ class CallbackModule(quiet.CallbackModule):
 
     def __init__(self) -> None:
         super().__init__()
-        self._display.deprecated(
-            "The callback name 'quiet' is deprecated.",
-            help_text="Set stdout_callback = warren.load.quiet instead.",
-            version="1.0.0",
-            collection_name="warren.load",
-        )
+        self._display.warning("The callback name 'quiet' is deprecated. Set stdout_callback = warren.load.quiet.")

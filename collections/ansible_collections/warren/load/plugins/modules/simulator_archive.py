@@ -86,7 +86,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 ARGUMENTS: dict[str, dict[str, object]] = {
     "dest": {"type": "path", "required": True},
     "own_folder": {"type": "bool", "default": False},
-    "mode": {"type": "str", "removed_in_version": "1.0.0", "removed_from_collection": "warren.load"},
+    "mode": {"type": "str"},
     "content": {"type": "str", "no_log": True},  # without no_log, the archive would flood the host's log
 }
 
@@ -131,6 +131,8 @@ def _has_content(path: str, content: bytes) -> bool:
 
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
+    if module.params["mode"] is not None:
+        module.warn("The option 'mode' is deprecated. Set the permissions with ansible.builtin.file instead.")
     dest, content = module.params["dest"], zlib.decompress(base64.b64decode(module.params["content"]))
     dest = os.path.abspath(os.path.join(dest, "warren-simulator.pyz") if os.path.isdir(dest) else dest)
     folder, name = os.path.split(dest)

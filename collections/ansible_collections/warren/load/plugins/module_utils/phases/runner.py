@@ -168,14 +168,13 @@ def _module(arguments: Arguments) -> AnsibleModule:
     ):
         if error is not None:
             module.fail_json(msg=lacking(library))
+    # These are plain warnings, because module.deprecate() always announces a removal.
     arrivals = module.params.get("arrivals")
     if arrivals in RENAMED:
         module.params["arrivals"] = RENAMED[arrivals]
-        module.deprecate(
-            f"arrivals: {arrivals} is deprecated. Use {RENAMED[arrivals]} instead.",
-            version="1.0.0",
-            collection_name="warren.load",
-        )
+        module.warn(f"arrivals: {arrivals} is deprecated. Use {RENAMED[arrivals]} instead.")
+    if module.params.get("planned_calls") is not None:
+        module.warn("The option 'planned_calls' is deprecated. Use 'seconds' instead.")
     return module
 
 

@@ -39,12 +39,13 @@ CONTENT = base64.b64encode(zlib.compress(b"program")).decode()
 
 @pytest.fixture
 def run(capsys, monkeypatch):
-    """Runs a module in this process; returns its result, with the deprecation notices in ``notices``."""
+    """Runs a module in this process; returns its result, with its warnings in ``notices``."""
 
     def run(module, **options):
         notices = []
-        monkeypatch.setattr(AnsibleModule, "deprecate", lambda _self, msg, **_how: notices.append(msg))
-        monkeypatch.setattr(arg_spec, "deprecate", lambda msg, **_how: notices.append(msg))
+        monkeypatch.setattr(AnsibleModule, "warn", lambda _self, warning, **_how: notices.append(warning))
+        for owner in (AnsibleModule, arg_spec):
+            monkeypatch.setattr(owner, "deprecate", lambda *_args, **_how: pytest.fail("This announces a removal."))
         with patch_module_args(options), pytest.raises(SystemExit):
             module.main()
         return {**json.loads(capsys.readouterr().out), "notices": notices}
@@ -115,6 +116,7 @@ def test_the_callback_has_its_former_name(tmp_path):
     )
     assert (done.returncode, "said" in done.stdout, "Hidden task" in done.stdout) == (0, True, False), done.stderr
     assert "stdout_callback = warren.load.quiet" in " ".join(done.stderr.split())
+    assert "removed" not in done.stderr
 
 
 def test_deprecated_functions_do_what_they_did(tmp_path):
