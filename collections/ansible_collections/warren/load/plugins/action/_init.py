@@ -56,6 +56,7 @@ def init(project: Path, *, check: bool = False) -> dict[str, object]:
     lines += _format_file_list("Kept, because they exist:", kept)
     if Path("ansible.cfg") in kept:
         lines.append(f"The recommended settings are in {STARTER / 'ansible.cfg'}.")
+    lines.append(f"The manual, which summaries cite as docs/, is in {Path(COLLECTION) / 'docs'}.")
     if not check:
         lines.append(f"Next: {shell.Command(['load-small.yml']).text()}")
     return {

@@ -31,6 +31,12 @@ def test_an_empty_folder_gets_every_file_once(tmp_path):
     assert (second["changed"], second["written"], second["kept"]) == (False, [], first["written"])
 
 
+def test_the_summary_says_where_the_manual_is(tmp_path):
+    manual = _init.STARTER.with_name("docs")
+    assert (manual / "known-defects.md").is_file()
+    assert str(manual) in _init.init(tmp_path)["summary"]
+
+
 def test_nothing_of_the_users_changes(tmp_path):
     own = ["ansible.cfg", "inventories/lima/lima.yml", "inventories/static/production.yml"]
     for name in own:
