@@ -18,14 +18,11 @@ extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
   - warren.load.connection
+  - warren.load._host.journal
 options:
   run_id:
     description: The run that owns the containers.
     type: str
-    required: true
-  run_dir:
-    description: The folder of the run's journal.
-    type: path
     required: true
   nodes:
     description: The workers on which the run can kill a container.

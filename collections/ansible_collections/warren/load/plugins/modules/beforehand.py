@@ -20,6 +20,9 @@ extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
   - warren.load.attributes.controller
+  - warren.load._load
+  - warren.load._load.planned
+  - warren.load._load.hold
 options:
   results_dir:
     description: The top-level results folder. The path need not exist yet.
@@ -32,30 +35,14 @@ options:
     description: The file with the objectives.
     type: path
     required: true
-  services:
-    description: How many services will be created.
-    type: int
-    required: true
-  replicas:
-    description: Number of containers for each service.
-    type: int
-    required: true
   calls:
     description: How many calls will be measured.
     type: int
     default: 1000
-  hold:
-    description: How many seconds the run will hold the load. V(0) if it has no hold step.
-    type: float
-    default: 0.0
   churn:
     description: Percentage of services that are replaced every O(churn_interval) while the load is held.
     type: float
     default: 0.0
-  churn_interval:
-    description: Seconds between churn cycles.
-    type: float
-    default: 60.0
   processes:
     description: How many processes the samplers will monitor.
     type: int

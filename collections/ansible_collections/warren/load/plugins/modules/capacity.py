@@ -25,6 +25,7 @@ extends_documentation_fragment:
   - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
+  - warren.load._load.clock_factor
 options:
   dimension:
     description: >-
@@ -103,10 +104,6 @@ options:
     type: str
     choices: [acceptable, missed, critical]
     default: missed
-  clock_factor:
-    description: Speed-up factor of the simulator's timers.
-    type: float
-    default: 1.0
   hollow_workers:
     description: >-
       Pid file of the hollow workers on this host. The module reads the number of their failed heartbeats from the file

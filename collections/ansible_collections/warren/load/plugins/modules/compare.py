@@ -24,6 +24,7 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
+  - warren.load._results
 attributes:
   check_mode:
     description: In check mode it prints its output but writes no files.
@@ -46,11 +47,6 @@ options:
       Percentage by which a measurement must be worse to fail the comparison. The default is 5. If you set this option
       and each side has only one run, the comparison fails with the verdict V(not enough runs).
     type: raw
-  results_dir:
-    description: >-
-      The top-level results folder. Defaults to C(results) in the root of the checkout. If the collection is installed
-      outside a checkout, the default is C(results) in the current directory.
-    type: path
 """
 
 EXAMPLES = r"""

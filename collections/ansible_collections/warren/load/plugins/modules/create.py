@@ -28,13 +28,11 @@ extends_documentation_fragment:
   - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
+  - warren.load._load
+  - warren.load._load.kinds
 options:
   services:
     description: How many services to create.
-    type: int
-    required: true
-  replicas:
-    description: Number of containers for each service.
     type: int
     required: true
   image:
@@ -43,12 +41,6 @@ options:
       unchanged.
     type: str
     default: registry.k8s.io/pause:3.9
-  kinds:
-    description:
-      - A JSON list of service definitions, which are used in turn. Each has C(image), C(replicas), C(env), C(command)
-        and C(weight). By default all services use O(image) and O(replicas).
-    type: str
-    default: ""
   concurrency:
     description: Maximum number of concurrent creates.
     type: int

@@ -17,12 +17,9 @@ description:
     masked, and the archive contains information only about the processes in O(processes).
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load._host
+  - warren.load._host.cluster
 options:
-  processes:
-    description: The processes to inspect, in the format of O(warren.load.sampler#module:processes).
-    type: list
-    elements: dict
-    required: true
   path:
     description: The module reports the free space of the disk that contains this path.
     type: path
@@ -35,11 +32,6 @@ options:
     description: Whether the archive contains only logs.
     type: bool
     default: false
-  _cluster:
-    description: Private to the collection. The managers' API addresses, to find workers that O(processes) lacks.
-    type: list
-    elements: str
-    version_added: 0.6.0
 attributes:
   check_mode:
     description: In check mode it inspects the host but writes no archive.

@@ -19,12 +19,7 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
-options:
-  processes:
-    description: The processes to inspect, in the format of O(warren.load.sampler#module:processes).
-    type: list
-    elements: dict
-    required: true
+  - warren.load._host
 """
 
 EXAMPLES = r"""

@@ -22,6 +22,7 @@ extends_documentation_fragment:
   - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
+  - warren.load._load.kinds
 options:
   seconds:
     description: How many seconds to hold the load. Set O(deadline) to a few minutes more than this value.
@@ -35,12 +36,6 @@ options:
     description: The container image of the replacement services that each churn cycle creates.
     type: str
     default: registry.k8s.io/pause:3.9
-  kinds:
-    description:
-      - A JSON list of service definitions, which are used in turn. Each has C(image), C(replicas), C(env), C(command)
-        and C(weight). By default all services use O(image) and O(replicas).
-    type: str
-    default: ""
   churn:
     description: Percentage of services to replace in each cycle. At least one service is replaced. V(0) disables churn.
     type: float

@@ -18,6 +18,7 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
+  - warren.load._host.cluster
 options:
   name:
     description: The host's name in the result.
@@ -74,11 +75,6 @@ options:
     description: Private to the collection. Whether to return what tells to which cluster each process belongs.
     type: bool
     default: false
-  _cluster:
-    description: Private to the collection. The managers' API addresses, to find workers that O(processes) lacks.
-    type: list
-    elements: str
-    version_added: 0.6.0
 attributes:
   action:
     description: Has an action plugin that compares the host's clock with the controller's.

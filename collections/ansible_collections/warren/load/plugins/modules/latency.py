@@ -29,6 +29,7 @@ extends_documentation_fragment:
   - warren.load.run
   - warren.load.calls
   - warren.load._probes
+  - warren.load._load.generators
 options:
   calls:
     description: How many calls are planned.
@@ -48,13 +49,6 @@ options:
         server's highest rate.
     type: int
     default: 0
-  generators:
-    description:
-      - The names of the hosts that share the planned calls, starting with this host. The role C(load) sets this option,
-        and starts the load on the other hosts. Leave this option empty if you call the module from your own task.
-    type: list
-    elements: str
-    default: []
   beside_faults:
     description:
       - Whether the run injects faults meanwhile. The module then never gives up, reconnects when a fault on its manager

@@ -21,16 +21,12 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
+  - warren.load._results
 attributes:
   check_mode:
     description: Supports check mode, in which it removes nothing.
     support: full
 options:
-  results_dir:
-    description: >-
-      The top-level results folder. Defaults to C(results) in the root of the checkout. If the collection is installed
-      outside a checkout, the default is C(results) in the current directory.
-    type: path
   tag:
     description: The tag of the plays that send the load.
     type: str

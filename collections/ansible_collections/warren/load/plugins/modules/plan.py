@@ -21,6 +21,11 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
+  - warren.load._results.of_run
+  - warren.load._load
+  - warren.load._load.planned
+  - warren.load._load.image
+  - warren.load._load.clock_factor
 attributes:
   check_mode:
     description: Can run in check mode.
@@ -36,10 +41,6 @@ options:
         results folder. The file stays there until the results are written. M(warren.load.render) needs that file to
         report a killed run.
     type: str
-  results_dir:
-    description: The top-level results folder. This run's results go to a subfolder named after its id.
-    type: path
-    required: true
   cluster:
     description: The name of the cluster.
     type: str
@@ -49,21 +50,9 @@ options:
     type: str
     choices: [small, medium, large, massive, custom]
     default: custom
-  services:
-    description: How many services will be created.
-    type: int
-    required: true
-  replicas:
-    description: Number of containers for each service.
-    type: int
-    required: true
   containers:
     description: The total number of containers, if services have different numbers of replicas.
     type: int
-  image:
-    description: The image of the services.
-    type: str
-    default: ""
   kinds:
     description: >-
       For a custom workload, one row for each kind of service, with C(services), C(image), and C(replicas). The key
@@ -88,12 +77,6 @@ options:
     description: The names of all hosts that share the planned calls, with O(generator) first.
     type: list
     elements: str
-    default: []
-  marks:
-    description: Caveats on the results, such as V(simulator). See the option of the same name in M(warren.load.judge).
-    type: list
-    elements: str
-    choices: [simulator, hollow, shared-host]
     default: []
   dialect:
     description: The dialect of the cluster, or V(auto) if it is not known yet.
@@ -171,10 +154,6 @@ options:
     description: Percentage of services that are replaced in each churn cycle.
     type: float
     default: 0.0
-  churn_interval:
-    description: Seconds between churn cycles.
-    type: float
-    default: 60.0
   churn_purge:
     description: Whether the container records of replaced services are purged.
     type: bool
@@ -189,10 +168,6 @@ options:
     description: How many times scenario V(leak-detection) creates and deletes its services.
     type: int
     default: 6
-  clock_factor:
-    description: Speed-up factor of the simulator's timers.
-    type: float
-    default: 1.0
   real_workers:
     description:
       - Whether the workers run real containers. The time that those containers take to start is estimated from the

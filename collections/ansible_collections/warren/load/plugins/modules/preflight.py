@@ -24,6 +24,8 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.connection
+  - warren.load._load.image
+  - warren.load._load.hold
 attributes:
   check_mode:
     description: Claims nothing.
@@ -84,10 +86,6 @@ options:
       with the cluster's members.
     type: bool
     default: false
-  image:
-    description: The image of the services.
-    type: str
-    default: ""
   containers:
     description: The number of containers that the run will request.
     type: int
@@ -110,10 +108,6 @@ options:
     description: Has no effect, because concurrent calls share one connection.
     type: int
     default: 1
-  hold:
-    description: How many seconds the run will hold the load. V(0) if it has no hold step.
-    type: float
-    default: 0.0
   hosts:
     description: >-
       The result of M(warren.load.host_info) for each host. For an unreachable host, give a dictionary with its C(name)

@@ -19,6 +19,7 @@ description:
     saves time on slow hosts.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load._host.upload
 options:
   files:
     description:
@@ -39,9 +40,6 @@ options:
     type: path
   pid_file:
     description: The pid file of the node that RV(running) reports on.
-    type: path
-  arrived:
-    description: Internal. The action plugin sets this option.
     type: path
 attributes:
   check_mode:

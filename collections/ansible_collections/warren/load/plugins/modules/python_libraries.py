@@ -18,6 +18,7 @@ description:
   - If the host is the controller and Ansible's own Python has the libraries, that Python is used.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load._host.upload
 options:
   requirements:
     description: The libraries to install, as pip requirement specifiers.
@@ -43,9 +44,6 @@ options:
   asked:
     description: Internal. The action plugin sets this option.
     type: str
-  arrived:
-    description: Internal. The action plugin sets this option.
-    type: path
   sha256:
     description: Internal. The action plugin sets this option.
     type: str

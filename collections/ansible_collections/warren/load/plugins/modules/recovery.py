@@ -28,6 +28,7 @@ extends_documentation_fragment:
   - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
+  - warren.load._load.clock_factor
 attributes:
   check_mode:
     description: Changes nothing, with or without check mode.
@@ -39,10 +40,6 @@ options:
     required: true
   interval:
     description: Minimum seconds between checks.
-    type: float
-    default: 1.0
-  clock_factor:
-    description: Speed-up factor of the simulator's timers.
     type: float
     default: 1.0
   steady:

@@ -24,6 +24,7 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
+  - warren.load._results
 attributes:
   check_mode:
     description: In check mode it prints its output but writes no files.
@@ -35,11 +36,6 @@ options:
         or C(results.json).
     type: str
     default: latest
-  results_dir:
-    description: >-
-      The top-level results folder. Defaults to C(results) in the root of the checkout. If the collection is installed
-      outside a checkout, the default is C(results) in the current directory.
-    type: path
 """
 
 EXAMPLES = r"""

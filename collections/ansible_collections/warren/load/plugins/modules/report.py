@@ -26,6 +26,7 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
+  - warren.load._results.of_run
 attributes:
   check_mode:
     description: In check mode it prints its output but writes no files.
@@ -37,10 +38,6 @@ options:
         V(replicas), V(image), V(dialect), V(started) and V(finished) (ISO 8601, or seconds since 1970), V(fail_at),
         V(seed), V(keep), V(profiling), V(scenario). Other keys are stored unchanged.
     type: dict
-    required: true
-  results_dir:
-    description: The top-level results folder. This run's results go to a subfolder named after its id.
-    type: path
     required: true
   measurements:
     description: The measurements of the run, with one key for each phase.
@@ -61,12 +58,6 @@ options:
         simulator. V(hosts) lists the hosts as M(warren.load.host_info) returns them.
     type: dict
     default: {}
-  marks:
-    description: Caveats on the results, such as V(simulator). See the option of the same name in M(warren.load.judge).
-    type: list
-    elements: str
-    choices: [simulator, hollow, shared-host]
-    default: []
   phases:
     description:
       - A list that says how each phase ended. Each entry has the keys V(name), V(status), V(duration) in seconds, and

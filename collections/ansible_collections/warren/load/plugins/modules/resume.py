@@ -20,6 +20,7 @@ description:
   - Stops any load engine that the run left behind. The module does not check that the run's services still exist.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load._load
 attributes:
   check_mode:
     description: Supports check mode, in which it stops nothing.
@@ -48,10 +49,6 @@ options:
     elements: dict
   services:
     description: Number of services of the resumed run.
-    type: int
-    required: true
-  replicas:
-    description: Number of containers for each service.
     type: int
     required: true
   image:

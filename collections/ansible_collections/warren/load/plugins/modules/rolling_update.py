@@ -23,6 +23,7 @@ extends_documentation_fragment:
   - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
+  - warren.load._rollout
 options:
   image:
     description: The new image. By default each service is redeployed with the image that it has.
@@ -39,16 +40,6 @@ options:
     type: bool
     default: false
     version_added: 0.6.0
-  interval:
-    description: Seconds between polls. The interval is lengthened if polling would take more than a tenth of the time.
-    type: float
-    default: 0.1
-  stop_timeout:
-    description: >-
-      Timeout in seconds for the old containers to be reported as stopped. The timeout starts once all services have
-      their new replicas.
-    type: float
-    default: 30.0
 """
 
 EXAMPLES = r"""

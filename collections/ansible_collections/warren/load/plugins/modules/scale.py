@@ -22,6 +22,7 @@ extends_documentation_fragment:
   - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
+  - warren.load._rollout
 options:
   to:
     description: >-
@@ -29,16 +30,6 @@ options:
       count at creation.
     type: str
     default: double
-  interval:
-    description: Seconds between polls. The interval is lengthened if polling would take more than a tenth of the time.
-    type: float
-    default: 0.1
-  stop_timeout:
-    description: >-
-      Timeout in seconds for the old containers to be reported as stopped. The timeout starts once all services have
-      their new replicas.
-    type: float
-    default: 30.0
 """
 
 EXAMPLES = r"""

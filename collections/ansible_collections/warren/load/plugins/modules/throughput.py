@@ -34,6 +34,7 @@ extends_documentation_fragment:
   - warren.load.run
   - warren.load.calls
   - warren.load._probes
+  - warren.load._load.generators
 options:
   calls:
     description: Number of calls in the first closed loop.
@@ -61,13 +62,6 @@ options:
       - Deprecated, use O(seconds). With a fixed number of calls, the measurement of a fast server ends too soon to show
         its periodic stalls.
     type: int
-  generators:
-    description:
-      - The names of the hosts that share the planned calls, starting with this host. The role C(load) sets this option,
-        and starts the load on the other hosts. Leave this option empty if you call the module from your own task.
-    type: list
-    elements: str
-    default: []
 """
 
 EXAMPLES = r"""
@@ -173,7 +167,7 @@ ARGUMENTS: Arguments = {
     "clients": {"type": "int", "default": 10},
     "calls_each": {"type": "int", "default": 100},
     "seconds": {"type": "float", "default": 60.0},
-    "planned_calls": {"type": "int", "removed_in_version": "1.0.0", "removed_from_collection": "warren.load"},
+    "planned_calls": {"type": "int"},
     "probes": {"type": "int", "default": 0},
     "probe_image": {"type": "str", "default": ""},
     "generators": {"type": "list", "elements": "str", "default": []},

@@ -16,6 +16,7 @@ import pytest
 import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.tests.confusion.__main__ import PAGE, summary, with_summary
 from ansible_collections.warren.load.tests.support import documented
 from ansible_collections.warren.load.tests.support.yaml_files import read_yaml
@@ -105,6 +106,21 @@ def test_every_option_is_described(shown):
             wrong += wrong_descriptions(spec, f"{name} {entry}")
             wrong += wrong_options(spec.get("options"), f"{name} {entry}")
     assert not wrong, "\n".join(sorted(wrong))
+
+
+def test_actions_accept_the_options_that_ansible_doc_shows(shown):
+    actions = [file.stem for file in COLLECTION.glob("plugins/action/*.py") if "documented_spec" in file.read_text()]
+    assert "plan" in actions
+    for name in actions:
+        accepted = documented_spec(f"ansible_collections.warren.load.plugins.action.{name}")
+        assert accepted.keys() == shown["module"][PREFIX + name]["doc"]["options"].keys(), name
+
+
+def test_the_pages_that_plugins_cite_open_from_the_root_of_the_checkout():
+    source = "\n".join(file.read_text(encoding="utf-8") for file in COLLECTION.glob("plugins/**/*.py"))
+    cited = set(re.findall(r"\bdocs/[\w-]+\.md", source))
+    assert "docs/known-defects.md" in cited
+    assert [page for page in cited if not (documented.REPOSITORY / page).is_file()] == []
 
 
 def test_every_module_says_what_it_does_in_check_and_diff_mode_and_where_it_runs(shown):

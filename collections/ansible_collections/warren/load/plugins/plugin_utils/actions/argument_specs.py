@@ -14,9 +14,20 @@ Spec = dict[str, dict[str, object]]
 
 
 def documented_spec(action: str) -> Spec:
-    """Return the argument spec of the action plugin whose ``__name__`` is ``action``, without doc fragments."""
+    """Return the argument spec of the action plugin whose ``__name__`` is ``action``."""
     module = importlib.import_module(action.replace(".plugins.action.", ".plugins.modules."))
-    return _spec(yaml_load(module.DOCUMENTATION)["options"])
+    documentation = yaml_load(module.DOCUMENTATION)
+    options: Spec = {}
+    for fragment in documentation["extends_documentation_fragment"]:
+        options |= _fragment_options(fragment)
+    return _spec(options | documentation.get("options", {}))
+
+
+def _fragment_options(fragment: str) -> Spec:
+    """Return the options of the doc fragment ``warren.load.FILE`` or ``warren.load.FILE.SECTION``."""
+    file, _dot, section = fragment.removeprefix("warren.load.").partition(".")
+    module = importlib.import_module(f"ansible_collections.warren.load.plugins.doc_fragments.{file}")
+    return dict(yaml_load(getattr(module.ModuleDocFragment, section.upper() or "DOCUMENTATION")).get("options", {}))
 
 
 def _spec(options: Spec) -> Spec:

@@ -17,6 +17,7 @@ import yaml
 from ansible_collections.warren.load.plugins.module_utils.engine import arrivals
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import KINDS
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, host_facts
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, declarations
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
@@ -145,8 +146,7 @@ def test_a_flag(name: str) -> None:
 def test_modules_have_the_defaults_of_the_settings(module: str) -> None:
     """The exceptions are released, and the roles always pass these options."""
     exceptions = {"scale", "image", "costs", "fault", "fault_seconds"}
-    source = Path(COLLECTION, f"plugins/modules/{module}.py").read_text(encoding="utf-8")
-    options = yaml.safe_load(source.split('DOCUMENTATION = r"""')[1].split('"""')[0])["options"]
+    options = documented_spec(f"ansible_collections.warren.load.plugins.action.{module}")
     pairs = {}
     for option, spec in options.items():
         names = (
