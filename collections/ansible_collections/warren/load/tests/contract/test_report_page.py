@@ -110,13 +110,19 @@ def traces(page, chart):
     return page.evaluate("id => document.getElementById(id).data", f"chart-{chart}")
 
 
+def unfold_passed_checks(page):
+    page.locator("#objectives summary", has_text="passed").click()
+
+
 def assert_readable(page, document):
     expect(page.locator("#verdict")).to_contain_text(document["judgement"]["verdict"].upper())
-    table = page.locator("#objectives table").first.inner_text()
+    at_first = page.locator("#objectives").inner_text()
+    unfold_passed_checks(page)
+    unfolded = page.locator("#objectives").inner_text()
     judged = [row for row in document["judgement"]["objectives"] if row["verdict"] != "not judged"]
     assert len(judged) > 5
     for row in judged:
-        assert f"{row['verdict']}\t{row['label']}" in table
+        assert f"{row['verdict']}\t{row['label']}" in (unfolded if row["verdict"] == "pass" else at_first)
     for finding in document["findings"]:
         assert finding["sentence"] in page.locator("#findings").inner_text()
     assert "ansible-playbook" in page.locator("#repeat").inner_text()
@@ -145,6 +151,7 @@ def test_the_first_screen_has_the_verdict_the_trust_and_the_cause(failing):
     for part, text in (("verdict", "FAIL"), ("trust", "managers are simulated"), ("attention", "Profile it.")):
         assert text in page.locator(f"#{part}").inner_text()
         assert page.locator(f"#{part}").evaluate("part => part.getBoundingClientRect().bottom + scrollY") < 900
+    unfold_passed_checks(page)
     for label, mark in (("API latency p99", "simulated"), ("Containers running", "hollow")):
         assert mark in page.locator(".tiles div", has_text=label).inner_text()
         assert mark in page.locator("#objectives tr", has_text=label).inner_text()
