@@ -66,6 +66,7 @@ def is_known_panic(log: str) -> bool:
     """Return whether `cluster init` panicked over the nil that it got for a join token before it was the leader.
 
     Line numbers, paths and Warren's wording differ between builds, so none of them is required.
+    In a build that rewords its start-up lines, another nil pointer in the same function can therefore look the same.
     """
     own = _LOGGED.sub("", log)
     if not (panic := _NIL_TOKEN.search(own)):

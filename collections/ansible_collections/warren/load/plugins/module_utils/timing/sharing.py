@@ -13,6 +13,10 @@ plugin_utils/actions/relay.py). The steps are:
 4. Each generator sends its share of the calls. The first then reports SENT, and the others write a result file.
 5. The controller copies those files to the first generator, followed by an OUTCOME file with each generator's status.
 6. The first generator checks all replies and merges the results.
+
+Each call is timed on one clock, so the clocks need not be synchronised. A generator's own sample file has its calls as
+they were before the replies were checked. The merged results have the first generator's calibration and warm-up, and
+the worst figures of all generators' audits.
 """
 
 from __future__ import annotations

@@ -4,7 +4,8 @@
 """For each known defect that a run can show, what its measurements say. PRIVATE to the collection.
 
 A rule returns a Sighting with a count if the defect showed, one without if the run would have shown it, and None if
-the measurements cannot tell. docs/known-defects.md states the same rules for users.
+the measurements cannot tell. The rules and their thresholds are stated here. docs/known-defects.md tells users what
+each defect is, and what `seen`, `absent` and `not tested` mean.
 
 What has another explanation is subtracted from the count. It can prevent `absent`, but does not undo the rest.
 """
@@ -39,6 +40,7 @@ CROWDED, EVEN = 0.001, 0.01
 MAX_FAILED_HEARTBEATS = 0.1
 MIN_REPORTS = 10
 # v1.6.0 replaces a container that exits at once every 15 to 20 s. Any back-off shows within this many replacements.
+# docs/known-defects.md quotes SLOW_CYCLE, because a repair with a shorter back-off is not recognised.
 PROMPT_CYCLE, SLOW_CYCLE, MIN_REPLACEMENTS = 25.0, 35.0, 10
 _TOO_LARGE = "received message larger than max"  # gRPC's words
 _RELATIVE_PATH = re.compile(r"shim task: mkdir [\w.]")  # containerd's words
@@ -107,6 +109,11 @@ def _placed_by_node(run: Run) -> list[int]:
 
 
 def _placement(run: Run) -> Sighting | None:
+    """Seen if new replicas are spread far worse than at random. Absent if they are spread about as evenly, or better.
+
+    For example, 150 containers on eight of ten workers are the defect, and so are 84 % of them on one of two.
+    To show it at all, two workers need 11 containers, and ten workers need 5.
+    """
     services, spread, unequal = (
         run.total(f"defect_signs.placement.{name}") for name in ("services", "spread", "unequal")
     )
@@ -126,6 +133,11 @@ def _placement(run: Run) -> Sighting | None:
 
 
 def _heartbeats(run: Run) -> Sighting | None:
+    """Seen if at least a quarter of the unchanged reports made a commit. Absent if almost none did.
+
+    The commits come from the leader's /metrics under steady load, less those that the run's own writes can explain.
+    Hollow workers that report only changes cannot rule the defect out.
+    """
     containers, reports, commits, others, most = (
         run.total(f"defect_signs.heartbeats.{name}")
         for name in ("containers", "reports", "commits", "others", "others_most")
@@ -161,6 +173,10 @@ def _fates(run: Run) -> Fates:
 
 
 def _records(run: Run) -> Sighting | None:
+    """Seen if a deleted service's record outlasted a pass of the reconciler. Absent if Warren removed all of them.
+
+    A record does not count if it stayed because a hollow worker forgot to report the stop.
+    """
     fates = _fates(run)
     # A marked record waits for its worker's report, which a fault or an overload can hold up.
     if fates.untouched:
@@ -171,6 +187,7 @@ def _records(run: Run) -> Sighting | None:
 
 
 def _orphans(run: Run) -> Sighting | None:
+    """Seen if a deleted service's container was never told to stop, or kept running. Absent if all of them stopped."""
     fates = _fates(run)
     if fates.untouched:
         return _share(fates.untouched, sum(fates), "container", "had no order to stop")
@@ -193,6 +210,11 @@ def _revived_records(run: Run) -> Sighting | None:
 
 
 def _back_off(run: Run) -> Sighting | None:
+    """Judge the mean time between two replacements of a failing replica.
+
+    Seen if that time is at most PROMPT_CYCLE, with at least MIN_REPLACEMENTS per replica. Absent if it is at least
+    SLOW_CYCLE, and the replicas had no container for more than half of the time.
+    """
     replaced, replicas = run.total("failing.replacements.n"), run.total("failing.replicas")
     if not (replaced and replicas):
         return None
@@ -233,6 +255,10 @@ def _exempt_stops(run: Run, defect: known.Defect) -> tuple[int, int]:
 
 
 def _forgotten_containers(run: Run) -> Sighting | None:
+    """Seen if containerd kept a container that exited, or a restarted worker did not stop a container.
+
+    Absent if containers exited, and the workers removed all of them.
+    """
     left = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)[0]
     stopped = count_at(run.measurements, "containers.left_stopped")
     # Our purge can leave a container too, and so can a worker that we killed. Only exits give evidence.
@@ -242,6 +268,10 @@ def _forgotten_containers(run: Run) -> Sighting | None:
 
 
 def _rolling_update(run: Run) -> Sighting | None:
+    """Seen if a service with several replicas lost all of them at once.
+
+    Absent if every update finished, and no such loss can have fallen between two polls.
+    """
     down = tested = 0
     certain = True
     for update in rollouts(run.measurements).values():
@@ -261,6 +291,7 @@ def _data_folder(run: Run) -> Sighting | None:
 
 
 def _manager_join(run: Run) -> Sighting | None:
+    """Seen if a join failed over a certificate. Absent if several managers formed a cluster with TLS."""
     if failed := run.total("manager_starts.failed_joins"):
         return _only_seen(failed, "manager", "could not join")
     managers = rows_at(run.environment, "managers")
@@ -269,6 +300,7 @@ def _manager_join(run: Run) -> Sighting | None:
 
 
 def _manager_restart(run: Run) -> Sighting | None:
+    """Seen if a restarted manager exited, or never served the whole state. Absent if each served it and stayed up."""
     restarts = [restart for own in fault_episodes.each(run.measurements) for restart in fault_restarts.recorded(own)]
     if failed := [restart for restart in restarts if restart.failed]:
         full_disk = all(lookup(restart.crash, "full_disk") for restart in failed)
@@ -294,6 +326,11 @@ def _manager_faults(run: Run) -> Iterator[tuple[Run, str, float]]:
 
 
 def _manager_outage(run: Run) -> Sighting | None:
+    """Seen if the only manager marked workers down during its outage, or within RECONCILER_TICK after it.
+
+    Also seen if all containers ended after a cut of at least NODE_DOWN_WITHIN. Otherwise absent if the manager marked
+    no worker down after such a cut.
+    """
     down = workers = 0
     for own, kind, held in _manager_faults(run):
         marked = own.total("loss.down")
@@ -311,6 +348,7 @@ def _manager_outage(run: Run) -> Sighting | None:
 
 
 def _failover(run: Run) -> Sighting | None:
+    """Seen if real workers stayed down after a leader change. Absent if all reached the new leader after a kill."""
     lost = workers = 0
     for own, kind, _held in _manager_faults(run) if run.real_workers else ():
         gone, back = own.total("loss.workers") - own.total("loss.ready_end"), tree_at(own.measurements, "recovery.back")
