@@ -93,6 +93,12 @@
             results: "{{ series_made.path }}"
       when: not ansible_check_mode
 
+    # Do not reword the verdict line: the recipe in docs/guide-ci.md retries by it.
+    - name: Print the verdict
+      ansible.builtin.debug:
+        msg: "warren.load verdict: {{ series_made.verdict }}"
+      when: load_series == 'qualify' and not ansible_check_mode
+
     - name: Check the verdict
       warren.load._fail:
         msg: "{{ series_made.verdict }}: {{ series_made.summary }}"

@@ -35,6 +35,7 @@ def test_one_part_on_the_simulator(place):
     assert set(summary["parts"][0]["excused"].values()) == {"rolling-update"}
     assert (place.results / "latest-qualify" / summary["parts"][0]["page"]).is_file()
     assert "dead-container: A dead container is replaced" in (place.results / "junit.xml").read_text()
+    assert f"warren.load verdict: {summary['verdict']}" in play.output
     assert "WARNING" not in play.output
 
 
