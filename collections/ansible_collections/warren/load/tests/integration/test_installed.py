@@ -74,8 +74,7 @@ def test_install_from_git_and_init(tmp_path):
     project.mkdir()
     for git in ("init", "add .", "-c user.name=test -c user.email=test@example.com commit -m test"):
         run(["git", *git.split()], origin, tmp_path)
-    install = command(README, "collection install", "git+")
-    assert install == command(COLLECTION / "README.md", "git+")
+    install = command(COLLECTION / "README.md", "collection install", "git+")
     run(adapted(install, {URL: origin.as_uri()}), project, tmp_path)
 
     assert "inventories/lima/: " in run(command(README, "warren.load.init"), project, tmp_path)

@@ -18,7 +18,7 @@ import pytest
 import yaml
 
 from ansible_collections.warren.load.tests.support.account import ordinary_account
-from ansible_collections.warren.load.tests.support.documented import DOCS, README, block, line
+from ansible_collections.warren.load.tests.support.documented import COLLECTION, DOCS, README, block, line
 from ansible_collections.warren.load.tests.support.github_job import Job
 
 GUIDE = DOCS / "guide-ci.md"
@@ -98,7 +98,8 @@ def test_an_installation_outside_the_checkout(user):
     user.run("pip install -qr collections/ansible_collections/warren/load/requirements.txt", online=True)
     user.run(f"{line(README, 'collection build')}\nmv warren-load-*.tar.gz ~")
     user.folder = user.home
-    user.run(line(README, "git+https").replace("https://example.com/warren-load.git", f"file://{checkout}"))
+    from_git = line(COLLECTION / "README.md", "git+https")
+    user.run(from_git.replace("https://example.com/warren-load.git", f"file://{checkout}"))
     user.run(f"rm -r ~/.ansible/collections\n{line(README, 'collection install', '.tar.gz')}")
 
     user.folder = user.home / "project"
