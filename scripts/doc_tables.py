@@ -3,6 +3,7 @@
     .venv/bin/python scripts/doc_tables.py
 
 A table lies between `<!-- begin NAME -->` and `<!-- end -->`. test_doc_tables.py fails while one is out of date.
+The script also writes docs/measurement-paths.txt, from the schema of the measurements.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations 
 
 COLLECTION = ROOT / "collections/ansible_collections/warren/load"
 ROLES = COLLECTION / "roles"
+PATH_LIST = COLLECTION / "docs/measurement-paths.txt"
 
 OTHER_SIDE = {"below": "above", "above": "below", "equal": "equal"}
 
@@ -99,6 +101,14 @@ def built_in(*, advisory: bool = False) -> list[dict[str, t.Any]]:
     return [row for row in rows if row.get("advisory", False) == advisory]
 
 
+def path_cell(path: str) -> str:
+    """An objective's path as Markdown, without a leading filter that only says when the objective applies."""
+    path = re.sub(r"^\[@\]\[\?[^]]+\]\.(\S+) \| \[0\]$", r"\1", path)
+    if re.fullmatch(r"[\w.]+( \|\| [\w.]+)*", path):
+        return " or ".join(f"`{part}`" for part in path.split(" || "))
+    return (f"`` {path} ``" if "`" in path else f"`{path}`").replace("|", "\\|")
+
+
 def objective_table(rows: list[dict[str, t.Any]]) -> str:
     """A table of objectives, without the columns that would say nothing about any of them."""
     columns = {
@@ -107,6 +117,7 @@ def objective_table(rows: list[dict[str, t.Any]]) -> str:
         "meaning": [plain(row["sentence"]) for row in rows],
         "statistic": [row["statistic"] for row in rows],
         **{level: [limit(row, level) for row in rows] for level in ("target", "acceptable", "critical")},
+        "path": [path_cell(row["path"]) for row in rows],
     }
     shown = {name: cells for name, cells in columns.items() if set(cells) - {"", "count"}}
     return table(list(shown), [list(cells) for cells in zip(*shown.values(), strict=True)])
@@ -142,13 +153,12 @@ def scenario_objectives() -> str:
     return "\n\n".join(f"### {names}\n\n{objective_table(rows)}" for names, rows in groups.items())
 
 
-def _paths(path: str, shape: schema.Shape) -> t.Iterator[tuple[str, str, str]]:
-    """(parent, name, unit) of each number below ``path``. The statistics of a distribution are one entry."""
-    parent, _dot, name = path.rpartition(".")
+def _paths(path: str, shape: schema.Shape) -> t.Iterator[tuple[str, str]]:
+    """(path, unit) of each number below ``path``. The statistics of a distribution are one entry."""
     if isinstance(shape, schema.Leaf) and shape.unit:
-        yield parent, name, shape.unit
+        yield path, shape.unit
     elif isinstance(shape, schema.Fields) and {"p50", "mean"} <= shape.of.keys():
-        yield from _paths(f"{parent}.{name}:STAT", shape.of["p50"])
+        yield from _paths(f"{path}.STAT", shape.of["p50"])
     elif isinstance(shape, schema.Fields):
         for key, child in shape.of.items():
             yield from _paths(f"{path}.{key}", child)
@@ -158,17 +168,14 @@ def _paths(path: str, shape: schema.Shape) -> t.Iterator[tuple[str, str, str]]:
         yield from _paths(f"{path}.*", shape.of)
 
 
-def measurements() -> str:
-    """The numbers that an objective can name. Paths with the same names below them share a row."""
-    below: dict[str, dict[str, list[str]]] = {}
-    for key, shape in schema.MEASUREMENTS.of.items():
-        for parent, name, unit in _paths(key, shape):
-            below.setdefault(parent, {}).setdefault(unit, []).append(f"`{name.replace(':', '.')}`")
-    parents: dict[str, list[str]] = {}
-    for parent, units in sorted(below.items()):
-        cell = "; ".join(f"{', '.join(names)} ({unit})" for unit, names in units.items())
-        parents.setdefault(cell, []).append(f"`{parent}`")
-    return table(["below", "names (unit)"], [[", ".join(paths), cell] for cell, paths in parents.items()])
+def path_list() -> str:
+    """The numbers that an objective can name, one on each line, so that a search finds the whole path."""
+    head = "# The paths that an objective can use, with their units. Generated; see objectives.md#measurement-paths.\n"
+    groups = (
+        "".join(f"{path}  ({unit})\n" for path, unit in sorted(_paths(key, shape)))
+        for key, shape in sorted(schema.MEASUREMENTS.of.items())
+    )
+    return "\n".join([head, *filter(None, groups)])
 
 
 TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
@@ -177,7 +184,6 @@ TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
         "objectives": objectives,
         "advisory-objectives": advisory_objectives,
         "scenario-objectives": scenario_objectives,
-        "measurements": measurements,
     },
 }
 
@@ -196,6 +202,7 @@ def written(text: str, tables: dict[str, t.Callable[[], str]]) -> str:
 def main() -> None:
     for page, tables in TABLES.items():
         page.write_text(written(page.read_text(encoding="utf-8"), tables), encoding="utf-8")
+    PATH_LIST.write_text(path_list(), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -35,6 +35,18 @@ def test_the_tables_are_up_to_date(page: Path) -> None:
     assert doc_tables.written(text, doc_tables.TABLES[page]) == text, f"{page.name} is out of date: run `make format`"
 
 
+def test_the_list_of_paths_is_up_to_date() -> None:
+    text = doc_tables.PATH_LIST.read_text(encoding="utf-8")
+    assert text == doc_tables.path_list(), f"{doc_tables.PATH_LIST.name} is out of date: run `make format`"
+    assert {"latency.response_time.STAT  (ms)", "resources.managers[].round_trips.*  (ms)"} <= set(text.splitlines())
+
+
+def test_a_path_is_written_so_that_it_fits_into_a_cell() -> None:
+    assert doc_tables.path_cell("a.b || a.c") == "`a.b` or `a.c`"
+    assert doc_tables.path_cell("[@][?a.b > `0` || a.c].a.d | [0]") == "`a.d`"
+    assert doc_tables.path_cell("sum([a.b || `0`])") == r"`` sum([a.b \|\| `0`]) ``"
+
+
 def test_a_page_without_a_place_for_its_table_is_an_error() -> None:
     with pytest.raises(ValueError, match="no place for the table 'settings'"):
         doc_tables.written("", {"settings": doc_tables.settings})
