@@ -327,3 +327,73 @@ releases:
     fragments:
       - 0.6.0.yml
     release_date: '2027-01-01'
+  0.7.0:
+    changes:
+      breaking_changes:
+        - A comparison fails if a known defect is seen significantly more often. An
+          untested round no longer hides a relapse, nor one very slow round a slowdown.
+        - A comparison is ``invalid`` if the new runs lack values or verdicts that
+          the base has, or too few of them test a defect that the base ruled out.
+        - A run can fail on the memory, crashes or trends of a host whose clock is
+          off by seconds. Those were not judged.
+        - A run fails if Warren still reports a container as running 30 s after it
+          ended, also with hollow workers.
+        - A run is ``not judged`` if it lacks the evidence for a planned objective.
+          So is a run in which an objective of yours matches no timed RPC, or names
+          the scenario but needs a phase that it lacks.
+        - A run or comparison fails if Warren acknowledges a write before it is committed.
+          A fault on a manager does not pass unless a write was acknowledged in the
+          last second before it.
+        - A run with ``placement`` in ``warren_load_fixed`` fails if the spread is
+          far worse than random. A few failed heartbeats no longer hide a listed defect,
+          and many make the run ``not judged``.
+        - A run with ``warren_load_endpoint`` samples the inventory's hosts of that
+          cluster. It can fail on their memory, crashes or containers, or be refused
+          if the load does not fit them.
+        - A run with repeated steps fails if any round misses a limit. Another round's
+          slower tail, or a step with a similar id, could hide the miss.
+        - A run with several managers fails if they have different services or containers.
+      bugfixes:
+        - A full disk excuses a crash only on its own host, and foreign services excuse
+          no crash, lost write or wrong reply. Such runs were ``invalid``, and now
+          fail.
+        - Lima VMs get the controller's time and proxy. With containerd 2, ``warren_load_image_pull=before``
+          uses the login's proxy and CA.
+        - On Hetzner, the plan refuses a deprecated or missing image, and a slow creation
+          is no longer killed.
+        - Playbooks name the hosts that they cannot reach or read, and find a manager
+          by its SSH alias. Errors behind a TLS proxy name their likely cause.
+        - Summaries no longer blame a slow disk or network for a wrong count, or a
+          manager for slow workers. They name the remedy for a missing or unsupported
+          containerd shim.
+        - The command that a refusal offers resolves it. Playbooks that make no load
+          are no longer refused for the load's size or fault.
+        - With ``warren_load_endpoint``, ``cluster-down.yml`` stops nothing on the
+          inventory's hosts. With ``wipe=true``, a resumed run keeps the cluster that
+          holds its services.
+        - audit_writes - a service that the run itself deleted no longer counts as
+          lost.
+      major_changes:
+        - The fault ``power_loss`` discards what a manager has not synced, and ``restart``
+          starts a killed manager on its data. The phase ``kill_containers`` tests
+          that dead containers are replaced.
+        - The playbook ``qualify`` runs a load test and a few faults, and gives one
+          scorecard on which the known defects of Warren v1.6.0 are expected. The
+          GitHub action can run it.
+      minor_changes:
+        - Deprecated options stay. They now give a plain warning, which announces
+          no removal.
+        - The manual defines the figures of a summary, and opens as ``docs/`` from
+          the root of a checkout. ``init`` says where it is installed.
+        - '``make test`` leaves the slow unit tests to ``make test-rest``. The checks
+          on other Pythons are in ``make test-long PART=pythons``.'
+      release_summary: One command, ``qualify.yml``, says whether a build is sound,
+        and runs catch more builds that are fast because they do less. To upgrade,
+        let running tests finish, install this version (in a checkout, run ``make
+        setup``), and run ``cleanup.yml`` if a run was interrupted. Repeat the baseline
+        runs that you compare with, because the measuring method is now 5. Create
+        Lima VMs again if they need a proxy. The runs under Breaking Changes passed
+        before and do not now.
+    fragments:
+      - 0.7.0.yml
+    release_date: '2027-01-02'
