@@ -53,7 +53,7 @@ help:
 	@echo "make constraints  put the newest versions of all packages and their hashes into constraints.txt"
 	@echo "make fuzz         gives every parser 10 000 inputs that nobody wrote"
 	@echo "make test-kills   what kill -9 at random moments costs, in 100 runs; ARGS='--runs 20 --seed 7' for others, or to go on"
-	@echo "make format       format the code; write the tables of docs/settings.md and docs/objectives.md, and starter/"
+	@echo "make format       format the code; write the generated parts of docs/, and starter/"
 	@echo "make clean        remove everything that make made, but for results"
 
 # ------------------------------------------------------------------------------------------------- set-up

@@ -79,20 +79,31 @@ def test_every_objective_is_listed_once_with_its_label_and_meaning() -> None:
         assert page.count(f"| `{row['id']}` | {row['label']} | {row['sentence']} |") == 1, row["id"]
 
 
-@pytest.mark.parametrize(("page", "run"), [(README, "slow-scheduler"), (COLLECTION / "docs/verdicts.md", "passing")])
-def test_sample_output_is_what_a_run_prints(page: Path, run: str) -> None:
-    golden = COLLECTION / f"tests/unit/plugins/plugin_utils/golden/runs/{run}.txt"
-    (sample,) = re.findall(r"```text\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)
-    assert set(sample.splitlines()) <= set(golden.read_text(encoding="utf-8").splitlines())
+@pytest.mark.parametrize(
+    ("page", "outputs"),
+    [
+        (README, ["scorecards/green", "runs/slow-scheduler"]),
+        (COLLECTION / "docs/verdicts.md", ["runs/passing"]),
+        (COLLECTION / "docs/qualify.md", ["scorecards/green"]),
+    ],
+)
+def test_sample_output_is_what_a_run_prints(page: Path, outputs: list[str]) -> None:
+    samples = re.findall(r"```text\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)
+    for sample, output in zip(samples, outputs, strict=True):
+        golden = COLLECTION / f"tests/unit/plugins/plugin_utils/golden/{output}.txt"
+        assert set(sample.splitlines()) <= set(golden.read_text(encoding="utf-8").splitlines())
 
 
-def test_the_readme_is_short_and_names_every_playbook_inventory_and_page() -> None:
+def test_the_readme_is_short_and_names_every_page() -> None:
     text = README.read_text(encoding="utf-8")
     assert len(text.splitlines()) <= 150
-    names = [file.name for file in (ROOT / "playbooks").glob("*.yml")]
-    names += [folder.name for folder in (ROOT / "inventories").iterdir()]
-    names += [f"docs/{page.name}" for page in (COLLECTION / "docs").glob("*.md")]
-    assert [name for name in sorted(names) if name not in text] == []
+    assert [page.name for page in (COLLECTION / "docs").glob("*.md") if f"docs/{page.name}" not in text] == []
+
+
+def test_every_playbook_and_inventory_is_listed() -> None:
+    text = (COLLECTION / "docs/playbooks.md").read_text(encoding="utf-8")
+    paths = [*(ROOT / "playbooks").glob("*.yml"), *(ROOT / "inventories").iterdir()]
+    assert [path.name for path in paths if f"`{path.name}`" not in text] == []
 
 
 @each_page

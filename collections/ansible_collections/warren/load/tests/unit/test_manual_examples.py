@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The manual's worked examples agree with the code, and the product accepts the commands that show known defects."""
+"""Worked examples in the manual and in docstrings agree with the code, and the commands for known defects are valid."""
 
 from __future__ import annotations
 
@@ -64,12 +64,14 @@ def test_the_scheduler_on_a_busy_host():
         "overall_scheduling_latency": {"p99": {"value": 12, "unit": "s"}},
     }
     found = on_a_busy_host({"await": waited, "latency": {"response_time": {"max": {"value": 1000}}}})
-    assert f"excuses {12 * found['await']['overall_scheduling_latency']['p99']['starved']:.1f} s" in page("trust.md")
+    excused = 12 * found["await"]["overall_scheduling_latency"]["p99"]["starved"]
+    assert f"excuses {excused:.1f} s" in cpu_waits._max_scheduler_work.__doc__
     assert judged("scheduler-latency", found)["verdict"] == "invalid"
 
 
 def test_creates_on_a_busy_host():
-    assert f"take 2 ms, the wait explains at most {2 * cpu_waits.READS_PER_CREATE} ms" in page("trust.md")
+    example = f"take 2 ms, the wait explains at most {2 * cpu_waits.READS_PER_CREATE} ms"
+    assert example in cpu_waits._probe_create_wait_fraction.__doc__
 
 
 @pytest.mark.parametrize("workers", [100, 1])
@@ -86,7 +88,7 @@ def test_a_burst_of_bytes_written():
     (found,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": 5}})
     spare = waste.WRITTEN_SLACK >> 20
     excess = found["used"]["value"] - found["allowed"]["value"] + spare
-    assert f"the excess of {excess:.0f} MB is more than the spare {spare} MB" in page("runs.md")
+    assert f"the excess of {excess:.0f} MB is more than the spare {spare} MB" in waste._excess_writes.__doc__
 
 
 def test_the_rounds_of_a_large_cluster():
