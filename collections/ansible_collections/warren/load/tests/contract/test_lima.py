@@ -159,7 +159,10 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
         "warren_load_results_dir": str(tmp_path / "results"),
     }
     guide, paths = documented.DOCS / "guide-developers.md", {"~/": f"{tmp_path}/"}
-    hosts_up, load, compare, _after_an_interruption, hosts_down = documented.commands(guide, "-i inventories/lima")
+    hosts_up, load, compare, hosts_down = (
+        documented.command(guide, "-i inventories/lima", f"playbooks/{name}.yml")
+        for name in ("hosts-up", "load-small", "ab", "hosts-down")
+    )
     (tmp_path / "warren/bin").mkdir(parents=True)
     arch = "amd64" if os.uname().machine == "x86_64" else "arm64"
     shutil.copy(os.environ["WARREN_BINARY"], tmp_path / f"warren/bin/warren-linux-{arch}")  # in place of its build
