@@ -114,7 +114,7 @@ def objective_table(rows: list[dict[str, t.Any]]) -> str:
     columns = {
         "id": [f"`{row['id']}`" for row in rows],
         "label": [row["label"] for row in rows],
-        "meaning": [plain(row["sentence"]) for row in rows],
+        "passes if": [plain(row["sentence"]) for row in rows],
         "statistic": [row["statistic"] for row in rows],
         **{level: [limit(row, level) for row in rows] for level in ("target", "acceptable", "critical")},
         "path": [path_cell(row["path"]) for row in rows],
@@ -127,7 +127,7 @@ def _by_kind(rows: list[dict[str, t.Any]]) -> str:
     """One table of the objectives with limits, and one of those that demand an exact count."""
     limited = objective_table([row for row in rows if row["direction"] != "equal"])
     exact = objective_table([row for row in rows if row["direction"] == "equal"])
-    return f"{limited}\n\nThe *exact* objectives are counts that allow no deviation:\n\n{exact}"
+    return f"{limited}\n\nThese counts allow no deviation:\n\n{exact}"
 
 
 def _of_load_tests(row: dict[str, t.Any]) -> bool:

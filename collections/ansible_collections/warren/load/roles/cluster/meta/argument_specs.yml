@@ -31,8 +31,8 @@ argument_specs:
       warren_load_binary:
         description: >-
           The Warren program, as a file on the controller or a URL; see role P(warren.load.binary#role). C({arch}) is
-          replaced by each host's V(amd64) or V(arm64). Without it, the sandbox runs the simulator. V(simulator) runs it
-          in network namespaces.
+          replaced by each host's V(amd64) or V(arm64). Without it, the sandbox runs the simulator. To run the simulator in network namespaces,
+          give the value V(simulator).
         type: str
       warren_load_binary_sha256:
         description: >-
@@ -72,8 +72,8 @@ argument_specs:
         default: false
       warren_load_managers:
         description: >-
-          Number of managers, V(1), V(3) or V(5). A running sandbox keeps its number. Otherwise the default is 1 for a
-          Warren with TLS, unless C(warren_load_fixed) has V(manager-join), and else that of the inventory or the sandbox's scale. Integer, 1 or more.
+          Number of managers, V(1), V(3) or V(5). By default, as many as the inventory lists or the sandbox's scale has. A running sandbox keeps its number.
+          A Warren with TLS gets 1 by default, unless C(warren_load_fixed) has V(manager-join). Integer, 1 or more.
         type: raw
       warren_load_workers:
         description: >-
@@ -195,9 +195,10 @@ argument_specs:
       warren_load_scale:
         description: >-
           Size of the load. V(small) is 50 services of 3 containers, V(medium) 200 of 3, V(large) 1000 of 3, and
-          V(massive) 1000 of 10. In that order, the sandbox has 2, 5, 10 or 100 workers. It has 1 manager at V(small),
-          else 3, unless a real Warren cannot have 3 or lacks a CPU for each. V(custom) is your own load on the sandbox
-          of V(large). One of V(small), V(medium), V(large), V(massive), V(custom). Short name C(scale).
+          V(massive) 1000 of 10. In that order, the sandbox has 2, 5, 10 or 100 workers. It has 1 manager at V(small)
+          and 3 otherwise, if the build supports that and there is a CPU for each real manager. With V(custom), you set the
+          services and replicas, and the sandbox has as many nodes as for V(large).
+          One of V(small), V(medium), V(large), V(massive), V(custom). Short name C(scale).
         type: str
         default: small
       warren_load_services:
@@ -279,7 +280,8 @@ argument_specs:
       # Objectives
       warren_load_fail_at:
         description: >-
-          The run fails if an objective is at this level or at a worse level. An objective without a critical limit fails at V(missed) even if this setting is
+          The run fails if an objective is at this level or at a worse level. So V(acceptable) demands that every target is met.
+          An objective without a critical limit fails at V(missed) even if this setting is
           V(critical). One of V(acceptable), V(missed), V(critical).
         type: str
         default: missed
@@ -325,7 +327,7 @@ argument_specs:
       warren_load_latency_seconds:
         description: >-
           How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by
-          C(warren_load_clock_factor). With less, a p99 cannot pass. Duration in seconds, 1 or more.
+          C(warren_load_clock_factor). In a load test, a p99 cannot pass in less than the default time. Duration in seconds, 1 or more.
         type: raw
       warren_load_latency_rate:
         description: >-
@@ -603,7 +605,8 @@ argument_specs:
         default: 1
       warren_load_repairs:
         description: >-
-          Known Warren bugs to fix. In the simulator, V(orphans) stops the containers of deleted services, V(records) removes their records, V(placement)
+          Known defects that the simulator and the hollow workers stop imitating. For a real build, use C(warren_load_fixed).
+          In the simulator, V(orphans) stops the containers of deleted services, V(records) removes their records, V(placement)
           spreads replicas, V(register-crash) survives a malformed registration, and V(rolling-update) waits for each
           replacement. In hollow workers, V(reply-size), V(stop-reports), V(reconnect) and V(failover). List, or separated by commas.
         type: raw
