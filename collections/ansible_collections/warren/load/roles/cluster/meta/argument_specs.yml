@@ -41,8 +41,8 @@ argument_specs:
         type: raw
       warren_load_fixed:
         description: >-
-          The ids of the known defects that the tested build no longer has, such as V(placement). The plan then stops
-          assuming them, and hollow workers stop imitating them. A run that sees one of them fails.
+          The ids of the known defects that the tested build no longer has, such as V(placement). Runs then stop assuming that the build has them,
+          and hollow workers stop imitating them. A run that sees one of them fails.
           It never changes a simulated manager. List, or separated by commas.
         type: raw
       warren_load_worker_kind:
@@ -280,14 +280,15 @@ argument_specs:
       # Objectives
       warren_load_fail_at:
         description: >-
-          The run fails if an objective is at this level or at a worse level. So V(acceptable) demands that every target is met.
+          The run fails if an objective is at this level or at a worse level. So V(acceptable) holds each judged objective to its target.
           An objective without a critical limit fails at V(missed) even if this setting is
           V(critical). One of V(acceptable), V(missed), V(critical).
         type: str
         default: missed
       warren_load_all_targets:
         description: >-
-          Whether the advisory objectives, Warren's other published targets, count towards the verdict. Boolean.
+          Whether the advisory objectives count towards the verdict.
+          These are the targets that Warren publishes outside its load testing guide's table; see C(docs/objectives.md). Boolean.
         type: raw
         default: false
       warren_load_objectives_file:
@@ -494,7 +495,8 @@ argument_specs:
       warren_load_fault_target:
         description: >-
           The fault's target. V(worker) is the one with the most containers. By default V(leader) for C(leader_loss) and
-          V(worker) for C(worker_loss). With this setting, C(cluster_up) gives the sandbox at least 3 managers, and for
+          V(worker) for C(worker_loss). With this setting, C(cluster_up) gives the sandbox at least 3 managers if the build supports that,
+          and for
           V(worker) a process for each worker. One of V(leader), V(follower), V(worker).
         type: str
       warren_load_fault_after:
@@ -504,7 +506,7 @@ argument_specs:
         type: raw
       warren_load_fault_seconds:
         description: >-
-          How long a fault lasts on each target. A pause or cut lasts 90 s for a worker and 45 s for the only manager,
+          How long a fault lasts on each target. For a pause or cut, the default is 90 s for a worker and 45 s for the only manager,
           because Warren marks a node down only after 30 to 40 s. A restart keeps the manager down for this long.
           Duration in seconds, 0.1 or more.
         type: raw
@@ -624,18 +626,15 @@ argument_specs:
       # For single hosts, in the inventory
       warren_load_api_address:
         description: >-
-          API address of this manager. Defaults to the host's address with port 8080. In the sandbox it is the first of
-          the node's ten ports.
+          API address of this manager. Defaults to the host's address with port 8080. In the sandbox it is the node's first port; see C(warren_load_port_base).
         type: str
       warren_load_raft_address:
         description: >-
-          Raft address of this manager. Defaults to the host's address with port 7946. In the sandbox it is the second
-          of the node's ten ports.
+          Raft address of this manager. Defaults to the host's address with port 7946. In the sandbox it is the port after the API's.
         type: str
       warren_load_http_address:
         description: >-
-          Address of this manager's metrics endpoint. Defaults to C(127.0.0.1:9090). In the sandbox it is the third of
-          the node's ten ports.
+          Address of this manager's metrics endpoint. Defaults to C(127.0.0.1:9090). In the sandbox it is the API's port plus 2.
         type: str
       warren_load_log_file:
         description: >-
