@@ -120,7 +120,8 @@ def test_the_script_for_any_other_ci(user):
     output = user.run(block(GUIDE, "bash"))
     assert PASSED in (user.folder / "load-test.log").read_text(encoding="utf-8")
     assert ET.parse(user.folder / "results/junit.xml").getroot().get("failures") == "0"
-    assert follow_offers(user, output)
+    assert follow_offers(user, output) == []  # a green scorecard has no part to repeat
+    assert follow_offers(user, user.run(block(GUIDE, "bash").replace("qualify.yml", "load-small.yml")))
     follow_offers(user, user.run(line(GUIDE, "cluster-down")))
     user.run("pgrep -x warren", codes=(1,))
     assert user.run("find ~ -user 0 | sort | cksum") == tracked
@@ -137,7 +138,9 @@ def test_the_step_for_github(user):
     job.enter = user.enter(job.workspace, online=True)  # this use installs Ansible, and is then refused
     assert "warren_load_services is 'many'" in job.use(step["with"] | {"settings": "services=many"}).summary
     job.enter = user.enter(job.workspace)
-    use = job.use(step["with"])
+    use = job.use(step["with"] | {"settings": "part=power-cut"})  # test_workflows.py runs all parts
+    assert (use.success, use.outputs["verdict"]) == (True, "pass")
+    use = job.use(step["with"] | {"playbook": "load-small"})  # unlike a green scorecard, it offers commands
     assert (use.success, use.outputs["verdict"]) == (True, "pass")
     assert "The managers are simulated" not in use.summary
     assert str(job.temp) not in use.summary
