@@ -88,7 +88,9 @@ def recover_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | Non
     for address in addresses:
         host, _colon, port = address.rpartition(":")
         pid = process_table.listener_pid(int(port), host=host)
-        if pid is not None and any(folder + os.sep in word for word in process_table.command_line(pid)):
+        if pid is None or process_table.has_own_folder(pid, folder):
+            continue
+        if any(folder + os.sep in word for word in process_table.command_line(pid)):
             found.add(pid)
     for pid in sorted(found):
         start = process_table.start_time(pid)
@@ -122,7 +124,8 @@ def foreign_nodes() -> list[int]:
 def _marked_pid_file(pid: int) -> str:
     """Return the pid file path from a process's WARREN_LOAD_PROCESS variable.
 
-    Returns "" if the variable is missing or malformed, or was merely inherited from a parent process.
+    Returns "" if the variable is missing or malformed, or was merely inherited from a parent process. It also
+    returns "" if the path leads elsewhere for that process, as for another run's node in a container.
     """
     for variable in process_table.environment(pid):
         if variable.startswith(f"{MARKER_VARIABLE}=".encode()):
@@ -131,7 +134,8 @@ def _marked_pid_file(pid: int) -> str:
                 return ""
             count, digest, path = fields.groups()
             words = process_table.command_line(pid)
-            return path if _digest(words[len(words) - int(count) :]) == digest else ""
+            inherited = _digest(words[len(words) - int(count) :]) != digest
+            return "" if inherited or process_table.has_own_folder(pid, os.path.dirname(path)) else path
     return ""
 
 

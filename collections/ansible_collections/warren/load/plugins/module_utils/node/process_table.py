@@ -385,6 +385,29 @@ def has_own_network(pid: int) -> bool:
         return False
 
 
+def has_own_folder(pid: int, folder: str) -> bool:
+    """Return whether an absolute path is known to name another folder for a process than for us, as in a container.
+
+    If the folder exists for neither, its nearest existing parent decides.
+    """
+    root = os.path.join(PROC, str(pid), "root")
+    if _inode(root) is None:
+        return False
+    while True:
+        ours, theirs = _inode(folder), _inode(root + folder)
+        if ours or theirs or folder == os.path.dirname(folder):
+            return ours != theirs
+        folder = os.path.dirname(folder)
+
+
+def _inode(path: str) -> tuple[int, int] | None:
+    try:
+        status = os.stat(path)
+    except OSError:
+        return None
+    return status.st_dev, status.st_ino
+
+
 def socket_inodes(pid: int) -> list[int]:
     """Return the inodes of a process's sockets; empty if they cannot be read."""
     return sorted(int(link[8:-1]) for link in _open_links(pid) or () if link.startswith("socket:["))

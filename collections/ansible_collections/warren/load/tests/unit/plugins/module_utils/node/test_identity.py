@@ -7,6 +7,9 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
+import subprocess
+import sys
 
 import pytest
 
@@ -49,3 +52,26 @@ def test_a_status_file_does_not_match_a_process_that_reused_its_pid(tmp_path):
     assert identity.find(pid_file=str(status)) == (pid, "")
     status.write_text(json.dumps({"pid": pid, "pid_start": "1"}))
     assert identity.find(pid_file=str(status))[0] is None
+
+
+@pytest.mark.skipif(os.geteuid() != 0 or not shutil.which("unshare"), reason="needs root and unshare")
+@pytest.mark.parametrize("folder_exists", [True, False])
+@pytest.mark.parametrize(
+    ("set_up", "is_ours"),
+    [("true", True), ('mount -t tmpfs tmpfs "$0"', False), ('mount -t tmpfs tmpfs "$0"; mkdir "$0/node"', False)],
+)
+def test_a_node_in_a_container_with_the_same_path_is_not_ours(tmp_path, folder_exists, set_up, is_ours):
+    pid_file = tmp_path / "node/pid.json"
+    if folder_exists:
+        pid_file.parent.mkdir()
+    listen = "import socket; s = socket.create_server(('127.0.0.1', 0)); print(s.getsockname()[1]); input()"
+    argv = [sys.executable, "-uc", listen, str(pid_file.with_name("data"))]
+    with subprocess.Popen(
+        ["unshare", "--mount", "sh", "-ec", f'{set_up}; exec "$@"', tmp_path, *argv],
+        env=os.environ | identity.marker_environment(str(pid_file), argv),
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+    ) as node:
+        record = identity.recover_record(str(pid_file), [f"127.0.0.1:{int(node.stdout.readline())}"])
+        assert (record and record.pid) == (node.pid if is_ours else None)
+        assert identity.running_node_names(str(tmp_path)) == (["node"] if is_ours else [])
