@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import subprocess
 import sys
 
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, process_table
+from ansible_collections.warren.load.tests.support import netns
 
 ARGV = ["warren", "worker", "start"]
 
@@ -54,7 +54,7 @@ def test_a_status_file_does_not_match_a_process_that_reused_its_pid(tmp_path):
     assert identity.find(pid_file=str(status))[0] is None
 
 
-@pytest.mark.skipif(os.geteuid() != 0 or not shutil.which("unshare"), reason="needs root and unshare")
+@pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and namespaces")
 @pytest.mark.parametrize("folder_exists", [True, False])
 @pytest.mark.parametrize(
     ("set_up", "is_ours"),
