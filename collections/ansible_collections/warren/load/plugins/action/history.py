@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.history.folder import 
 from ansible_collections.warren.load.plugins.plugin_utils.history.groups import Change, group_runs
 from ansible_collections.warren.load.plugins.plugin_utils.history.newest import judge_newest_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, run_folder, write
 

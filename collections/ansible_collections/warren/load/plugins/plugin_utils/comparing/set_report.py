@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import (
     report_lines,
     section_lines,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem, Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text import MAX_EVIDENCE

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.wording import
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import GATE, SCHEMA, with_blocks
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports, wording
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import problem_lines, render
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text import MAX_EVIDENCE

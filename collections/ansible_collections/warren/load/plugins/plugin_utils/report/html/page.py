@@ -2,147 +2,20 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Render a report as one HTML file that opens offline. PRIVATE to the collection."""
+"""A run's HTML report. Other reports use layout.py alone, and so load no chart code. PRIVATE to the collection."""
 
 from __future__ import annotations
 
-import base64
 import dataclasses
-import functools
-import hashlib
-import json
-import os
-import statistics
-import typing as t
-import urllib.parse
 from pathlib import Path
 
-import jinja2
-from markupsafe import Markup
-
-from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
-from ansible_collections.warren.load.plugins.module_utils.units import number
-from ansible_collections.warren.load.plugins.plugin_utils._common import shell
-from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
-from ansible_collections.warren.load.plugins.plugin_utils.report.content import Objective, Report, content
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-from . import charts, plotly_js
-
-_TEMPLATES = Path(__file__).with_name("templates")
-# The objectives that are shown as tiles at the top of the page, if the run measured them.
-_HEADLINE = (
-    "api-latency-p50",
-    "api-latency-p99",
-    "service-creation",
-    "scheduler-latency",
-    "containers-running",
-    "manager-memory",
-)
-# A dot plot's axis spans at least this fraction of its middle value, so that tiny differences are not magnified.
-_MIN_SPAN = 0.2
-_JSON_ESCAPES = str.maketrans({"<": "\\u003c"})  # only "<" can end a script element
+from . import charts
+from .layout import report_page
 
 
 def render(document: Results, folder: Path) -> bytes:
     """Render a run's HTML report, with charts drawn from the sample files in ``folder``."""
     return report_page(dataclasses.replace(content(document), charts=charts.charts(document, folder)), folder)
-
-
-def report_page(report: Report, folder: Path) -> bytes:
-    """Render a report as an HTML page. Its links are relative to ``folder``, where it will be stored."""
-    # Mask secrets in chart text, because it comes from sample files that an older release may not have masked.
-    mask = functools.cache(Secrets().out_of)
-    figures = {chart.id: _map_strings(chart.figure, mask) for chart in report.charts}
-    figures |= {chart.id: chart.figure for section in report.sections for chart in section.charts}
-    plotly = plotly_js.bundle() if figures else None
-    script = _read("charts.js") + _read("loader.js")
-    page = _template().render(
-        report=report,
-        headline=_headline_objectives(report),
-        mask=lambda value: _map_strings(value, mask),
-        href=functools.partial(_href, folder),
-        plot=_dot_plot,
-        plotly=plotly,
-        policy=_content_security_policy([script, plotly.source] if plotly else []),
-        style=Markup(_read("page.css") + (_read("sections.css") if report.sections else "")),
-        script=Markup(script),
-        figures=Markup(json.dumps(figures, separators=(",", ":"), allow_nan=False).translate(_JSON_ESCAPES)),
-    )
-    return page.encode("utf-8", "replace")
-
-
-def _href(folder: Path, link: Path | str) -> str:
-    """Return the URL of a link, relative to ``folder``. Return "" if it points to a run that has no HTML report."""
-    if isinstance(link, str):
-        return link
-    report = link / "report.html"
-    return urllib.parse.quote(os.fsencode(os.path.relpath(report, folder))) if os.path.isfile(report) else ""
-
-
-def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
-    """Lay out a dot plot that compares groups of runs: one dot per run, and the mean of each group.
-
-    Positions are percentages of the axis length.
-    """
-    values = [value for side in sides.values() for value in side]
-    middle = (min(values) + max(values)) / 2
-    span = max(max(values) - min(values), _MIN_SPAN * abs(middle)) or 1
-    mean = statistics.geometric_mean if min(values) > 0 else statistics.fmean
-    low = middle - span / 2
-
-    def x(value: float) -> str:
-        return f"{100 * (value - low) / span:.1f}%"
-
-    rows = [
-        {"side": name, "mean": x(mean(side)), "dots": [(x(one), number(one)) for one in side]}
-        for name, side in sides.items()
-        if side
-    ]
-    return {"low": number(low), "high": number(low + span), "rows": rows}
-
-
-def _headline_objectives(report: Report) -> list[Objective]:
-    """Return the objectives to show as tiles at the top of the page.
-
-    The key objectives come first. Any remaining tiles show objectives that define a limit for the "acceptable" level.
-    """
-    judged = {row.id: row for row in report.objectives if row.kind == "judged"}
-    names = dict.fromkeys([*_HEADLINE, *(row.id for row in judged.values() if row.acceptable)])
-    return [judged[name] for name in names if name in judged][: len(_HEADLINE)]
-
-
-def _content_security_policy(scripts: t.Sequence[str]) -> str:
-    """Return a Content-Security-Policy that allows these scripts and no network. Plotly needs inline styles."""
-    hashes = [f"'sha256-{base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()}'" for script in scripts]
-    allowed = " ".join(hashes) or "'none'"
-    return (
-        f"default-src 'none'; script-src {allowed}; style-src 'unsafe-inline'; img-src data: blob:; "
-        "base-uri 'none'; form-action 'none'"
-    )
-
-
-def _map_strings(value: object, change: t.Callable[[str], str]) -> object:
-    """Return a copy of JSON data with ``change`` applied to each string value."""
-    if isinstance(value, dict):
-        return {key: _map_strings(entry, change) for key, entry in value.items()}
-    if isinstance(value, (list, tuple)):
-        return [_map_strings(entry, change) for entry in value]
-    return change(value) if isinstance(value, str) else value
-
-
-def _read(name: str) -> str:
-    return (_TEMPLATES / name).read_text(encoding="utf-8")
-
-
-@functools.cache
-def _template() -> jinja2.Template:
-    environment = jinja2.Environment(
-        loader=jinja2.FileSystemLoader(_TEMPLATES),
-        autoescape=True,
-        undefined=jinja2.StrictUndefined,
-        finalize=lambda value: value if isinstance(value, Markup) else clean(value),
-        trim_blocks=True,
-        lstrip_blocks=True,
-    )
-    return environment.get_template("page.html.j2", globals={"pip_install": shell.pip_install})

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import a
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped, markdown
 from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
