@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import fold
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, process_figures
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, texts_at, tree_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.owed import Owed
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     encode,
@@ -57,6 +57,7 @@ class Known(t.NamedTuple):
     run: Measurements
     environment: Measurements
     marks: list[str]
+    reads_back: bool  # whether the round was asked to read creates back
 
 
 def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], secrets: Secrets) -> Results:
@@ -97,7 +98,7 @@ def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], se
             "marks": known.marks,
             "phases": [row for row in folded["phases"] if row["name"] in (ROUND, *records)],
             "environment": known.environment,
-            "plan": {"owed": _owed(applying, known, records)} if records else {},
+            "plan": {"owed": _owed(applying, known)} if records else {},
             "measurements": folded["measurements"],
             "audit": folded["audit"],
             "judgement": {"judgements": judged["judgements"]},
@@ -109,14 +110,14 @@ def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], se
     )
 
 
-def _owed(objectives: Sequence[rows.Row], known: Known, records: dict[str, Record]) -> list[Owed]:
+def _owed(objectives: Sequence[rows.Row], known: Known) -> list[Owed]:
     """Return the verdicts that a round owes: all of them, unless its services have no containers."""
     excused = () if known.run.get("containers") else ("containers-stable",)
     judged = (
         row for row in per_step.applicable_objectives(objectives, "load", ()) if not (row.disabled or row.advisory)
     )
     owed = {row.id: Owed(id=row.id, label=row.label) for row in judged if row.id not in excused}
-    if "wrong-replies" in owed and tree_at(records, f"{CHECKS}.measurements.read_back"):
+    if "wrong-replies" in owed and known.reads_back:
         owed["wrong-replies"]["needs"] = ["replies.read_back"]
     return list(owed.values())
 

@@ -91,7 +91,7 @@ class Rounds:
         objectives = self._context[2].load_from_file(f"{COLLECTION}/roles/load/files/objectives.yml", unsafe=True)
         documents = {}
         for one in (one for one in spec["sides"] if one["name"] in sides):
-            known = self._known(batch, one)
+            known = self._known(batch, one, reads_back=bool(spec["read_back"]))
             known.run.update(started=started, finished=_now().isoformat(), seed=spec["seed"])
             documents[one["name"]] = round_results.judge(sides[one["name"]], known, objectives, self._secrets)
         _check_test_bed(list(documents.values()))
@@ -157,7 +157,7 @@ class Rounds:
         settings["environment"] = {"GODEBUG": f"memprofilerate={rate}"} if rate else {}
         return side_spec(name, f"{_now():%Y%m%d-%H%M%S}-{secrets.token_hex(2)}", settings, program, self._context)
 
-    def _known(self, batch: Batch, side: SideSpec) -> round_results.Known:
+    def _known(self, batch: Batch, side: SideSpec, *, reads_back: bool) -> round_results.Known:
         cluster, load, which = self._cluster, batch.load, batch.program_of(side["name"])
         program, given = self._host.installed.programs[which], self._recorded
         run: Measurements = {
@@ -189,7 +189,8 @@ class Rounds:
             "clock_factor": cluster["clock_factor"],
             "controller": describe_controller(),
         }
-        return round_results.Known(run, environment, [*["simulator"] * (not program), "hollow", "shared-host"])
+        marks = [*["simulator"] * (not program), "hollow", "shared-host"]
+        return round_results.Known(run, environment, marks, reads_back)
 
     @functools.cached_property
     def _recorded(self) -> dict[str, t.Any]:

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.warren.load.plugins.module_utils.paired.spec import CHECKS
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import StoppedError
@@ -123,6 +124,21 @@ def test_a_full_disk_is_not_warren_s_fault(tmp_path, change):
 
 def test_a_crash_on_a_disk_with_room_is(tmp_path):
     assert changed(tmp_path, lambda sides: crash(sides, 900.0)).play()["new"]["judgement"]["verdict"] == "fail"
+
+
+@pytest.mark.parametrize(("wrong", "verdict"), [(0, "not judged"), (1, "fail")])
+def test_a_small_round_without_its_read_back_does_not_pass(tmp_path, wrong, verdict):
+    def lose_read_back(sides):
+        measurements = sides["new"]["records"][CHECKS]["measurements"]
+        measurements["read_back"], measurements["timed"]["replies"]["wrong"] = None, wrong
+
+    verdicts = {
+        side: row["verdict"]
+        for side, results in changed(tmp_path, lose_read_back).play().items()
+        for row in results["judgement"]["objectives"]
+        if row["id"] == "wrong-replies"
+    }
+    assert verdicts == {"base": "pass", "new": verdict}
 
 
 def test_a_host_cannot_write_outside_a_run_s_folder(tmp_path):
