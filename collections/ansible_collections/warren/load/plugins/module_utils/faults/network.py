@@ -48,6 +48,15 @@ def _bystander_refusal(ask: FaultRequest, *, all_ports: bool) -> str | None:
     )
 
 
+def port_rule_error() -> str | None:
+    """Briefly add a routing rule that matches no real traffic. Return ip's error message if the host rejects it."""
+    trial = Rule(RULE_PRIORITY + 1, "ipproto tcp dport 1 blackhole")
+    refused = Change("-4", "add", trial).run()
+    if refused is None:
+        Change("-4", "del", trial).run()
+    return refused
+
+
 class Cut(Kind):
     """Cuts a host off from the cluster, using blackhole routing rules that drop outgoing TCP packets on Warren's ports.
 
@@ -85,16 +94,12 @@ class Cut(Kind):
             )
         if bystander := _bystander_refusal(ask, all_ports=False):
             return bystander
-        # Test for kernel support by briefly adding a rule that matches no real traffic.
-        trial = Rule(RULE_PRIORITY + 1, "ipproto tcp dport 1 blackhole")
-        refused = Change("-4", "add", trial).run()
-        if refused is not None:
+        if refused := port_rule_error():
             return (
                 "Fault `cut` needs routing rules that match on a port, but this kernel or iproute2 rejects them "
                 f"({refused}): use Linux 4.17 or newer with CONFIG_IP_MULTIPLE_TABLES, or set warren_load_fault to "
                 "`pause`."
             )
-        Change("-4", "del", trial).run()
         try:
             return next(filter(None, (_rule_conflict(family, _preference(ask)) for family in FAMILIES)), None)
         except FaultError as error:

@@ -15,6 +15,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
+from ansible_collections.warren.load.plugins.module_utils.faults import network
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import span_text
@@ -212,7 +213,12 @@ def _not_listed(defect: known.Defect) -> str:
 def _cut_obstacle() -> str:
     if sys.platform != "linux":
         return "it needs Linux"
-    return "it needs root" if os.geteuid() else "" if shutil.which("ip") else "it needs iproute2"
+    if os.geteuid():
+        return "it needs root"
+    if not shutil.which("ip"):
+        return "it needs iproute2"
+    error = network.port_rule_error()
+    return f"it needs routing rules, which this machine rejects ({error})" if error else ""
 
 
 def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> str:

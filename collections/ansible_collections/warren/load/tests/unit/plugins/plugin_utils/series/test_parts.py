@@ -102,6 +102,26 @@ def test_the_simulator_without_root(plan, monkeypatch):
     ]
 
 
+@pytest.mark.parametrize(
+    ("script", "obstacle"),
+    [
+        ("exit 0", ""),
+        (
+            "echo 'RTNETLINK answers: Operation not permitted' >&2; exit 2",
+            "it needs routing rules, which this machine rejects (RTNETLINK answers: Operation not permitted)",
+        ),
+    ],
+    ids=["accepted", "rejected"],
+)
+def test_the_outage_needs_a_machine_that_accepts_routing_rules(tmp_path, monkeypatch, script, obstacle):
+    (tmp_path / "ip").write_text(f"#!/bin/sh\n{script}\n")
+    (tmp_path / "ip").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr("sys.platform", "linux")
+    monkeypatch.setattr("os.geteuid", lambda: 0)
+    assert parts._cut_obstacle() == obstacle
+
+
 def test_a_small_inventory_says_what_it_lacks(plan):
     groups = {"managers": ["m"], "workers": ["w"], "generators": ["localhost"], "all": ["m", "w", "localhost"]}
     hosts = {"m": {"ansible_host": "10.0.0.1"}, "w": {"ansible_host": "10.0.0.2"}, "localhost": {}}
