@@ -37,6 +37,22 @@ def _failure(result: dict[str, t.Any]) -> HostEvidence:
     return {"error": error, "reached": not (result.get("unreachable") or result.get("unreached"))}
 
 
+def _drop_remote_managers(hosts: dict[str, HostEvidence]) -> list[str]:
+    """Remove the managers that were not found, and return their names.
+
+    An endpoint can lead to any machine, even from a loopback address, so its manager need not run on the generator's.
+    """
+    names = []
+    for host, evidence in list(hosts.items()):
+        rows = evidence.get("processes", [])
+        if remote := [row for row in rows if row["kind"] == "manager" and not row["pid"]]:
+            names += [row["name"] for row in remote]
+            evidence["processes"] = [row for row in rows if row not in remote]
+            if not evidence["processes"]:
+                del hosts[host]
+    return names
+
+
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
@@ -48,14 +64,17 @@ class ActionModule(ControllerAction):
         unfetched = by_reason(
             (host, {"msg": one["unavailable"]}) for host, one in asked.items() if one.get("unavailable")
         )
+        inspected = {host: one.get("seen") or _failure(one) for host, one in asked.items()}
+        uninspected = [host for host, one in hosts.items() if one.get("_listed")]
+        remote = _drop_remote_managers(inspected) if options["_endpoint"] else []
         picture = ClusterSnapshot(
             options["managers"],
             options["workers"],
-            {host: one.get("seen") or _failure(one) for host, one in asked.items()},
+            inspected,
             cluster,
             real_workers=options["real_workers"],
             provider=options["provider"],
-            uninspected=[host for host, one in hosts.items() if one.get("_listed")],
+            uninspected=uninspected or remote,
             ours=options["_ours"],
             embedded=options["_embedded"],
         )

@@ -60,6 +60,10 @@ options:
     description: Private. Whether the cluster is the sandbox.
     type: bool
     default: false
+  _endpoint:
+    description: Private. Whether the cluster is known only by one address.
+    type: bool
+    default: false
   folder:
     description: The folder with the evidence.
     type: path

@@ -57,7 +57,7 @@ class ClusterSnapshot:
     image: str = ""
     real_workers: bool = True
     provider: str = ""
-    uninspected: t.Sequence[str] = ()  # the hosts that are listed beside an endpoint
+    uninspected: t.Sequence[str] = ()  # the hosts that are listed beside an endpoint, or else its remote manager
     ours: bool = True  # whether these playbooks start and stop the cluster
     embedded: bool = False  # whether it is the sandbox
 
@@ -247,12 +247,10 @@ def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
 def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the cluster has a stable leader. Covers "hangs during service creation" in Warren's guide."""
     if picture.cluster.get("msg"):
-        yield Finding(
-            "leader",
-            "The cluster does not answer.",
-            str(picture.cluster["msg"]),
-            "Check the state of the managers above.",
-        )
+        remedy = "Check the state of the managers above."
+        if picture.uninspected:
+            remedy = "Check that a manager runs at warren_load_endpoint, and that the generator can reach it."
+        yield Finding("leader", "The cluster does not answer.", str(picture.cluster["msg"]), remedy)
         return
     managers = picture.cluster.get("managers", [])
     voters = picture.cluster.get("voters", [])

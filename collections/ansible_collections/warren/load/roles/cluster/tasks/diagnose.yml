@@ -31,6 +31,7 @@
     provider: "{{ warren_load_provider | default('') }}"
     _ours: "{{ cluster_settings.ours }}"
     _embedded: "{{ cluster_settings['_embedded'] }}"
+    _endpoint: "{{ cluster_settings.endpoint | length > 0 }}"
     folder: "{{ cluster_evidence_dir }}"
   register: cluster_diagnosis
   vars:

@@ -120,6 +120,7 @@ def of_diagnose(folder: Path, text: str) -> dict[str, str]:
         "provider": "",
         "_ours": True,
         "_embedded": False,
+        "_endpoint": False,
         "folder": str(folder / "diagnosis"),
     }
     result = action.act(options, {"my_password": VALUE})
