@@ -373,6 +373,8 @@ releases:
         - With ``warren_load_endpoint``, ``cluster-down.yml`` stops nothing on the
           inventory's hosts. With ``wipe=true``, a resumed run keeps the cluster that
           holds its services.
+        - With ``warren_load_endpoint``, ``diagnose.yml`` no longer reports that a
+          manager on another host is not running.
         - audit_writes - a service that the run itself deleted no longer counts as
           lost.
       major_changes:
@@ -398,4 +400,4 @@ releases:
         before and do not now.
     fragments:
       - 0.7.0.yml
-    release_date: '2027-01-02'
+    release_date: '2027-01-03'
