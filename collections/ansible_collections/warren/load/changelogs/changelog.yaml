@@ -334,6 +334,8 @@ releases:
           untested round no longer hides a relapse, nor one very slow round a slowdown.
         - A comparison is ``invalid`` if the new runs lack values or verdicts that
           the base has, or too few of them test a defect that the base ruled out.
+        - A comparison that you resume with ``runs`` still tests the large clusters
+          that it planned, and can fail on them.
         - A run can fail on the memory, crashes or trends of a host whose clock is
           off by seconds. Those were not judged.
         - A run fails if Warren still reports a container as running 30 s after it

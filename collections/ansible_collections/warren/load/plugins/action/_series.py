@@ -245,7 +245,7 @@ def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterat
     made = len(series.counted()) // series.at_once
     done = f", {made} done" if made else ""
     yield f"{load.removeprefix('warren.load.')}: {runs}{done}"
-    if series.sizes and not series.given_runs:
+    if series.sizes:
         labels = all_of([size.label for size in LargeRounds.of(series)])
         yield f"if those pass, {ROUNDS} rounds each with {labels}: about 6 more minutes"
     if series.method == SEQUENTIAL:

@@ -30,11 +30,7 @@ if t.TYPE_CHECKING:
 
 
 def has_pending_rounds(series: Series, threshold: float) -> bool:
-    return bool(series.pending()) or any(any(size.pending(threshold)) for size in _sizes_to_run(series))
-
-
-def _sizes_to_run(series: Series) -> list[LargeRounds]:
-    return [] if series.given_runs else list(LargeRounds.of(series))
+    return bool(series.pending()) or any(any(size.pending(threshold)) for size in LargeRounds.of(series))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -56,7 +52,7 @@ class SideBySide:
         with reporting_damaged_results(series.folder):
             found = gate.decide(series.results("base"), series.results("new"), self.threshold)
         self._trace(small, [one for one in found.changes if with_gains or one.verdict == SLOWER])
-        for size in _sizes_to_run(series) if found.green else ():
+        for size in LargeRounds.of(series) if found.green else ():
             for batch, label, is_decided in size.pending(self.threshold):
                 if stopped := self._drive(batch, label, is_decided):
                     return stopped

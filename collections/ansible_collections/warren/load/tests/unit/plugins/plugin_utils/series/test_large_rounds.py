@@ -9,7 +9,7 @@ import json
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action._series import _build_report
+from ansible_collections.warren.load.plugins.action._series import _build_report, _plan
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import set_report, sets
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
@@ -220,6 +220,14 @@ def test_a_comparison_of_an_earlier_release_gets_no_large_rounds(compare):
     path.write_text(json.dumps({key: one for key, one in json.loads(path.read_bytes()).items() if key != "sizes"}))
     comparison.series = record.Series.find(path.parents[1], "ab", "latest")
     assert (finish(comparison).green, rounds_of(comparison)) == (True, ["small"] * SMALL)
+
+
+def test_resuming_with_more_small_rounds_keeps_the_planned_large_ones(compare):
+    comparison = compare(services=[slower(2)])
+    comparison.series.given_runs = SMALL + 1
+    assert finish(comparison).verdict == "slower"
+    assert rounds_of(comparison) == ["small"] * (SMALL + 1) + ["services"] * 3
+    assert "3 rounds each with 1000 services" in "".join(_plan(comparison.series, "load", []))
 
 
 def test_more_small_rounds_do_not_hide_a_red_size(compare):
