@@ -377,6 +377,8 @@ releases:
           holds its services.
         - With ``warren_load_endpoint``, ``diagnose.yml`` no longer reports that a
           manager on another host is not running.
+        - A round of ``ab.yml`` no longer fails at random with a ``SystemError`` on
+          hosts with an early Python 3.11, such as Debian 12.
         - audit_writes - a service that the run itself deleted no longer counts as
           lost.
       major_changes:

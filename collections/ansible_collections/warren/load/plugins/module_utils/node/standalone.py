@@ -13,6 +13,7 @@ import importlib
 import importlib.util
 import marshal
 import re
+import threading
 import zipfile
 from collections.abc import Iterator
 from types import ModuleType
@@ -20,6 +21,7 @@ from typing import Any
 
 FROM_IMPORT = re.compile(rb"^from [\w.]+ import (?:\([^)]*\)|.*)", re.MULTILINE)
 UNCHECKED = b"\x01" + bytes(11)  # the flags and hash of a .pyc file that is not compared with its source (PEP 552)
+_PARSE_LOCK = threading.Lock()  # ast.parse is not thread-safe in early Python 3.11, such as Debian 12's (gh-106905)
 # Imports leave no garbage, so the collector need not scan their objects.
 MAIN = """import gc, sys
 gc.disable()
@@ -53,7 +55,10 @@ def write(path: str, main: ModuleType) -> str:
 
 def _imported_modules(module: ModuleType) -> Iterator[ModuleType]:
     """Yield the collection's modules that ``module`` imports with a top-level ``from ... import``."""
-    for node in ast.parse(b"\n".join(FROM_IMPORT.findall(source(module)))).body:  # far faster than the whole file
+    imports = b"\n".join(FROM_IMPORT.findall(source(module)))  # far faster to parse than the whole file
+    with _PARSE_LOCK:
+        statements = ast.parse(imports).body
+    for node in statements:
         if isinstance(node, ast.ImportFrom):
             name = importlib.util.resolve_name(
                 "." * node.level + (node.module or ""), module.__name__.rpartition(".")[0]
