@@ -55,12 +55,12 @@ def reset(stream: int, code: int) -> bytes:
     return frame(RST_STREAM, 0, stream, code.to_bytes(4))
 
 
-def reply(stream: int, message: bytes = b"", status: str = "OK") -> bytes:
+def reply(stream: int, message: bytes = b"", status: str = "OK", **trailers: str) -> bytes:
     """A whole gRPC reply."""
     return (
         frame(HEADERS, END_HEADERS, stream, block(status="200", content_type="application/grpc"))
         + frame(DATA, 0, stream, b"\x00" + len(message).to_bytes(4) + message)
-        + frame(HEADERS, END_HEADERS | END_STREAM, stream, block(grpc_status=str(CODES.index(status))))
+        + frame(HEADERS, END_HEADERS | END_STREAM, stream, block(grpc_status=str(CODES.index(status)), **trailers))
     )
 
 
@@ -97,7 +97,9 @@ class Http2Server:
 
     @contextlib.asynccontextmanager
     async def running(self) -> t.AsyncIterator[Http2Server]:
-        server = await asyncio.start_server(self._serve, "127.0.0.1", 0, ssl=self._tls)
+        """If it has run before, it listens on the same port."""
+        port = int(self.address.rpartition(":")[2] or 0)
+        server = await asyncio.start_server(self._serve, "127.0.0.1", port, ssl=self._tls)
         self.address = f"127.0.0.1:{server.sockets[0].getsockname()[1]}"
         try:
             yield self

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import collections
+import contextlib
 import csv
 import functools
 import gzip
@@ -16,23 +17,54 @@ import math
 import time
 import typing as t
 
+import hpack
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.channel import PLAINTEXT
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Manager
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected, Unreachable
+from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected, Unreachable, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.http2 import HEADERS
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import probe
+from ansible_collections.warren.load.tests.support.http2_server import Http2Server, reply
 from ansible_collections.warren.load.tests.support.wire import Wire
-from ansible_collections.warren.load.tests.unit.plugins.module_utils.api.conftest import ScriptedManager, running
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.api.conftest import running
 
 from .conftest import RUN_ID
 
 pytestmark = pytest.mark.usefixtures("virtual_clock")
+
+
+class InLoopManager(Http2Server):
+    """Answers in the test's event loop. The virtual clock would run ahead of the threads of a gRPC server.
+
+    ``handle`` gets the name of the RPC, and returns its reply, or None to stay silent.
+    """
+
+    def __init__(self, handle) -> None:
+        super().__init__(self._respond)
+        self._handle = handle
+        self._decoders = collections.defaultdict(hpack.Decoder)
+        self._listening = contextlib.AsyncExitStack()
+
+    async def start(self):
+        await self._listening.enter_async_context(self.running())
+
+    async def stop(self):
+        await self._listening.aclose()
+
+    def _respond(self, peer, stream):
+        headers = next(payload for kind, _flags, _stream, payload in reversed(peer.heard) if kind == HEADERS)
+        path = dict(self._decoders[peer].decode(headers))[":path"]
+        try:
+            if (answer := self._handle(path.rpartition("/")[2])) is not None:
+                peer.say(reply(stream, answer.SerializeToString()))
+        except WarrenError as error:
+            peer.say(reply(stream, status=error.code, grpc_message=error.details))
 
 
 class Trio:
@@ -44,25 +76,20 @@ class Trio:
         self.unknown = unknown  # they did not answer when the cluster was connected to
         self.silent: set[str] = set()
         self.addresses: dict[str, str] = {}  # where others than the servers' own
-        self.servers = {f"manager-{number}": ScriptedManager() for number in (1, 2, 3)}
+        names = ("manager-1", "manager-2", "manager-3")
+        self.servers = {name: InLoopManager(functools.partial(self._handle, name)) for name in names}
         self.dialect = Dialect.TASKS
-        for name, server in self.servers.items():
-            server.handlers = {
-                "DeleteSecret": self._handler(name, self._write),
-                "ListNodes": self._handler(name, lambda _name: message("ListNodesResponse")()),
-                "GetClusterInfo": self._handler(name, self._view),
-            }
 
     async def reach(self, name):
         raise Unreachable(f"{name} does not answer")
 
-    def _handler(self, name, answer):
-        async def handle(_request):
-            if name in self.silent:
-                await asyncio.sleep(600)
-            return answer(name)
-
-        return handle
+    def _handle(self, name, method):
+        handlers = {
+            "DeleteSecret": self._write,
+            "ListNodes": lambda _name: message("ListNodesResponse")(),
+            "GetClusterInfo": self._view,
+        }
+        return None if name in self.silent else handlers[method](name)
 
     def _write(self, name):
         if self.forwards and not self.leader:
