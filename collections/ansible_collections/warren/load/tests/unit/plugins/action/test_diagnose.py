@@ -21,7 +21,7 @@ MANAGER = {"name": "manager-1", "kind": "manager", "pid": None, "page": ""}
 HOLLOW_WORKERS = {"name": "hollow", "kind": "other", "pid": 7, "page": ""}
 
 
-def run(processes, cluster=ANSWERS, *, endpoint=True):
+def run(processes, cluster, *, endpoint=True):
     action = diagnose.ActionModule.__new__(diagnose.ActionModule)
     action._task = SimpleNamespace(check_mode=True)
     action._templar = SimpleNamespace(template=lambda value: value)
@@ -32,14 +32,14 @@ def run(processes, cluster=ANSWERS, *, endpoint=True):
 
 @pytest.mark.parametrize("others", [[], [HOLLOW_WORKERS]])
 def test_a_manager_on_another_host_is_unknown_and_no_problem(others):
-    result = run([MANAGER, *others])
+    result = run([MANAGER, *others], ANSWERS)
     assert result["findings"] == []
     assert "? Managers run: unknown, because manager-1 is not inspected with warren_load_endpoint" in result["text"]
     assert "does not run" not in result["text"]
 
 
 def test_a_manager_on_the_generator_s_host_is_inspected():
-    result = run([MANAGER | {"pid": 7, "rss": 600 << 20}])
+    result = run([MANAGER | {"pid": 7, "rss": 600 << 20}], ANSWERS)
     assert [finding["check"] for finding in result["findings"]] == ["memory"]
     assert "?" not in result["text"]
 
@@ -53,4 +53,4 @@ def test_an_endpoint_that_does_not_answer_is_the_only_problem():
 
 
 def test_without_an_endpoint_a_missing_manager_is_a_problem():
-    assert [finding["check"] for finding in run([MANAGER], endpoint=False)["findings"]] == ["managers"]
+    assert [finding["check"] for finding in run([MANAGER], ANSWERS, endpoint=False)["findings"]] == ["managers"]
