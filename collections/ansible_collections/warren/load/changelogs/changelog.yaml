@@ -359,6 +359,8 @@ releases:
         - A full disk excuses a crash only on its own host, and foreign services excuse
           no crash, lost write or wrong reply. Such runs were ``invalid``, and now
           fail.
+        - A dead container that Warren has replaced, but not yet marked for shutdown,
+          no longer counts as an extra replica.
         - A run no longer stops the nodes of a run in a container on the same machine,
           if their state folders have the same path.
         - Lima VMs get the controller's time and proxy. With containerd 2, ``warren_load_image_pull=before``

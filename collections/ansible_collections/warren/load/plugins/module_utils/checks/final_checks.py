@@ -98,7 +98,7 @@ class FinalChecks:
         except WarrenError as error:
             self._reporter.end_early(f"the nodes of the global services were not checked ({error})")
         records = [one for one in self._records if run_id_of(one.service_name)]
-        self._wanted = Counter(one.service_id for one in records if one.desired_state == "running")
+        self._wanted = Counter(one.service_id for one in records if is_active(one))
         listed, unedited = {one.id for one in services}, {one.id: one for one in services if not _is_edited(one)}
         _check_container_specs(records, unedited)
         await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, listed_at)

@@ -6,11 +6,14 @@
 from __future__ import annotations
 
 import asyncio
+import time
 
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, edits, settle
+from ansible_collections.warren.load.plugins.module_utils.checks.events import KILLED
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, cleanup, create, edits, settle
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
 
 SETTLE = settle.Options(RUN_ID, 0.01, interval=0.01)
@@ -61,3 +64,26 @@ def test_a_container_must_match_a_service_that_was_not_updated(
     defects = calls.counts()["ListContainers"]["wrong"]
     assert len(defects) == wrong
     assert all(field in text and "private" not in text for text in defects)
+
+
+@pytest.mark.usefixtures("virtual_clock")
+@pytest.mark.parametrize("state", ["failed", "complete"])
+@pytest.mark.parametrize(
+    ("killed", "replacements", "changed"),
+    [(True, 1, 0), (True, 2, 1), (False, 1, 1)],
+    ids=["killed and replaced", "replaced twice", "died by itself"],
+)
+def test_a_dead_record_is_no_extra_replica(run_phase, cluster, tmp_path, state, killed, replacements, changed):
+    """The checks can come before Warren's reconciler has marked the dead container for shutdown."""
+    run_phase(create, create.Options(RUN_ID, 1, 2, "registry.k8s.io/pause:3.9"))
+    (service,) = cluster.services.values()
+    dead, _other = (cluster.add_container(service, 0.0) for _replica in range(2))
+    run_phase(await_containers, await_containers.Options(RUN_ID, interval=0.02))
+    if killed:
+        with Reporter(tmp_path, "kill_containers", None) as reporter:
+            reporter.event(KILLED, since=time.time(), ids=[dead.id])
+    dead.actual_state = state
+    for _replacement in range(replacements):
+        cluster.add_container(service, 0.0)
+    invariants = run_phase(cleanup, cleanup.Options(RUN_ID, claim_only=True)).measurements["invariants"]
+    assert invariants["containers_changed"] == changed
