@@ -320,12 +320,13 @@ def play_templar(play: Play, variables: dict[str, t.Any]) -> Templar:
         return Templar(loader=play.get_loader(), variables=variables)
 
 
-def load_extra_vars(loader: DataLoader) -> dict[str, t.Any]:
-    """Return the variables given with -e."""
+def load_extra_vars(loader: DataLoader | None = None) -> dict[str, t.Any]:
+    """Return the variables given with -e. A playbook has read them at its start, and then no ``loader`` is needed."""
     with _needed_to("read the variables given with -e"):
+        from ansible.parsing import dataloader
         from ansible.utils.vars import load_extra_vars as load
 
-        return load(loader)
+        return load(loader or dataloader.DataLoader())
 
 
 def split_args(option: str) -> list[str]:

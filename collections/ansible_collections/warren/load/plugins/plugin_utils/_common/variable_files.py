@@ -13,7 +13,7 @@ from pathlib import Path
 import yaml
 from ansible.errors import AnsibleError
 
-from .ansible_compat import DataLoader, load_extra_vars
+from .ansible_compat import load_extra_vars
 
 
 def names_in_files(variables: Iterable[str]) -> set[str]:
@@ -23,7 +23,7 @@ def names_in_files(variables: Iterable[str]) -> set[str]:
         with contextlib.suppress(OSError, yaml.YAMLError, AnsibleError):
             content = Path(path).read_bytes()
             if content.startswith(b"$ANSIBLE_VAULT"):
-                names.update(load_extra_vars(DataLoader()))  # Ansible remembers what it has decrypted
+                names.update(load_extra_vars())
             elif isinstance(root := yaml.compose(content, yaml.SafeLoader), yaml.MappingNode):
                 names.update(str(key.value) for key, _value in root.value)
     return names
