@@ -1,0 +1,54 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A scorecard of Warren v1.6.0, as release 0922d231 wrote it, gives the same rows when it is resumed.
+
+It has only the results.json of each part.
+"""
+
+import hashlib
+import shutil
+from unittest.mock import Mock
+
+import pytest
+
+from ansible_collections.warren.load.plugins.action import _series
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch, parts
+from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss
+from ansible_collections.warren.load.tests.support.runs import make_run
+from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
+
+from .reading import REPORTS, act, outcomes, read_json
+
+(STORED,) = (UNPACKED / "0922d231/series").iterdir()
+PROGRAM = b"/warren.v1.WarrenAPI/ListContainers /warren.v1.WarrenAPI/UpdateServiceImage"
+
+
+@pytest.fixture
+def series(tmp_path, monkeypatch):
+    """A copy of the series without its reports, for a stand-in of its program."""
+    monkeypatch.setattr(power_loss, "machine_obstacle", lambda: None)
+    monkeypatch.setattr(parts, "_cut_obstacle", lambda: "")
+    monkeypatch.setattr(launch, "run", Mock(side_effect=AssertionError("a part was started")))
+    folder = shutil.copytree(STORED, tmp_path / "results" / STORED.name, ignore=shutil.ignore_patterns(*REPORTS))
+    (tmp_path / "warren").write_bytes(PROGRAM)
+    record = folder / "series.json"
+    digest = read_json(record)["identity"]["the content of warren_load_binary"]
+    text = record.read_text().replace(digest, hashlib.sha256(PROGRAM).hexdigest())
+    record.write_text(text.replace("/var/lib/warren-load", str(tmp_path / "state")))
+    return folder
+
+
+def test_resuming_it_starts_no_part_and_gives_the_same_rows(series, tmp_path):
+    context = make_run(tmp_path, "load", binary=str(tmp_path / "warren"), resume=series.name).variables.context[0]
+    variables = {name: value for name, value in context.items() if not name.startswith("load_")}
+    del variables["warren_load_scenario_file"]
+    managers = [f"manager-{number}" for number in range(1, 6)]
+    variables["groups"] |= {"managers": managers, "all": ["localhost", *managers]}
+    variables["hostvars"] |= {name: {"ansible_connection": "local"} for name in managers}
+    variables["ansible_inventory_sources"] = ["inventories/sandbox"]
+
+    assert act(_series, variables, kind="qualify")["green"]
+    summary, stored = (read_json(folder / "summary.json") for folder in (series, STORED))
+    assert {key: summary[key] for key in stored} == stored
+    assert outcomes(series) == outcomes(STORED)
