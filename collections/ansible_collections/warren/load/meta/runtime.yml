@@ -12,6 +12,7 @@ action_groups:
     - fault_target
     - preflight
     # The modules of the phases, by `make format`
+    - _delete
     - _replacements
     - audit_writes
     - await_containers
@@ -31,6 +32,7 @@ action_groups:
 plugin_routing:
   modules:
     # The action of the phases, by `make format`
+    _delete: {action_plugin: warren.load._phase}
     _replacements: {action_plugin: warren.load._phase}
     audit_writes: {action_plugin: warren.load._phase}
     await_containers: {action_plugin: warren.load._phase}

@@ -23,6 +23,7 @@ from collections.abc import Collection, Iterator
 
 NAME = "containers.log"
 KILL_REQUEST = "kill"  # has one container id on each line
+WITH_CODE_0 = ":0"  # follows the id of a container that is to exit successfully
 _LINE = re.compile(r"(\d{1,12}\.\d+) (start|stop|exit|miss) (\S+)(?: (\S+))?\n")
 
 
@@ -79,7 +80,7 @@ def read_exits(stats_file: str, since: float) -> tuple[dict[str, tuple[str, floa
 
 
 def take_kill_request(stats_file: str) -> list[str]:
-    """Remove the request to kill containers, and return their ids."""
+    """Remove the request to kill containers, and return its lines."""
     path = path_beside(stats_file, KILL_REQUEST)
     try:
         with open(path, encoding="utf-8", errors="replace") as stream:

@@ -26,6 +26,11 @@ options:
     type: list
     elements: str
     required: true
+  gracefully:
+    description: Whether to ask the containers to exit with code 0. Real ones get SIGTERM, which they may ignore.
+    type: bool
+    default: false
+    version_added: 0.8.0
   stats_file:
     description: The statistics file of the hollow workers that have the containers. Without it, they are real.
     type: path
@@ -44,7 +49,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _killed:
-  description: The Unix time of the kill, for each container that ran before and has ended.
+  description: The Unix time of its end, for each container that ran before and has ended.
   returned: success
   type: dict
   sample: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 1795435262.5}
@@ -56,6 +61,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import container_
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "ids": {"type": "list", "elements": "str", "required": True},
+    "gracefully": {"type": "bool", "default": False},
     "stats_file": {"type": "path"},
     "sockets": {"type": "list", "elements": "str", "default": []},
 }
@@ -63,13 +69,13 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS)
-    ids, killed = module.params["ids"], {}
+    ids, gracefully, killed = module.params["ids"], module.params["gracefully"], {}
     try:
         if module.params["stats_file"]:
-            killed = container_kills.kill_hollow(module.params["stats_file"], ids)
+            killed = container_kills.end_hollow(module.params["stats_file"], ids, gracefully=gracefully)
         else:
             for address in module.params["sockets"] or [containerd.socket_path()]:
-                killed.update(container_kills.kill_real(address, ids))
+                killed.update(container_kills.end_real(address, ids, gracefully=gracefully))
     except (containerd.ContainerdError, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=bool(killed), _killed=killed)

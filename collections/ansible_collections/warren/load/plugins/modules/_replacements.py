@@ -42,7 +42,8 @@ EXAMPLES = r"""
       - {name: manager-1, api_address: 10.0.0.1:8080}
     run_id: 20261123-120102-4f1a
     work_dir: /var/lib/warren-load/runs/20261123-120102-4f1a
-    killed: [{id: 0b9fd2f2, node: worker-1, service: 5d1c7a90, replicas: 3, at: 1795435263.1}]
+    killed:
+      - {id: 0b9fd2f2, node: worker-1, service: 5d1c, replicas: 3, is_global: false, signal: SIGKILL, at: 1795435263.1}
     since: 1795435262.5
 """
 
@@ -51,7 +52,8 @@ measurements:
   description:
     - C(time) is the longest time from a kill until the container's service had all its replicas again.
     - Of the C(killed) containers, C(unreplaced) had no running replacement in the end, and Warren listed
-      C(still_running) as alive.
+      C(still_running) as alive. C(missing) describes the unreplaced ones.
+    - C(terminated) is the id of the container that exited after SIGTERM, or null.
   returned: always
   type: dict
   sample: {killed: 3, unreplaced: 0, still_running: 0, time: {value: 16.2, unit: s, low: 15.9, high: 16.2, n: null}}

@@ -43,11 +43,11 @@ EXAMPLES = r"""
 
 RETURN = r"""
 victims:
-  description: Each container, with its node, its service, and how many containers that service runs.
+  description: Each container, with its node, its service, how many containers that service runs, and its signal.
   returned: success
   type: list
   elements: dict
-  sample: [{id: 0b9fd2f2, node: worker-1, service: 5d1c7a90, replicas: 3}]
+  sample: [{id: 0b9fd2f2, node: worker-1, service: 5d1c7a90, replicas: 3, is_global: false, signal: SIGKILL}]
 since:
   description: The Unix time from which they may end.
   returned: success

@@ -93,11 +93,21 @@ options:
     version_added: 0.5.0
   _read_back:
     description:
-      - Private to the collection. The most services without replicas to create, read back at once and delete, after the
-        timed deletes.
+      - Private to the collection. The most canaries to create, update and delete after the timed deletes. Each is read
+        back after each write.
     type: int
     default: 0
     version_added: 0.7.0
+  _own_cluster:
+    description: Private to the collection. Whether the playbooks started the cluster, so that canaries may have ports.
+    type: bool
+    default: false
+    version_added: 0.8.0
+  _long_list:
+    description: Private to the collection. Whether all canaries must be created, even on a slow manager.
+    type: bool
+    default: false
+    version_added: 0.8.0
 """
 
 EXAMPLES = r"""
@@ -136,6 +146,8 @@ measurements:
       C(creates_lost) and C(deletes_lost) count acknowledged writes that had no effect.
     - C(agreement) is present with several managers. Its C(differences) name each follower whose records of the run
       differ from the leader's before the deletes, with one such record.
+    - C(side_effects) has an entry for each step that changed some of the services. Its C(harmed) counts the services
+      that changed in a way that the step had not asked for.
     - C(defect_signs) has counts from which a run tells whether Warren has the known defects
       V(placement) and V(commands).
     - C(failing.occupied) is the percentage of the time for which the C(failing.replicas) had a container.
@@ -237,6 +249,8 @@ ARGUMENTS: Arguments = {
     "discard": {"type": "bool", "default": False},
     "_stop_timeout": {"type": "float", "default": 0},
     "_read_back": {"type": "int", "default": 0},
+    "_own_cluster": {"type": "bool", "default": False},
+    "_long_list": {"type": "bool", "default": False},
 }
 
 

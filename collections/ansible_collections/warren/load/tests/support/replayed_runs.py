@@ -40,7 +40,9 @@ def _measurements(phase, arguments):
     if arguments.get("probes"):
         found["probes"] = recorded("latency")["probes"]
     if arguments.get("_read_back"):
-        found["read_back"] = {"creates": arguments["_read_back"], "missed": 0, "removed": True}
+        found["read_back"] = {"missed": 0, "removed": True} | dict.fromkeys(
+            ("creates", "lives"), arguments["_read_back"]
+        )
     if phase == "latency":
         found["mix"] = parse_mix(arguments["methods"])
         found["methods"] = [

@@ -23,6 +23,10 @@ def status(code, text):
     return grpc.aio.AioRpcError(grpc.StatusCode[code], None, None, text)
 
 
+def fields_of(request):
+    return {field.name: value for field, value in request.ListFields()}
+
+
 async def _inline(function, *arguments):
     return function(*arguments)
 
@@ -65,7 +69,7 @@ class Managers:
         self.most = max(self.most, len(self.services))
 
     async def write(self, manager, service_id, service):
-        """Commit a create, or a delete if ``service`` is None. A write that meets the kill gets no answer."""
+        """Commit a record, or a delete if ``service`` is None. A write that meets the kill gets no answer."""
         if not self.leader:
             raise status("UNKNOWN", "no leader elected yet")
         await asyncio.sleep(COMMIT)
@@ -82,16 +86,27 @@ class Managers:
             servers = [{"id": name, "address": address} for name, address in raft.items()]
             return {"leader_id": self.leader, "leader_addr": raft.get(self.leader), "servers": servers}
         if method == "CreateService":
-            service = {"id": f"s{next(self._ids)}", "name": request.name, "replicas": request.replicas}
+            service = {"id": f"s{next(self._ids)}", "replicas": 0, **fields_of(request)}
             await self.write(manager, service["id"], service)
             return {"service": service}
         if method == "DeleteService":
             await self.write(manager, request.id, None)
+        elif method == "UpdateService":
+            service = self.find(request) | fields_of(request)
+            await self.write(manager, request.id, service)
+            return {"service": service}
         elif method.startswith(("Get", "Update")):
-            if getattr(request, "id", "") not in self.services:
-                raise status("NOT_FOUND", "not found")
-            return {"service": self.services[request.id]}
+            return {"service": self.find(request)}
         return {"services": self.services.values()} if method == "ListServices" else {}
+
+    def find(self, request):
+        if getattr(request, "id", "") in self.services:
+            return self.services[request.id]
+        name = getattr(request, "name", "")
+        for service in self.services.values() if name else ():
+            if service["name"] == name:
+                return service
+        raise status("NOT_FOUND", "not found")
 
 
 class _Channel:
@@ -99,7 +114,7 @@ class _Channel:
         self._managers, self._name = managers, name
 
     def unary_unary(self, path, request_serializer=bytes):
-        method = path.rpartition("/")[2]
+        method = path.rpartition("/")[2].replace("Task", "Container")
 
         async def call(request, timeout):
             decoded = message(METHODS[method].request).FromString(request_serializer(request))

@@ -12,7 +12,7 @@ import secrets
 
 PREFIX = "wl-"
 _RUN_ID = r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}"
-_SERVICE = re.compile(rf"{PREFIX}({_RUN_ID})-([0-9]{{4,}})")
+_SERVICE = re.compile(rf"{PREFIX}({_RUN_ID})-(?:[0-9]{{4,}}-)?([0-9]{{4,}})")
 _CLAIM = re.compile(rf"{PREFIX}({_RUN_ID})-claim")
 _PROBE = re.compile(rf"{PREFIX}({_RUN_ID})-probe-[0-9]{{4,}}")
 _FAILING = re.compile(rf"{PREFIX}({_RUN_ID})-failing-[0-9]{{4,}}")
@@ -34,6 +34,11 @@ def is_run_id(text: str) -> bool:
 def service_name(run_id: str, index: int) -> str:
     """Return the name of a run's nth service, such as ``wl-20261123-120102-4f1a-0001`` for ``index`` 1."""
     return f"{PREFIX}{run_id}-{index:04d}"
+
+
+def extended_name(run_id: str, index: int) -> str:
+    """Return a name for a run's nth service that begins with the previous service's, such as ``wl-…-0001-0002``."""
+    return f"{service_name(run_id, index - 1)}-{index:04d}"
 
 
 def claim_name(run_id: str) -> str:
@@ -114,7 +119,7 @@ def is_foreign(name: str) -> bool:
 
 
 def run_id_of(name: str) -> str | None:
-    """Return the run id from a name built by service_name(), or None for any other service name."""
+    """Return the run id from a name built by service_name() or extended_name(), or None for any other service name."""
     match = _SERVICE.fullmatch(name)
     return match.group(1) if match else None
 

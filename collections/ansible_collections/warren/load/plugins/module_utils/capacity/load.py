@@ -160,7 +160,7 @@ class Load:
         first = self._next_number + (len(self.services) + 1 - self._next_number) % period
         self._next_number = first + count
         for number in range(first, self._next_number):
-            self.services[work.of(number).name(options.run_id, number)] = work.of(number)
+            self.services[work.name(options.run_id, number)] = work.of(number)
         create_options = create.Options(
             options.run_id,
             count,

@@ -42,6 +42,9 @@ EDITED = "edited"
 # The journal event for the containers that a step kills from ``since`` on. It is repeated with ``until`` once their
 # services are whole again.
 KILLED = "killed"
+# The journal event at the end of a step that wrote to the services in ``ids`` from ``since`` on. ``altered`` has the
+# names of the fields that changed although it did not write them, by service id, and ``gone`` the lost services.
+COMPARED = "compared"
 CREATING_PHASES = ("create", "hold")  # their options describe the services
 
 
@@ -74,6 +77,7 @@ _FIELDS: dict[object, dict[str, Check]] = {
     CANARY: {**dict.fromkeys(("step", "kind", "name", "id", "manager", "outcome"), _text), "time": _time},
     EDITED: {"since": _time, "ids": _ids},
     KILLED: {"since": _time, "until": _optional(_time), "ids": _ids},
+    COMPARED: {"step": _text, "since": _time, "ids": _ids, "altered": _by_name(_ids), "gone": _ids},
     HIT: {"node": _text, "since": _time, "until": _optional(_time), "back": _optional(_time)},
     BACK: {"since": _time, "at": _by_name(_optional(_time))},
     EXCUSED: {"since": _time, "until": _optional(_time)},

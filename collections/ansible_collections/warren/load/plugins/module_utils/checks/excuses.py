@@ -108,6 +108,10 @@ class History:
             return True
         return container.ended is not None and self.may_change(container.service, container.ended, stop=True)
 
+    def unexcused_stops(self, service: Service) -> list[Container]:
+        """Return the containers of a service that ended although the run's own actions do not explain that."""
+        return [container for container in service.containers if container.ended and not self.may_end(container)]
+
     def may_change(self, service: Service, at: float, *, stop: bool = False) -> bool:
         """Return whether the run's own actions explain any change to the service's containers at Unix time ``at``.
 

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.journal import 
 from .events import CREATING_PHASES, EDITED, LOST, UNDELETED, intact
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Callable, Iterable, Mapping
 
 USER_TASKS_PHASE = "tasks"  # the phase name that the journal records for a step that runs the user's own Ansible tasks
 UPDATING_PHASES = ("scale", "rolling_update")
@@ -45,6 +45,7 @@ class Service:
     delete_sent: float = math.inf
     deleted: float = math.inf
     has_command: bool = False
+    kind: Kind | None = None
 
 
 class ExpectedServices:
@@ -83,7 +84,9 @@ class ExpectedServices:
             name, resent = event["service"], event.get("attempts") != 1
             fields = self._requested_fields.pop(name, {})
             has_command = bool(fields.pop("command", None))
-            self.services[event["id"]] = Service(name, event["id"], fields, when, resent, has_command=has_command)
+            self.services[event["id"]] = Service(
+                name, event["id"], fields, when, resent, has_command=has_command, kind=self._kind(event)
+            )
         elif kind == BEGINS and phase == USER_TASKS_PHASE:
             self._running_tasks[event.get("step", "")] = when
         elif kind == ENDED and phase == USER_TASKS_PHASE:
@@ -104,18 +107,26 @@ class ExpectedServices:
         fields = {key: event[key] for key in ("replicas", "image") if key in event}
         if event.get("mode") == GLOBAL:
             del fields["replicas"]  # the journal has the number of nodes there
+        if (kind := self._kind(event)) is None:
+            return fields
+        return {"image": kind.image, "mode": kind.mode, "env": sorted(kind.env), "command": kind.command, **fields}
+
+    def _kind(self, event: Mapping[str, t.Any]) -> Kind | None:
         number = index_of(event["service"])
         for numbers, work in reversed(self._workloads.get(event.get("phase", ""), [])):
             if number and (numbers is None or number in numbers):
-                kind = work.of(number)
-                return {
-                    "image": kind.image,
-                    "mode": kind.mode,
-                    "env": sorted(kind.env),
-                    "command": kind.command,
-                    **fields,
-                }
-        return fields
+                return work.of(number)
+        return None
+
+    def ids_of(self, is_wanted: Callable[[Kind], bool]) -> set[str]:
+        """Return the ids of the services of certain kinds."""
+        return {service.id for service in self.services.values() if service.kind and is_wanted(service.kind)}
+
+
+def deleted_services(events: Iterable[Mapping[str, t.Any]]) -> dict[str, str]:
+    """Return the names of the services that the run has deleted, by id. Their containers may still run."""
+    services = ExpectedServices(events).services.values()
+    return {service.id: service.name for service in services if service.delete_sent < math.inf}
 
 
 def _workload(options: Mapping[str, t.Any]) -> tuple[range | None, Workload]:

@@ -27,7 +27,17 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import renewing
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import agreement, defect_signs, failing_services, invariants, lost_writes, read_checks, reported, retirements
+from . import (
+    agreement,
+    defect_signs,
+    failing_services,
+    invariants,
+    lost_writes,
+    read_checks,
+    reported,
+    retirements,
+    side_effects,
+)
 from .events import read_intact
 from .excuses import History
 from .placement import Spread
@@ -173,7 +183,8 @@ class FinalChecks:
             "commands": defect_signs.commands(events, self._services, self._records),
         }
         checked = {"invariants": {**found, **others}, "replies": self._replies, "defect_signs": signs}
-        optional = {"failing": failing, "agreement": self._agreement}
+        harm = side_effects.by_step(events, self.spread.listed if self.spread else None)
+        optional = {"failing": failing, "agreement": self._agreement, "side_effects": harm}
         return {**checked, **{name: part for name, part in optional.items() if part}}
 
 

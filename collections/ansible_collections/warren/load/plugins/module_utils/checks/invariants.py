@@ -64,10 +64,10 @@ def check(
             continue
         own = _downtime_changes(history, service)
         drops += own
-        stops = [one for one in service.containers if one.ended is not None and not history.may_end(one)]
+        stops = history.unexcused_stops(service)
         moved = sum(one.moved for one in stops)
         ended = max(len(stops) - moved, sum(change for _at, change in own if change > 0))
-        extra = _extra_containers(history, service)
+        extra = extra_containers(history, service)
         extra -= Counter() if service.is_global else Counter({"": moved})
         if not history.may_change(service, at):
             if not service.is_global:
@@ -95,7 +95,7 @@ def check(
     }
 
 
-def _extra_containers(history: History, service: Service) -> Counter[str]:
+def extra_containers(history: History, service: Service) -> Counter[str]:
     """Count the containers that Warren created without a reason: by node for a global service, else under ""."""
     balance: Counter[str] = Counter()
     for one in service.containers:

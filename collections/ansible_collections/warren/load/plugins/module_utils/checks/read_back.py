@@ -1,101 +1,260 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read each create back as soon as it is acknowledged, to find a manager that answers before it commits."""
+"""Check that a service is what its acknowledged writes made it.
+
+Each canary is created, updated twice and deleted. It is read back right after each write, and the list must have all
+canaries after the creates and after the updates. That finds a manager that answers before it commits, serves stale
+records, or drops fields.
+"""
 
 from __future__ import annotations
 
 import asyncio
+import dataclasses
 import time
 import typing as t
+from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times, members
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.client import CALL_TIMEOUT
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, Unimplemented, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_canary_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.common import canaries
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
+
+from . import canary_fields
+from .canary_fields import Difference
+from .reply_checks import MAX_EXAMPLES
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Awaitable, Callable, Iterable, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.api.client import Client
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
     from .reply_checks import ReplySummary
 
-# With its data in memory, such a manager loses the race only about once in ten times.
+T = t.TypeVar("T")
+
+# With its data in memory, a manager that answers first loses the race only about once in ten times.
 CREATES, CREATES_ON_RUNNING_CLUSTER = 200, 20
+LONG_LIST = 300
 CONCURRENCY = 4  # commits that queue up make an early answer easier to see
-SECONDS = 2.0  # no create is sent after this; where commits are slow, a few creates show the defect
+# After these seconds, a stage takes no further canary. Where commits are slow, a few canaries show an early answer.
+CREATE_SECONDS, UPDATE_SECONDS, DELETE_SECONDS = 2.0, 1.5, 1.0
+LONG_LIST_SECONDS = 90.0  # for the creates of a list that must have a certain length
+BY_NAME = 4  # every nth canary is also read by name
 LEADER_TIMEOUT = 10.0
+CREATE, UPDATE, DELETE = "CreateService", "UpdateService", "DeleteService"
 
 
 class Summary(t.TypedDict):
-    """How many creates were read back, and how many of those were not found. ``replies`` has those that are judged."""
+    """What the read-back covered. ``replies`` has the replies that are judged."""
 
-    creates: int
-    missed: int
+    creates: int  # how many were read back
+    missed: int  # how many of those were not found
+    listed: int  # how many canaries the first list had to have
+    lives: int  # how many canaries were read back after every write; 0 if a list was missing or too short
     removed: bool  # whether all canaries are gone again
     replies: ReplySummary
 
 
-async def check(cluster: Cluster, run_id: str, reporter: Reporter, count: int) -> Summary:
-    """Create up to ``count`` canaries on the leader, read each back on the same connection, and delete them."""
-    created: list[str] = []
-    found: dict[str, bool] = {}
-    errors: list[WarrenError] = []
+@dataclasses.dataclass
+class _Canary:
+    number: int
+    id: str
+    fields: canary_fields.Fields
+    last_write: str = CREATE
+    known: bool = True  # false after a failed call, because a write may or may not have taken effect
+    updated: bool = False
+    deleted: bool = False
 
-    async def create_and_read(leader: Client, names: Iterator[str], end: float) -> None:
-        for name in names:
-            if time.monotonic() >= end or reporter.stopped():
-                return
+
+class _Mismatch(t.NamedTuple):
+    """A reply that contradicts a write. Without ``differences``, it is wrong about whether the canary exists."""
+
+    method: str
+    write: str
+    differences: Sequence[Difference] = ()
+
+    def describe(self) -> str:
+        start = f"After {self.write} of a canary, {self.method}"
+        if not self.differences:
+            return f"{start} {'still found' if self.write == DELETE else 'did not find'} it"
+        field, *values = self.differences[0]
+        returned, written = ("unset" if value is None else repr(value) for value in values)
+        others = dict.fromkeys(difference.field.partition(".")[0] for difference in self.differences)
+        del others[field.partition(".")[0]]
+        rest = f", and also a wrong {some(list(others), 6)}" if others else ""
+        return f"{start} returned {field} {returned} instead of {written}{rest}"
+
+
+class _Lives:
+    """Takes canaries through their writes, and compares each reply with what was written."""
+
+    def __init__(self, cluster: Cluster, run_id: str, reporter: Reporter, *, own_cluster: bool) -> None:
+        self._cluster, self._run_id, self._reporter, self._own_cluster = cluster, run_id, reporter, own_cluster
+        self._leader: Client
+        self.canaries: list[_Canary] = []
+        self.errors: list[WarrenError] = []
+        self.mismatches: list[_Mismatch] = []
+        self.replies = self.creates = self.missed = 0
+        self.lists: list[int] = []  # how many canaries each list had to have
+
+    async def run(self, leader: Client, count: int, create_seconds: float) -> None:
+        """Raises WarrenError if a list fails."""
+        self._leader = leader
+        await self._for_each(range(count), self._create, create_seconds)
+        await self._list()
+        await self._for_each(self._known(), self._update, UPDATE_SECONDS)
+        await self._list()
+        await self._for_each(self._known(), self._delete, DELETE_SECONDS)
+
+    def _known(self) -> list[_Canary]:
+        return [canary for canary in self.canaries if canary.known]
+
+    async def _for_each(self, items: Iterable[T], act: Callable[[T], Awaitable[None]], seconds: float) -> None:
+        waiting, end = iter(items), time.monotonic() + seconds
+
+        async def work() -> None:
+            for item in waiting:
+                if time.monotonic() >= end or self._reporter.stopped():
+                    return
+                try:
+                    await act(item)
+                except WarrenError as error:
+                    self.errors.append(error)
+
+        await asyncio.gather(*(work() for _sender in range(CONCURRENCY)))
+
+    async def _create(self, number: int) -> None:
+        name = new_canary_name(self._run_id)
+        fields = canary_fields.initial(name, number, self._leader.dialect, own_cluster=self._own_cluster)
+        record = (await self._leader.call(CREATE, message("CreateServiceRequest")(**fields))).service
+        self.canaries.append(canary := _Canary(number, record.id, fields))
+        is_found = await self._read(canary)
+        self.creates, self.missed = self.creates + 1, self.missed + (not is_found)
+        self._compare("its reply", canary, record)
+
+    async def _update(self, canary: _Canary) -> None:
+        for change in canary_fields.updates(canary.number):
+            canary.known, canary.last_write = False, f"{UPDATE} of the {next(iter(change))}"
             try:
-                service_id = (await leader.call("CreateService", canaries.create_request(name))).service.id
-                created.append(service_id)
-                found[name] = await _finds(leader, service_id)
-            except WarrenError as error:
-                errors.append(error)
+                request = message("UpdateServiceRequest")(id=canary.id, **change)
+                record = (await self._cluster.write(UPDATE, request, CALL_TIMEOUT)).response.service
+            except Unimplemented:
+                break
+            except NotFound:
+                self._compare(UPDATE, dataclasses.replace(canary, last_write=CREATE), None)
+                return
+            canary.known, canary.fields = True, canary.fields | change
+            await self._read(canary)
+            self._compare("its reply", canary, record)
+        canary.known = canary.updated = True
 
-    manager, led = "", False
+    async def _delete(self, canary: _Canary) -> None:
+        canary.known, canary.last_write = False, DELETE
+        await self._cluster.write(DELETE, message("DeleteServiceRequest")(id=canary.id), CALL_TIMEOUT)
+        await self._read(canary)
+        canary.deleted = True
+
+    async def _read(self, canary: _Canary) -> bool:
+        """Read a canary back on the connection that wrote it. Return whether its id was found."""
+        record = await self._get(id=canary.id)
+        self._compare("GetService", canary, record)
+        if canary.number % BY_NAME == 0:
+            self._compare("GetService by name", canary, await self._get(name=canary.fields["name"]))
+        return record is not None
+
+    async def _get(self, **key: str) -> ServiceRecord | None:
+        try:
+            return (await self._leader.call("GetService", message("GetServiceRequest")(**key))).service
+        except NotFound:
+            return None
+
+    async def _list(self) -> None:
+        if not (expected := self._known()) or self._reporter.stopped():
+            return
+        listed = {record.id: record for record in (await self._leader.call("ListServices")).services}
+        method = f"ListServices, with {many(len(listed), 'service')},"
+        mismatches = (_mismatch(method, canary, listed.get(canary.id)) for canary in expected)
+        self._count(next(filter(None, mismatches), None))
+        self.lists.append(len(expected))
+
+    def _compare(self, method: str, canary: _Canary, record: ServiceRecord | None) -> None:
+        self._count(_mismatch(method, canary, record))
+
+    def _count(self, mismatch: _Mismatch | None) -> None:
+        self.replies += 1
+        if mismatch:
+            self.mismatches.append(mismatch)
+
+
+def _mismatch(method: str, canary: _Canary, record: ServiceRecord | None) -> _Mismatch | None:
+    if (record is None) != (canary.last_write == DELETE):
+        return _Mismatch(method, canary.last_write)
+    if record is None:
+        return None
+    if record.id != canary.id:  # the fields of another service may be secret
+        return _Mismatch(method, canary.last_write, [Difference("id", record.id, canary.id)])
+    differences = list(canary_fields.differences(record, canary.fields))
+    return _Mismatch(method, canary.last_write, differences) if differences else None
+
+
+async def check(
+    cluster: Cluster, run_id: str, reporter: Reporter, count: int, *, own_cluster: bool = True, long_list: bool = False
+) -> Summary:
+    """Take up to ``count`` canaries through their lives on the leader. With ``long_list``, all must be created."""
+    lives, manager, led = _Lives(cluster, run_id, reporter, own_cluster=own_cluster), "", False
     with call_times.recording():  # keeps these calls out of the run's counts
         try:
             manager, leader = await cluster.leader(LEADER_TIMEOUT)
             led_before = await _is_leader(cluster, leader)
-            names, end = (new_canary_name(run_id) for _create in range(count)), time.monotonic() + SECONDS
-            await asyncio.gather(*(create_and_read(leader, names, end) for _sender in range(CONCURRENCY)))
+            try:
+                await lives.run(leader, count, LONG_LIST_SECONDS if long_list else CREATE_SECONDS)
+            except WarrenError as error:
+                lives.errors.append(error)
             led = led_before and await _is_leader(cluster, leader)
         except WarrenError as error:
-            errors.append(error)
-    missed = sum(not exists for exists in found.values())
-    defect = (
-        f"GetService did not find {missed} of {len(found)} services right after {manager} acknowledged their creates"
-    )
-    if errors and not found:
-        reporter.problems.append(f"no create was read back ({errors[0]})")
-    elif missed and not led:
-        reporter.problems.append(f"{defect}; that is not judged, because a follower may have answered")
-    wrong, checked = (missed, len(found)) if led else (0, len(found) - missed)
+            lives.errors.append(error)
+    listed, examples = next(iter(lives.lists), 0), _examples(lives.mismatches)
+    whole = sum(canary.updated and canary.deleted for canary in lives.canaries)
+    if long_list and listed < count:
+        whole, gap = 0, f"the list had to have {count} canaries, but only {listed} could be checked"
+    else:
+        gap = "no canary was read back after each of its writes" if lives.creates else "no create was read back"
+    if not whole and (lives.errors or lives.creates):
+        reporter.problems.append(f"{gap} ({lives.errors[0]})" if lives.errors else gap)
+    if examples and not led:
+        reporter.problems.append(f"{examples[0]}; that is not judged, because a follower may have answered")
+    wrong = len(lives.mismatches) if led else 0
+    checked = lives.replies - len(lives.mismatches) + wrong
+    left = [canary.id for canary in lives.canaries if not canary.deleted]
     return {
-        "creates": len(found),
-        "missed": missed,
-        "removed": not manager or await canaries.remove(cluster, run_id, reporter, created),
+        "creates": lives.creates,
+        "missed": lives.missed,
+        "listed": listed,
+        "lives": whole,
+        "removed": not manager or await canaries.remove(cluster, run_id, reporter, left),
         "replies": {
-            "answered": len(found),
+            "answered": lives.replies,
             "checked": checked,
             "wrong": wrong if checked else None,
             "lag_allowed": 0.0 if led else None,
-            "examples": [defect] if wrong else [],
+            "examples": examples if wrong else [],
         },
     }
 
 
-async def _finds(client: Client, service_id: str) -> bool:
-    try:
-        reply = await client.call("GetService", message("GetServiceRequest")(id=service_id))
-    except NotFound:
-        return False
-    return bool(reply.service.id == service_id)
+def _examples(mismatches: Sequence[_Mismatch]) -> list[str]:
+    """Describe the first mismatch of each RPC after each write, the most frequent first."""
+    first = {(mismatch.method, mismatch.write): mismatch for mismatch in reversed(mismatches)}
+    counts = Counter((mismatch.method, mismatch.write) for mismatch in mismatches)
+    return [first[kind].describe() for kind, _count in counts.most_common(MAX_EXAMPLES)]
 
 
 async def _is_leader(cluster: Cluster, client: Client) -> bool:

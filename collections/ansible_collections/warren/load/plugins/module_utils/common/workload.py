@@ -12,7 +12,7 @@ import json
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import extended_name, failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 
@@ -29,7 +29,8 @@ class Kind:
     """A template for identical services. ``weight`` sets this kind's share of the services, relative to other kinds.
 
     A global service has one container on each ready node, and its ``replicas`` is 1. The containers of a ``failing``
-    kind are expected to exit.
+    kind are expected to exit. The steps `scale` and `rolling_update` leave a ``bystander`` alone, and the step `delete`
+    deletes a ``temporary`` service.
     """
 
     image: str
@@ -39,6 +40,8 @@ class Kind:
     weight: int = 1
     mode: str = REPLICATED
     failing: bool = False
+    bystander: bool = False
+    temporary: bool = False
 
     def name(self, run_id: str, number: int) -> str:
         """Return the name of the run's service number ``number``, if it is of this kind."""
@@ -53,7 +56,8 @@ class Kind:
         command = json.loads(masked(json.dumps(self.command)))
         fields = {**dataclasses.asdict(self), "env": sorted(self.env), "command": command}
         # Omit these defaults, so that a workload has the same digest as in the results of earlier releases.
-        return {key: one for key, one in fields.items() if (key, one) not in (("mode", REPLICATED), ("failing", False))}
+        omitted = (("mode", REPLICATED), ("failing", False), ("bystander", False), ("temporary", False))
+        return {key: value for key, value in fields.items() if (key, value) not in omitted}
 
     def request(self, name: str) -> t.Any:
         """Return the CreateServiceRequest for a service of this kind with the given name."""
@@ -78,6 +82,13 @@ class Workload:
     def of(self, number: int) -> Kind:
         """Return the Kind (service template) to use for the run's service number ``number``, counting from 1."""
         return self.kinds[self._turns[(number - 1) % len(self._turns)]]
+
+    def name(self, run_id: str, number: int) -> str:
+        """Return a service's name. It begins with the previous service's name if that service is temporary."""
+        kind = self.of(number)
+        if number > 1 and self.of(number - 1).temporary and not kind.failing:
+            return extended_name(run_id, number)
+        return kind.name(run_id, number)
 
     def digest(self) -> str:
         """Return a short hash of the workload. It omits environment values, as a hash can reveal a short secret."""

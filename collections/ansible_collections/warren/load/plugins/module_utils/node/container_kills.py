@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Kills containers on this host, and proves that they ended.
+"""Ends containers on this host, and proves that they ended.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -18,38 +18,46 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 from . import containerd
 
 TIMEOUT = 15.0  # seconds for killed containers to end
+GRACE_PERIOD = 10.0  # seconds for a container to exit after SIGTERM, as Warren's worker allows
 POLL_INTERVAL = 0.1
 
 
-def kill_real(address: str, ids: Collection[str]) -> dict[str, float]:
-    """Send SIGKILL to those of the containers that run in this containerd. Raises ContainerdError.
+def end_real(address: str, ids: Collection[str], *, gracefully: bool = False) -> dict[str, float]:
+    """Send SIGKILL or SIGTERM to those of the containers that run in this containerd. Raises ContainerdError.
 
-    Return the Unix time of the kill for each one that has ended.
+    For each one that has ended, return the last Unix time at which it is known to have run.
     """
+    last_seen: dict[str, float] = {}
 
     def running() -> set[str]:
-        return {name for name, state in containerd.container_states(address).items() if state == containerd.RUNNING}
+        asked = time.time()
+        states = containerd.container_states(address)
+        names = {name for name in ids if states.get(name) == containerd.RUNNING}
+        last_seen.update(dict.fromkeys(names, asked))
+        return names
 
-    sent = {}
-    for name in sorted(running().intersection(ids)):
-        sent[name] = time.time()
-        containerd.run_ctr(address, "tasks", "kill", "--signal", "SIGKILL", name)
-    return {name: sent[name] for name in _poll(lambda: sent.keys() - running(), len(sent))}
+    for name in sorted(running()):
+        last_seen[name] = time.time()
+        containerd.run_ctr(address, "tasks", "kill", "--signal", "SIGTERM" if gracefully else "SIGKILL", name)
+    signalled = set(last_seen)
+    ended = _poll(lambda: signalled - running(), len(signalled), GRACE_PERIOD if gracefully else TIMEOUT)
+    return {name: last_seen[name] for name in ended}
 
 
-def kill_hollow(stats_file: str, ids: Collection[str]) -> dict[str, float]:
+def end_hollow(stats_file: str, ids: Collection[str], *, gracefully: bool = False) -> dict[str, float]:
     """Ask hollow workers to end the containers. Return the Unix time of each exit that they logged. Raises OSError."""
     since = time.time() - 0.001  # the log rounds its times
-    write_whole(Path(hollow_log.path_beside(stats_file, hollow_log.KILL_REQUEST)), "\n".join(ids).encode())
+    lines = (name + hollow_log.WITH_CODE_0 if gracefully else name for name in ids)
+    write_whole(Path(hollow_log.path_beside(stats_file, hollow_log.KILL_REQUEST)), "\n".join(lines).encode())
     try:
-        ended = _poll(lambda: hollow_log.read_exits(stats_file, since)[0].keys() & ids, len(ids))
+        ended = _poll(lambda: hollow_log.read_exits(stats_file, since)[0].keys() & ids, len(ids), TIMEOUT)
     finally:
         hollow_log.take_kill_request(stats_file)  # workers that did not read it must not do so later
     return {name: at for name, (_node, at) in hollow_log.read_exits(stats_file, since)[0].items() if name in ended}
 
 
-def _poll(ended: Callable[[], set[str]], count: int) -> set[str]:
-    deadline = time.monotonic() + TIMEOUT
+def _poll(ended: Callable[[], set[str]], count: int, timeout: float) -> set[str]:
+    deadline = time.monotonic() + timeout
     while len(found := ended()) < count and time.monotonic() < deadline:
         time.sleep(POLL_INTERVAL)
     return found

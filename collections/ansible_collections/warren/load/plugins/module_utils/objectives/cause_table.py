@@ -49,7 +49,7 @@ class Cause(t.NamedTuple):
 _NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
 _NEED_WORKERS = (
     *("containers-running", "containers-stable", "containers-stopped", "containers-died", "containerd-answers"),
-    *("containers-noticed", "containers-replaced"),
+    *("containers-noticed", "containers-replaced", "side-effects"),
     *("start-p99", "load-held", "replicas-missing", "replicas-restored", "workers-back", "worker-spread"),
     *("rollout", "capacity", "no-leftover", "left-on-hosts", "leaked-containers", "leaked-records", "failed-records"),
 )
@@ -94,7 +94,7 @@ CAUSES = (
     Cause("missed writes", (PHASE, UNDECIDED, "replies", "cleanup", "leaked-services")),
     Cause(
         "missed writes",
-        (*_KEEP_RUNNING, "containers-stable", "containers-stopped"),
+        (*_KEEP_RUNNING, "containers-stable", "containers-stopped", "side-effects"),
         (ev.counted("invariants.creates_lost"),),
     ),
     Cause("missed replies", ("calls", "reads"), (ev.has(TIMED_OUT), ev.enough_wrong_replies)),
@@ -136,7 +136,7 @@ CAUSES = (
     Cause(SLOW_HARDWARE, ("failed-creations",), (ev.commits_were_slow, ev.counted("create.ambiguous"))),
     Cause(
         SLOW_HARDWARE,
-        ("containers-stable", "workers-kept"),
+        ("containers-stable", "side-effects", "workers-kept"),
         (ev.commits_were_slow, ev.heartbeats_were_late, ev.unless(ev.counted("faults.count"))),
     ),
     Cause(STATED_ERROR, (SYMPTOM,), (ev.names_the_family,)),

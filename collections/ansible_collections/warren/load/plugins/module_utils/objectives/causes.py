@@ -27,6 +27,7 @@ PHASE_FAMILIES = {
     "await": "containers",
     "scale": "rollout",
     "rolling_update": "rollout",
+    "delete": "cleanup",
     "kill_containers": "containers",
     "probe": "failover",
     "recovery": "workers",
@@ -37,7 +38,10 @@ _ROOT_CAUSES = ("crash", "replies", "writes")
 _LATE_WORK = ("containers-running", "calls-answered", "scale-converged", "update-finished")
 _BOUNDED_COUNTS = ("update-available", "update-one-by-one", "worker-spread")
 # Within a family, a wrong count comes before a slow time. These counts come before the others.
-_DEEPEST = ("writes-recovered", "containerd-answers", "containers-noticed", "containers-died", "containers-stable")
+_DEEPEST = (
+    *("writes-recovered", "containerd-answers", "containers-noticed", "side-effects", "containers-died"),
+    "containers-stable",
+)
 
 objective = cause_evidence.objective
 

@@ -135,7 +135,9 @@ def judge(
         (case.row, _judge_row(case.row, case.measurements, case.audit, scale=scale, fail_at=fail_at, marks=marks))
         for case in cases
     ]
-    for row, judgement in judged:
+    for case, (row, judgement) in zip(cases, judged, strict=True):
+        if case.step:
+            judgement["step"] = case.step
         if row.advisory:
             _make_advisory(judgement)
     others = [judgement for row, judgement in judged if not row.size]

@@ -511,6 +511,20 @@ _INVARIANTS = Fields(
         "unreadable": _UNREADABLE,
     }
 )
+_SIDE_EFFECTS = Fields(
+    {
+        "harmed": Leaf("services"),
+        "examples": Items(
+            Fields(
+                {
+                    **dict.fromkeys(("service", "written", "gone"), Leaf()),
+                    **dict.fromkeys(("stopped", "added"), Leaf("containers")),
+                    "fields": Items(Leaf()),
+                }
+            )
+        ),
+    }
+)
 _AGREEMENT = Fields(
     {
         "differing": Leaf("records"),
@@ -603,6 +617,8 @@ MEASUREMENTS = Fields(
         "sites": Items(_SITE),
         "capture_errors": Items(Leaf()),
         "leaks": _LEAKS,
+        "side_effects": _SIDE_EFFECTS,
+        "delete": Fields({"deleted": Leaf("services"), "duration": Leaf("s"), "started": Leaf()}),
         "scale": Fields(_ROLLOUT),
         "rolling_update": Fields(
             {**_ROLLOUT, "images": Items(Leaf()), "same_image": Leaf(), "old_image": Leaf("services")}
@@ -610,6 +626,8 @@ MEASUREMENTS = Fields(
         "kill_containers": Fields(
             {
                 **dict.fromkeys(("killed", "unreplaced", "still_running"), Leaf("containers")),
+                "missing": Items(Fields(dict.fromkeys(("id", "is_global", "signal"), Leaf()))),
+                **dict.fromkeys(("terminated", "exit_code"), Leaf()),
                 **dict.fromkeys(("time", "duration"), Leaf("s")),
                 "started": Leaf(),
             }
@@ -626,6 +644,7 @@ MEASUREMENTS = Fields(
                 "services_left": Leaf("services"),
                 "invariants": _INVARIANTS,
                 "agreement": _AGREEMENT,
+                "side_effects": Each(_SIDE_EFFECTS),
                 "failing": _FAILING,
                 "defect_signs": _DEFECT_SIGNS,
                 "replies": _REPLIES,
@@ -858,9 +877,14 @@ MEASUREMENTS = Fields(
                 "agreement": _AGREEMENT,
                 "failing": _FAILING,
                 "defect_signs": _DEFECT_SIGNS,
+                "side_effects": Each(_SIDE_EFFECTS),
                 "replies": _REPLIES,
                 "read_back": Fields(
-                    {**dict.fromkeys(("creates", "missed"), Leaf("creations")), "removed": Leaf(), "replies": _REPLIES}
+                    {
+                        **dict.fromkeys(("creates", "missed", "listed", "lives"), Leaf("creations")),
+                        "removed": Leaf(),
+                        "replies": _REPLIES,
+                    }
                 ),
                 "orphans_found": Leaf("records"),
                 "forced": Leaf("records"),

@@ -39,6 +39,7 @@ class Judgement(t.TypedDict):
     advice: list[str]
     family: t.NotRequired[str]
     objective: t.NotRequired[str]  # the objective's own id, if ``id`` also names a step or an RPC
+    step: t.NotRequired[str]  # the key of the step that it judges, if that step is reported separately
     folded: t.NotRequired[bool]  # whether the summary only counts it if it passed
     disabled: t.NotRequired[bool]
     if_missed: t.NotRequired[str]  # the row's wording for a miss; present only if the value misses the limit

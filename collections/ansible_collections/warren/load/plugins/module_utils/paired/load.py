@@ -100,7 +100,7 @@ class Load:
 
     def _next_service(self, side: Side) -> tuple[Kind, str]:
         number = len(side.services) + 1
-        return self.work.of(number), self.work.of(number).name(side.run_id, number)
+        return self.work.of(number), self.work.name(side.run_id, number)
 
     def _create_request(self, side: Side) -> bytes:
         kind, name = self._next_service(side)
@@ -216,7 +216,7 @@ class Load:
                 await self._turns.both("ListServices")
 
     async def read_back(self, side: Side) -> None:
-        """Read some creates back. A faster side gets more of them, so nothing may be measured meanwhile."""
+        """Read some writes back. A faster side gets more of them, so nothing may be measured meanwhile."""
         if count := self._spec.get("read_back"):
             self._read_back[side.name] = await read_back.check(side.cluster, side.run_id, side.reporter, count)
 

@@ -71,7 +71,7 @@ class Spec(t.TypedDict):
     running_seconds: float
     profile: bool
     trace: list[str]
-    read_back: t.NotRequired[int]  # how many creates to read back after the measurements
+    read_back: t.NotRequired[int]  # how many canaries to read back after the measurements
 
 
 class SideResult(t.TypedDict):

@@ -16,6 +16,7 @@ from collections import Counter, defaultdict
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
+from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import deleted_services
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import (
     Sizes,
     Slot,
@@ -304,6 +305,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     events = list(journal.read(reporter.journal.path))
     lost = set(lost_writes.lost_creates(events).values()) & asked_for.sizes.keys()
     lost_replicas = sum(asked_for.sizes.pop(name) or 0 for name in lost)
+    deleted = deleted_services(events)
+    for name in deleted.values():
+        asked_for.sizes.pop(name, None)
     for service in (one for one in services if options.owns(one.name)):
         size = asked_for.sizes.setdefault(service.name, size_of(service))
         # The containers of a resized or updated service cannot be timed from the service's creation.
@@ -337,7 +341,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             poll_started = time.monotonic()
             try:
                 polled = await polls.containers()
-                begun = sightings.record_poll(polled)
+                begun = sightings.record_poll([record for record in polled if record.service_id not in deleted])
                 table.append(samples.lines(_sample_row(one, wanted, stamps, sightings) for one in begun))
                 retries.answered()
                 changes.take(watched_records(polled, options.run_id), time.time())

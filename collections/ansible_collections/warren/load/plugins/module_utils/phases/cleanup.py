@@ -104,6 +104,8 @@ class Options:
     discard: bool = False
     _stop_timeout: float = 0.0
     _read_back: int = 0
+    _own_cluster: bool = False
+    _long_list: bool = False
 
     def __post_init__(self) -> None:
         check_positive(outstanding=self.outstanding, interval=self.interval)
@@ -125,6 +127,10 @@ class Options:
     @property
     def read_back(self) -> int:
         return self._read_back if self.one_run and not self.check_mode else 0
+
+    @property
+    def canary_options(self) -> dict[str, bool]:
+        return {"own_cluster": self._own_cluster, "long_list": self._long_list}
 
     def owns(self, name: str) -> bool:
         """Return whether the service or node with this name belongs to a run that is being cleaned up."""
@@ -195,12 +201,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 
 async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> dict[str, object]:
-    """Read some creates back, unless that would add services to a cluster that keeps running and does not delete."""
+    """Read some writes back, unless that would add services to a cluster that keeps running and does not delete."""
     cannot_delete = cleanup.services_left and not (options.claim_only or options.discard)
     if not (options.read_back and options.run_id) or cannot_delete or cleanup.hung or reporter.stopped():
         return {}
     reporter.extend()
-    found = await read_back.check(cluster, options.run_id, reporter, options.read_back)
+    found = await read_back.check(cluster, options.run_id, reporter, options.read_back, **options.canary_options)
     if not (found["removed"] or options.discard):
         if options.claim_only:
             reporter.problems.append("some canary services could not be deleted; cleanup.yml removes them")

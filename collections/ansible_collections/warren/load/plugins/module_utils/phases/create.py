@@ -13,7 +13,6 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import text_of
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import service_name
 from ansible_collections.warren.load.plugins.module_utils.common.observing import (
     Observer,
     check_positive,
@@ -119,7 +118,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     async def create(index: int) -> None:
         number = options.first + index
         kind = work.of(number)
-        name = kind.name(options.run_id, number)
+        name = work.name(options.run_id, number)
         request = kind.request(name)
         reporter.event("create", service=name, replicas=kind.containers(nodes), mode=kind.mode)
         sent = time.monotonic() - start
@@ -183,7 +182,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 recording = await create_all()
         numbers = [options.first + index for index in acknowledged]
         healthy = (number for number in numbers if not work.of(number).failing)
-        replicas = {service_name(options.run_id, number): work.of(number).containers(nodes) for number in healthy}
+        replicas = {work.name(options.run_id, number): work.of(number).containers(nodes) for number in healthy}
         await poller.poll_until_running(replicas, options.linger)
     reporter.progress(len(rows), options.services, "services", counted + figures.percentiles(fresh=True), now=True)
     if recording.unsent or len(rows) < options.services:

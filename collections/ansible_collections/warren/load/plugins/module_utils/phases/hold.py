@@ -378,7 +378,7 @@ class _Hold:
         """Create a replacement for each deleted service."""
         while self.gone and not self._reporter.stopped():
             kind = self._workload.of(self._next_number)
-            name = kind.name(self._options.run_id, self._next_number)
+            name = self._workload.name(self._options.run_id, self._next_number)
             self._next_number += 1
             if kind.failing:  # churn deletes no failing service, so it creates none
                 continue

@@ -31,6 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 )
 from ansible_collections.warren.load.plugins.module_utils.checks.events import BACK
 from ansible_collections.warren.load.plugins.module_utils.checks.events import HIT as HIT_EVENT
+from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import deleted_services
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import (
     Sizes,
     Slot,
@@ -332,6 +333,7 @@ async def _watch(
     started = last = time.time()
     slowest, looks = 0.0, 0
     sizes: Sizes = {}
+    deleted = deleted_services(journal.read(reporter.run_dir / "journal.jsonl"))
     retries = Retries(reporter)
     settled, why, connected = False, "", True
     while True:
@@ -344,7 +346,7 @@ async def _watch(
                     ours = (one for one in await polls.services() if run_id_of(one.name) == options.run_id)
                     sizes = {one.name: size_of(one) for one in ours}
                 asked, nodes, records = time.time(), await polls.nodes(), await polls.containers()
-                sightings.take(asked, nodes, records)
+                sightings.take(asked, nodes, [record for record in records if record.service_id not in deleted])
                 now = time.time()
                 changes.take(watched_records(records, options.run_id), now)
                 slowest, last, looks = max(slowest, now - last), now, looks + 1

@@ -11,7 +11,9 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks.events import KILLED
+from ansible_collections.warren.load.plugins.module_utils.checks.side_effects import Baseline
 from ansible_collections.warren.load.plugins.module_utils.common.observing import (
     Observer,
     check_positive,
@@ -25,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .await_pace import STANDSTILL
-from .victims import Victim
+from .victims import SIGTERM, Victim
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -69,6 +71,13 @@ class Tracker:
     def unreplaced(self) -> int:
         return len(self._killed) - len(self._whole)
 
+    def missing(self) -> list[dict[str, object]]:
+        """Describe the containers that have no replacement."""
+        victims = (victim for victim in self._killed if victim["id"] not in self._whole)
+        return [
+            {"id": victim["id"], "is_global": victim["is_global"], "signal": victim["signal"]} for victim in victims
+        ]
+
     def take(self, records: Sequence[ContainerRecord], now: float) -> None:
         ids, services = ({victim[key] for victim in self._killed} for key in ("id", "service"))
         records = [record for record in records if record.service_id in services]
@@ -101,6 +110,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     tracker, retries, changes = Tracker(options.killed), Retries(reporter), Changes(reporter)
     total = len(options.killed)
+    services = [service for service in await retries(leader.services) if run_id_of(service.name) == options.run_id]
+    baseline = Baseline(services, [victim["service"] for victim in options.killed])
     while True:
         try:
             records = watched_records(await leader.containers(), options.run_id)
@@ -124,8 +135,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             reporter.end_early(reason)
             break
         await reporter.pause(max(options.interval, (POLL_INTERVAL_FACTOR - 1) * leader.last_time))
+    await baseline.compare(leader, reporter)
     return {
         "killed": total,
+        "terminated": next((victim["id"] for victim in options.killed if victim["signal"] == SIGTERM), None),
+        "missing": tracker.missing(),
         "unreplaced": tracker.unreplaced,
         "still_running": tracker.still_running,
         "time": tracker.longest_time(),

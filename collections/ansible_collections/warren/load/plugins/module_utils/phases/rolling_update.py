@@ -53,7 +53,7 @@ class Options:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Update every service, and return the ``rolling_update`` module's measurements."""
+    """Update the services, and return the ``rolling_update`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     services = await rollout.wait_for_services()
     targets = [Target(one.id, rollout.size(one), rollout.size(one), options.image_after(one.image)) for one in services]

@@ -11,9 +11,11 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import OutcomeUnknown, Unimplemented, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import unsupported_message
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE, unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
+from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import size_of
+from ansible_collections.warren.load.plugins.module_utils.checks.side_effects import Baseline
 from ansible_collections.warren.load.plugins.module_utils.common.observing import (
     Observer,
     is_running,
@@ -22,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.observing impor
 )
 from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watched_records
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
-from ansible_collections.warren.load.plugins.module_utils.engine import samples
+from ansible_collections.warren.load.plugins.module_utils.engine import journal, samples
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
@@ -60,6 +62,7 @@ class Rollout:
         self._resolution = 0.0
         self._request_times: list[float] = []
         self._refused: dict[str, WarrenError] = {}  # the error of each request that Warren refused, by service id
+        self._services: list[ServiceRecord] = []
         self._nodes = 0  # the number of ready workers; counted only if the load has global services
 
     def size(self, service: ServiceRecord) -> int:
@@ -67,7 +70,7 @@ class Rollout:
         return self._nodes if size_of(service) is None else service.replicas
 
     async def wait_for_services(self) -> list[ServiceRecord]:
-        """Wait until every service of the run has all its replicas running, and return the services.
+        """Wait until every service of the run has all its replicas running, and return those that are no bystanders.
 
         Raise ValueError on timeout.
         """
@@ -77,13 +80,17 @@ class Rollout:
             raise ValueError(
                 f"run_id: run {self._run_id} has no services on the cluster; create them first, under the same run id"
             )
+        self._services = ours
+        bystanders = ExpectedServices(journal.read(self._reporter.journal.path)).ids_of(lambda kind: kind.bystander)
+        if bystanders.issuperset(service.id for service in ours):
+            raise ValueError("every service of the run is a bystander, so there is nothing to change")
         while True:
             await self._retries(self._poll)
             if None in map(size_of, ours):
                 self._nodes = len(ready_workers(await self._retries(self._observer.nodes)))
             waiting = sum(sum(map(is_running, self._records[one.id])) != self.size(one) for one in ours)
             if not waiting:
-                return ours
+                return [service for service in ours if service.id not in bystanders]
             text = f"{waiting} of {many(len(ours), 'service')} are not running their desired number of replicas"
             if reason := self._reporter.stopped() or self._stall_reason():
                 raise ValueError(f"nothing was changed, because {text} and {reason}")
@@ -99,6 +106,8 @@ class Rollout:
         """
         for target in targets:
             target.start(self._records[target.id])
+        field = "replicas" if method == SCALE else "image"
+        baseline = Baseline(self._services, [target.id for target in targets], field)
         self._reporter.event("rollout", replicas={one.id: one.replicas for one in targets})
         self._origin, started, self._resolution = time.monotonic(), time.time(), 0.0
         self._busy_at = self._origin
@@ -114,6 +123,7 @@ class Rollout:
         if any(isinstance(error, Unimplemented) for error in self._refused.values()):
             raise ValueError(unsupported_message(method))
         duration = time.monotonic() - self._origin
+        await baseline.compare(self._observer, self._reporter)
         return {
             "services": len(targets),
             "before": sum(one.before for one in targets),

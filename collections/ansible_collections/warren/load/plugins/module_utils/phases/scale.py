@@ -54,7 +54,7 @@ class Options:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Resize every replicated service, and return the ``scale`` module's measurements."""
+    """Resize the replicated services, and return the ``scale`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
     initial = {event.get("service"): event.get("replicas") for event in creates}

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import itertools
 import time
 import typing as t
+from collections import Counter
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
@@ -34,6 +34,7 @@ if t.TYPE_CHECKING:
 
 PHASE = "kill_containers"
 COUNT = 3
+SIGKILL, SIGTERM = "SIGKILL", "SIGTERM"
 PATIENCE = 30.0  # seconds to wait for the leader to answer
 
 
@@ -42,6 +43,8 @@ class Victim(t.TypedDict):
     node: str
     service: str  # its id
     replicas: int  # how many containers of the service ran before the kill
+    is_global: bool
+    signal: str  # SIGTERM asks for an exit with code 0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,15 +73,42 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
 def choose(
     services: Iterable[ServiceRecord], records: Iterable[ContainerRecord], nodes: Collection[str]
 ) -> list[Victim]:
-    """Return one running container each of a few whole services, on as many of ``nodes`` as possible."""
-    by_node: dict[str, list[Victim]] = {}
+    """Return one running container each of a few whole services, on as many of ``nodes`` as possible.
+
+    One is of a global service, if there is any. The last of several gets SIGTERM.
+    """
     grouped = by_service(records)
+    reachable: dict[str, list[ContainerRecord]] = {}
+    candidates = []
     for service in sorted(services, key=lambda service: service.name):
-        active = [record for record in grouped[service.id] if is_active(record)]
-        whole = all(map(is_running, active)) and size_of(service) in (None, len(active))
-        if whole and (reachable := [record for record in active if record.node_id in nodes]):
-            record = min(reachable, key=lambda record: (len(by_node.get(record.node_id, ())), record.id))
-            victim = Victim(id=record.id, node=record.node_id, service=service.id, replicas=len(active))
-            by_node.setdefault(record.node_id, []).append(victim)
-    in_turn = itertools.chain.from_iterable(itertools.zip_longest(*by_node.values()))
-    return [victim for victim in in_turn if victim][:COUNT]
+        active = grouped[service.id] = [record for record in grouped[service.id] if is_active(record)]
+        reachable[service.id] = [record for record in active if record.node_id in nodes]
+        if reachable[service.id] and all(map(is_running, active)) and size_of(service) in (None, len(active)):
+            candidates.append(service)
+    first_global = next((service for service in candidates if size_of(service) is None), None)
+    victims: list[Victim] = []
+    hits: Counter[str] = Counter()
+
+    def least_hit(service: ServiceRecord) -> ContainerRecord:
+        return min(reachable[service.id], key=lambda record: (hits[record.node_id], record.id))
+
+    def rank(service: ServiceRecord) -> tuple[bool, bool, int]:
+        return service is not first_global, size_of(service) is None, hits[least_hit(service).node_id]
+
+    while candidates and len(victims) < COUNT:
+        candidates.remove(service := min(candidates, key=rank))
+        record = least_hit(service)
+        hits[record.node_id] += 1
+        victims.append(
+            Victim(
+                id=record.id,
+                node=record.node_id,
+                service=service.id,
+                replicas=len(grouped[service.id]),
+                is_global=size_of(service) is None,
+                signal=SIGKILL,
+            )
+        )
+    if len(victims) > 1:
+        victims[-1]["signal"] = SIGTERM
+    return victims

@@ -17,6 +17,7 @@ from .await_containers import Await
 from .base import Phase, StepOutline
 from .capacity import Capacity
 from .create import Create
+from .delete import Delete
 from .faults import Faults
 from .footprint import Footprint
 from .hold import Hold
@@ -41,6 +42,7 @@ PHASES: dict[str, Phase] = {
         Capacity(),
         Resize(),
         RollingUpdate(),
+        Delete(),
         KillContainers(),
         Hold(),
         Settle(),

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.phases import victims
 from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.results import side_effects
 from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import STATUS_CHECK
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, main_fact
 from ansible_collections.warren.load.plugins.plugin_utils.results.kills import kills
@@ -43,6 +44,7 @@ class KillContainers(Phase):
     beside = "never"
     resume = "never"
     needs_services = exclusive = True
+    yields = (side_effects.KEY,)
     sections = {"kills": _section}
     comparable = (Measure("replace-time", "Time to replace", "s", paths=("kill_containers.time",), row=150),)
 

@@ -39,6 +39,8 @@ class Group:
     initial_replicas: int
     replicas: int
     resizable: bool = True  # false for global services, whose "replicas" are the nodes
+    bystander: bool = False
+    temporary: bool = False
 
 
 @dataclasses.dataclass
@@ -61,7 +63,8 @@ class Load:
         self.next_number += settings["services"]
         for kind in (one for one in settings.get("kinds_shown", ()) if not one.get("failing")):
             size = settings["nodes"] if kind.get("mode") == GLOBAL else kind["replicas"]
-            self.groups.append(Group(kind["services"], size, size, resizable=kind.get("mode") != GLOBAL))
+            roles = kind.get("bystander", False), kind.get("temporary", False)
+            self.groups.append(Group(kind["services"], size, size, kind.get("mode") != GLOBAL, *roles))
         if not settings.get("kinds_shown"):
             self.groups.append(Group(settings["services"], settings["replicas"], settings["replicas"]))
 

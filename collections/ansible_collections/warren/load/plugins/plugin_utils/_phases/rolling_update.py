@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Phase `rolling_update`: replace the replicas of all services."""
+"""Phase `rolling_update`: replace the replicas of the services."""
 
 from __future__ import annotations
 
@@ -71,7 +71,8 @@ class RollingUpdate(Rollout):
         if same and same == images:
             default = "their current image"
         image = options["update_image"] or default
-        yield "Updates", f"all services at once, {many(options['containers'], 'container')}, to {image}"
+        which = "all services but the bystanders" if own["bystanders"] else "all services"
+        yield "Updates", f"{which} at once, {many(options['containers'] - own['bystanders'], 'container')}, to {image}"
         if same and not options["update_image"]:
             yield (
                 NOTE,

@@ -1,14 +1,14 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The base class of the phases that change the replicas of all services."""
+"""The base class of the phases that change the replicas of the services."""
 
 from __future__ import annotations
 
 import typing as t
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.plugin_utils.results import rollouts
+from ansible_collections.warren.load.plugins.plugin_utils.results import rollouts, side_effects
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
@@ -39,6 +39,7 @@ class RolloutOptions(Options):  # pylint: disable=duplicate-bases
     containers_before: int
     containers_created: int
     most_replicas: int
+    bystanders: int  # how many containers belong to services that the step leaves alone
     retag: bool  # whether the rolling update switches to a dummy tag of the current image
     own_registry: bool  # whether the workers can pull from the registry of the image archive
 
@@ -60,6 +61,7 @@ class Rollout(Phase):
     beside = "never"
     resume = "never"
     needs_services = changes_load = exclusive = True
+    yields = (side_effects.KEY,)
     sections = {"rollouts": _section}
 
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
@@ -72,12 +74,15 @@ class Rollout(Phase):
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         if load.awaited < len(load.batches):
             raise StepError(f"`{self.name}` needs running containers: add an `await` step before it.")
+        if all(group.bystander for group in load.groups):
+            raise StepError("every service is a bystander: add a kind without `bystander` to the services file.")
         before, load.changed_by = load.containers, self.name
         step["settings"] |= self.change(load, settings) | {
             "containers": load.containers,
             "containers_before": before,
             "containers_created": sum(one.services * one.initial_replicas for one in load.groups),
-            "most_replicas": max(one.replicas for one in load.groups),
+            "most_replicas": max(group.replicas for group in load.groups if not group.bystander),
+            "bystanders": sum(group.services * group.replicas for group in load.groups if group.bystander),
         }
 
     def arguments(self, options: Options) -> Arguments:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Phase `scale`: change the replica count of all services."""
+"""Phase `scale`: change the replica count of the services."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Resize(Rollout):
 
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
         to = str(settings.get("scale_to", DOUBLE))
-        groups = [one for one in load.groups if one.resizable]
+        groups = [group for group in load.groups if group.resizable and not group.bystander]
         if not groups:
             raise StepError(
                 "global services have no replicas to scale: add a kind without `mode: global` to the services file."
@@ -65,4 +65,5 @@ class Resize(Rollout):
         change = f"from {rollout_options(options)['containers_before']} to {many(options['containers'], 'container')}"
         when = " in the first round" if options["step"]["rounds"] > 1 else ""
         which = "replicated services" if options.get("per_node") else "services"
+        which += " but the bystanders" if rollout_options(options)["bystanders"] else ""
         yield "Resizes", f"all {which} at once, {change}{when}"

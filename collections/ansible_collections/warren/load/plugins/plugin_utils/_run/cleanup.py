@@ -33,6 +33,8 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
         "tell_containers": run.real_workers,
         "_stop_timeout": _stop_timeout(run),
         "_read_back": run.schedule.creates_read_back if state.plan and not faults.still_active(run) else None,
+        "_own_cluster": settings["ours"],
+        "_long_list": run.schedule.run["long_list"],
     }
     try:
         if state.plan and not settings["keep"]:

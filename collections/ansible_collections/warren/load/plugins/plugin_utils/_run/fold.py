@@ -32,11 +32,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     fault_proof,
     heartbeat_commits,
     invariants,
+    kills,
     own_kills,
     process_figures,
     published_targets,
     replies,
     rpcs,
+    side_effects,
     start_crashes,
     stops,
     unnoticed,
@@ -136,6 +138,8 @@ def fold(
         | tree_at(measurements, "steps"),
     }
     measurements |= {name: value for name, value in found.items() if value}
+    measurements = side_effects.with_side_effects(measurements, records.values())
+    measurements = kills.with_exit_codes(measurements, observations.samplers)
     real_workers = observations.has_both_kinds or not (observations.has_hollow_workers or observations.simulated)
     if starts := failed_starts.failed_start_metrics(
         observations.samplers, observations.containers, measurements, real_workers=real_workers

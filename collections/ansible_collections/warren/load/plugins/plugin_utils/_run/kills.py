@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.phases.victims import SIGKILL, SIGTERM
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
@@ -62,21 +63,29 @@ def choose(run: Run, host: Host, step: Step) -> Result:
                 "workers in the inventory, and log in as root."
             )
     run.state.kills[step["key"]] = {"victims": chosen["victims"], "since": chosen["since"], "errors": []}
-    return {"hosts": sorted({where[victim["node"]].host for victim in chosen["victims"]})}
+    # SIGTERM comes first. Its grace period would otherwise count as the others' time to replace.
+    victims = sorted(chosen["victims"], key=lambda victim: victim["signal"] != SIGTERM)
+    return {"hosts": list(dict.fromkeys(where[victim["node"]].host for victim in victims))}
 
 
 def kill(run: Run, host: Host, name: str) -> None:
-    """Kill the chosen containers on host ``name``, and note when each ended."""
+    """End the chosen containers on host ``name``, and note when each ended. One that ignores SIGTERM is killed."""
     key, where = run.variables.get("load_step")["key"], places(run)
     state = run.state.kills[key]
-    for place in {where[victim["node"]] for victim in state["victims"] if where[victim["node"]].host == name}:
-        own = {victim["id"]: victim for victim in state["victims"] if where[victim["node"]] == place}
-        arguments = {"ids": list(own), "stats_file": place.stats_file, "sockets": sockets_on(run, name)}
-        result = host.call("_kill_containers", arguments)
-        if result.get("failed"):
-            state["errors"].append(f"{name}: {str(result.get('msg')).rstrip('.')}")
-        for container, at in tree_at(run.clocks.convert(result | {"item": {"host": name}}), "_killed").items():
-            own[container]["at"] = at
+    for signal in (SIGTERM, SIGKILL):
+        victims = [
+            victim
+            for victim in state["victims"]
+            if where[victim["node"]].host == name and "at" not in victim and signal in (victim["signal"], SIGKILL)
+        ]
+        for place in {where[victim["node"]] for victim in victims}:
+            by_id = {victim["id"]: victim for victim in victims if where[victim["node"]] == place}
+            arguments = {"ids": list(by_id), "stats_file": place.stats_file, "sockets": sockets_on(run, name)}
+            result = host.call("_kill_containers", arguments | {"gracefully": signal == SIGTERM})
+            if result.get("failed"):
+                state["errors"].append(f"{name}: {str(result.get('msg')).rstrip('.')}")
+            for container, at in tree_at(run.clocks.convert(result | {"item": {"host": name}}), "_killed").items():
+                by_id[container] |= {"at": at, "signal": signal}
     run.state.kills[key] = state
 
 

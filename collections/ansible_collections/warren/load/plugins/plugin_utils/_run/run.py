@@ -288,6 +288,7 @@ class Run:
             "real_workers": self.real_workers,
             "ready_workers": len(self.state.preflight.get("workers_ready", ())),
             "discards_cluster": self.discards_cluster,
+            "long_list": bool(self.variables.get("_load_long_list")),
             "shares_host_with": self.shares_host_with(self.settings["generator"]),
             "registry_hosts": list(self.state.registries),
             "hollow_pid_file": self.hollow_pid_file,

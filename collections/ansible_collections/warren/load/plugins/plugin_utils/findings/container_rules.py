@@ -15,18 +15,22 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
 )
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.phases.victims import SIGTERM
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results.kills import kills
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
     read,
     require,
+    rows_at,
     tree_at,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import worker_rows
 
 from .evidence import (
     MAX_HOSTS_NAMED,
+    NOTICE,
     Evidence,
     Finding,
     about,
@@ -35,6 +39,7 @@ from .evidence import (
 )
 
 SLACK = 1.0  # unused; kept because earlier releases exported it
+UNTESTED_EXIT = "untested-exit"
 
 
 @about("creates")
@@ -169,14 +174,40 @@ def unreplaced(evidence: Evidence) -> Iterator[Finding]:
     for key, step in kills(evidence.measurements).items():
         if step["unreplaced"]:
             listed = int(require(step, "still_running"))
+            noticed = f"Warren still listed {listed} as running." if listed else "Warren had noticed their end."
             yield Finding(
                 f"unreplaced-{key}",
                 "problem",
                 f"Step {key}: {step['unreplaced']} of {many(int(require(step, 'killed')), 'killed container')} had no "
                 f"running replacement after {read(step, 'time')} s",
-                f"Warren still listed {listed} as running." if listed else "Warren had noticed their end.",
+                " ".join([noticed, *_describe_unreplaced(step)]),
                 objective="containers-replaced",
             )
+
+
+def _describe_unreplaced(step: Measurements) -> Iterator[str]:
+    """Say what sets the unreplaced containers apart, if others were replaced."""
+    for victim in rows_at(step, "missing") if step["unreplaced"] != step["killed"] else ():
+        if victim["is_global"]:
+            yield f"The container {victim['id']} belonged to a global service."
+        elif victim["signal"] == SIGTERM and step.get("exit_code") == 0:
+            yield f"The container {victim['id']} had exited with code 0."
+
+
+@about("containers", role=NOTICE)
+def untested_exit(evidence: Evidence) -> Iterator[Finding]:
+    for key, step in kills(evidence.measurements).items():
+        if (code := step.get("exit_code", 0)) == 0:
+            continue
+        if step["killed"] == 1:
+            reason = "only one container could be ended"
+        elif not step["terminated"]:
+            reason = "the container ignored SIGTERM, and was killed"
+        else:
+            reason = f"the container's exit code after SIGTERM was {'not recorded' if code is None else code}"
+        yield Finding(
+            f"{UNTESTED_EXIT}-{key}", "warning", f"Step {key}: an exit with code 0 was not tested, because {reason}"
+        )
 
 
 @about("placement")

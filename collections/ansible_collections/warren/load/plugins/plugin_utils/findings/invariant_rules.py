@@ -10,12 +10,13 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
-from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, side_effects
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     counts_at,
     read,
+    rows_at,
     text_at,
     texts_at,
     tree_at,
@@ -81,6 +82,34 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
             f"For example, {examples[0]}.",
             objective="containers-stable",
         )
+
+
+@about("containers")
+def harmed_services(evidence: Evidence) -> Iterator[Finding]:
+    for key, effects in side_effects.of_steps(evidence.measurements).items():
+        if count := count_at(effects, "harmed"):
+            step = f"Step {key}" if key else "The step"
+            yield Finding(
+                f"side-effects-{key}".rstrip("-"),
+                "problem",
+                f"{step} changed {many(count, 'service')} in a way that it had not asked for",
+                f"For example, {_describe_harm(rows_at(effects, 'examples')[0])}.",
+                objective="side-effects",
+            )
+
+
+def _describe_harm(harm: Measurements) -> str:
+    name = f"{harm['service']}{'' if harm['written'] else ', which it left out,'}"
+    if harm["gone"]:
+        return f"{name} is gone"
+    changes = []
+    if fields := texts_at(harm, "fields"):
+        changes.append(f"has a different {all_of(fields)} field")
+    if stopped := count_at(harm, "stopped"):
+        changes.append(f"lost {many(stopped, 'container')} that should have stayed")
+    if added := count_at(harm, "added"):
+        changes.append(f"got {many(added, 'container')} too many")
+    return f"{name} {all_of(changes)}"
 
 
 @about("containers")

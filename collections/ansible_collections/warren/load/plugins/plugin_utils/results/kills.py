@@ -5,8 +5,12 @@
 
 from __future__ import annotations
 
+import typing as t
+from collections.abc import Sequence
+
 from ansible_collections.warren.load.plugins.module_utils.phases.victims import PHASE
 
+from .container_records import Watch
 from .measurement import tree_at
 from .model import Measurements
 
@@ -18,3 +22,19 @@ def kills(measurements: Measurements) -> dict[str, Measurements]:
 
 def _of_kills(steps: Measurements) -> dict[str, Measurements]:
     return {key: tree_at(step) for key, step in steps.items() if {"killed", "unreplaced"} <= tree_at(step).keys()}
+
+
+def with_exit_codes(measurements: Measurements, samplers: Sequence[Measurements]) -> Measurements:
+    """Add to each step the exit code of the container that got SIGTERM. It is None if there was none, or unknown."""
+    if not (steps := kills(measurements)):
+        return measurements
+    codes: dict[object, int | None] = {name: 0 for result in samplers for name in tree_at(result, "_exits")}  # hollow
+    for result in (result for result in samplers if result.get("containerd")):
+        codes |= {name: code for name, _start, _end, code, _oom in t.cast(Watch, result["containerd"])["lives"]}
+
+    def completed(step: Measurements) -> Measurements:
+        return step | {"exit_code": codes.get(step["terminated"])} if "terminated" in step else step
+
+    separate = {key: completed(step) for key, step in steps.items() if key in tree_at(measurements, "steps")}
+    added = {"steps": tree_at(measurements, "steps") | separate} if separate else {}
+    return measurements | added | {PHASE: completed(tree_at(measurements, PHASE))}

@@ -21,7 +21,7 @@ MAX_EXAMPLES = 5
 def reply_totals(records: Iterable[Record]) -> Measurements:
     """Count the checked and the wrong replies over all steps and rounds. Return {} if no step checked replies."""
     records = list(records)
-    read_back = sum(count_at(record, "measurements.read_back.creates") or 0 for record in records)
+    read_back = sum(count_at(record, "measurements.read_back.lives") or 0 for record in records)
     parts = [part for record in records for part in (*_summaries(record.get("measurements")), *_wrong_polls(record))]
     if not parts:
         return {}

@@ -16,8 +16,12 @@ from .model import Measurements
 def rollouts(measurements: Measurements) -> dict[str, Measurements]:
     """Return the measurements of each rollout step by its key, in the order in which the steps ran."""
     steps = _rollouts_in(tree_at(measurements, "steps"))
-    found = {name: one for name, one in _rollouts_in(measurements).items() if one not in steps.values()} | steps
+    found = {name: one for name, one in _rollouts_in(measurements).items() if not _is_among(one, steps)} | steps
     return dict(sorted(found.items(), key=lambda item: require(item[1], "started")))
+
+
+def _is_among(rollout: Measurements, steps: dict[str, Measurements]) -> bool:
+    return any(step["started"] == rollout["started"] for step in steps.values())
 
 
 def rollout_facts(measurements: Measurements) -> Iterator[tuple[str, str]]:

@@ -37,7 +37,7 @@ from .schedule import Schedule
 CALLING = ("latency", "throughput")
 FINAL_CHECKS = (
     *("writes-applied", "containers-stable", "containers-running", "containers-died", "containers-noticed"),
-    "containerd-answers",
+    *("containerd-answers", "side-effects"),
 )
 ELECTION_WITHIN = 10.0  # seconds of a leader's silence after which there must be a new one: the acceptable limit
 

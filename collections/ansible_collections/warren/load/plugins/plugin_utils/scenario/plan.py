@@ -296,7 +296,7 @@ def _format_step_order(schedule: Schedule) -> str:
 def _describe_canaries(schedule: Schedule) -> str:
     if not schedule.creates_read_back:
         return ""
-    text = f"up to {schedule.creates_read_back} services without replicas, read back and deleted"
+    text = f"up to {schedule.creates_read_back} services without replicas, updated, read back and deleted"
     at_risk = f"; up to {MAX_CANARIES} at a time through every manager, around each fault on one"
     return text + (at_risk if schedule.has_writes_at_risk else "")
 

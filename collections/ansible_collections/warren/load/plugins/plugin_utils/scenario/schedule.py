@@ -69,11 +69,13 @@ class Schedule:
 
     @property
     def creates_read_back(self) -> int:
-        """The most creates that the run reads back at its end. A scenario that creates no services stays read-only."""
+        """The most canaries that the run reads back at its end. A scenario that creates no services stays read-only."""
         if not any(phase_of(step).creates_services or phase_of(step).standalone for step in self.steps):
             return 0
         if self.ends_without_manager:
             return 0
+        if self.run.get("long_list"):
+            return read_back.LONG_LIST
         return read_back.CREATES if self.run.get("ours") else read_back.CREATES_ON_RUNNING_CLUSTER
 
     @property

@@ -43,7 +43,8 @@ NAMES = LOAD, SERVICES, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT = (
     *("load", "services", "worker-loss", "leader-loss", "outage", "restart", "power-cut"),
 )
 FILES = Path(COLLECTION, "roles/load/files")
-SMALL_LOAD: dict[str, object] = {"scale": "small", "services": 10, "replicas": 3, "services_file": ""}
+KINDS = str(FILES / "qualify/kinds/small.yml")
+SMALL_LOAD: dict[str, object] = {"scale": "small", "services": 10, "replicas": 3, "services_file": KINDS}
 SANDBOX_WORKERS = 2
 SPREAD_WORKERS = 10  # with fewer, a scheduler that uses only some of them can look even
 QUORUM_MANAGERS = 3
@@ -172,7 +173,7 @@ class Planner:
         return "it needs the dialect `tasks`" if self._cluster["simulated"] else _not_listed(known.MANAGER_JOIN)
 
     def _part(self, name: str, settings: Mapping[str, object], obstacles: Mapping[str, str]) -> Part:
-        variables = self._variables_for(settings)
+        variables = self._variables_for(settings) | {"_load_long_list": name in (LOAD, SERVICES)}
         role = {"load_scenario": "", "load_built_in_objectives": str(FILES / "objectives.yml")}
         run = Run(Variables({**self._variables, **variables, **role}, self._templar, self._loader))
         if errors := run.settings["errors"]:
@@ -222,7 +223,7 @@ def _cut_obstacle() -> str:
 
 
 def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> str:
-    steps = ["resizes", *["updates"] * (UPDATE not in obstacles), "kills containers"]
+    steps = ["resizes", "deletes", *["updates"] * (UPDATE not in obstacles), "kills containers"]
     return {
         LOAD: f"the guide's test, with {settings['services']} services",
         SERVICES: all_of(steps),

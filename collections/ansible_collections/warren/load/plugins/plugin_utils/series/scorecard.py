@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import GATE, SCHEMA, with_blocks
+from ansible_collections.warren.load.plugins.plugin_utils.findings.container_rules import UNTESTED_EXIT
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports, wording
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import problem_lines, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
@@ -106,6 +107,9 @@ def _caveats(parts: Sequence[PartResult], defects: Sequence[str]) -> Iterator[st
     load = (part.run.document.get("audit") for part in parts if part.run and part.name == LOAD)
     if any(reservation("pass", audit) for audit in load):
         yield "The generator was not fit to measure, so the latencies may be too high."
+    for part in parts:
+        findings = part.run.document["findings"] if part.run else ()
+        yield from (finding["sentence"] for finding in findings if finding["id"].startswith(UNTESTED_EXIT))
     marks = {mark for part in parts if part.run for mark in part.run.document["run"].get("marks") or ()}
     if "simulator" in marks:
         yield wording.MARK_SENTENCES["simulator"]

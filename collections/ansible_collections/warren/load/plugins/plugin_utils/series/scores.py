@@ -36,6 +36,8 @@ class Check(t.NamedTuple):
     defects: tuple[known.Defect, ...] = ()
     also: tuple[str, ...] = ()
     """The other objectives and families whose misses fail it."""
+    steps: tuple[str, ...] = ()
+    """The steps of the part `services` whose misses fail it."""
 
 
 REPLIES = Check("replies", "Replies are right", (LOAD, SERVICES), ("wrong-replies",), also=("refusals",))
@@ -45,6 +47,7 @@ UPDATES = Check(
     (SERVICES,),
     ("update-finished", "update-available", "update-one-by-one"),
     (known.ROLLING_UPDATE,),
+    steps=("rolling_update",),
 )
 DELETES = Check(
     "delete",
@@ -53,16 +56,30 @@ DELETES = Check(
     ("no-leftover",),
     (known.ORPHANS, known.RECORDS, known.REVIVED_RECORDS, known.EARLY_STOPS, known.FORGOTTEN_CONTAINERS),
     ("cleanup",),
+    ("delete",),
 )
 WRITES = Check("writes", "Acknowledged writes survive", (LEADER_LOSS, OUTAGE, RESTART), ("lost-writes",))
 OTHERS = Check("others", "All other checks pass", NAMES, ("process-stability",))
 _RECOVERY = ("writes-recovered", "replicas-missing", "containers-stable")
 CHECKS = (
     REPLIES,
-    Check("scale", "Services scale up and down", (SERVICES,), ("scale-converged",), also=("containers-stopped",)),
+    Check(
+        "scale",
+        "Services scale up and down",
+        (SERVICES,),
+        ("scale-converged",),
+        also=("containers-stopped",),
+        steps=("up", "down"),
+    ),
     UPDATES,
     DELETES,
-    Check("dead-container", "A dead container is replaced", (SERVICES,), ("containers-noticed", "containers-replaced")),
+    Check(
+        "dead-container",
+        "A dead container is replaced",
+        (SERVICES,),
+        ("containers-noticed", "containers-replaced"),
+        steps=("kill_containers",),
+    ),
     Check(WORKER_LOSS, "A dead worker's containers move", (WORKER_LOSS,), ("worker-undetected", "replicas-missing")),
     Check(
         LEADER_LOSS,
@@ -133,9 +150,13 @@ def _failures(part: PartResult) -> Iterator[tuple[Check, Judgement]]:
     misses = [row for row in part.judgements if row["verdict"] == "fail"]
     for miss in sorted(misses, key=lambda row: row["id"] in effects):
         check = _owner(part.name, miss)
-        is_proof = check is not OTHERS and part.name in check.parts and causes.objective(miss) in check.proof
+        is_proof = check is not OTHERS and part.name in check.parts and _proves(miss, check)
         if is_proof or "defect" in miss or miss["id"] not in effects:
             yield check, miss
+
+
+def _proves(judgement: Judgement, check: Check) -> bool:
+    return causes.objective(judgement) in check.proof or judgement.get("step") in check.steps
 
 
 def _owner(part: str, miss: Judgement) -> Check:
@@ -144,7 +165,7 @@ def _owner(part: str, miss: Judgement) -> Check:
     name, family = causes.objective(miss), causes.family(miss)
     own = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check is not OTHERS]
     for check in own:
-        if name in check.proof or name in check.also or family in check.also:
+        if _proves(miss, check) or name in check.also or family in check.also:
             return check
     if part != POWER_CUT and family in ("writes", "replies"):
         return WRITES if family == "writes" else REPLIES
@@ -191,8 +212,9 @@ def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
     if part.run is None:
         return f"the part {part.name} broke off", True
     excused = {causes.objective(miss) for miss, _defect in part.run.misses}
-    for name in check.proof:
-        rows = [row for row in part.judgements if causes.objective(row) == name]
+    judgements = [row for row in part.judgements if _proves(row, check)]
+    for name in dict.fromkeys([*check.proof, *map(causes.objective, judgements)]):
+        rows = [row for row in judgements if causes.objective(row) == name]
         row = next((row for row in rows if row["verdict"] != "pass"), None)
         if row is None and (rows or name in excused):
             continue

@@ -58,6 +58,8 @@ def workload(cluster: Cluster) -> WorkloadSettings:
             "own": bool(kind.env or kind.command),
             "mode": kind.mode,
             "failing": kind.failing,
+            "bystander": kind.bystander,
+            "temporary": kind.temporary,
         }
         for kind, count in used
     ]

@@ -95,6 +95,8 @@ class ServiceKind(t.TypedDict):
     own: bool  # whether the entry defines its own environment or command
     mode: t.NotRequired[str]
     failing: t.NotRequired[bool]
+    bystander: t.NotRequired[bool]
+    temporary: t.NotRequired[bool]
 
 
 class FaultTarget(t.TypedDict):

@@ -45,6 +45,8 @@ class _KindArguments(t.TypedDict, total=False):
     command: list[str]
     mode: str
     failing: bool
+    bystander: bool
+    temporary: bool
 
 
 class ServicesFileError(Exception):
@@ -173,7 +175,8 @@ def _from_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]
 def _validate_entry(entry: Entry, path: str) -> _KindArguments:
     """Validate an entry and return it as keyword arguments for Kind. Empty values are omitted."""
     given: dict[str, object] = {}
-    parsers = {"image": _image, "env": _env, "command": _command, "mode": _mode, "failing": _boolean}
+    flags = dict.fromkeys(("failing", "bystander", "temporary"), _boolean)
+    parsers = {"image": _image, "env": _env, "command": _command, "mode": _mode, **flags}
     for key, value in entry.items():
         try:
             if key == "name":

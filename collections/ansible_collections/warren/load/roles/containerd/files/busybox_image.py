@@ -22,7 +22,8 @@ import sys
 import tarfile
 
 PROGRAM = "/bin/busybox"
-COMMAND = "exec sleep 2147483647"
+# The first process of a container gets only the signals that it handles. Like the image `pause`, exit on SIGTERM.
+COMMAND = "trap 'exit 0' TERM INT; sleep 2147483647 & wait"
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 PT_INTERP = 3  # the type of the ELF program header that names the dynamic linker
 

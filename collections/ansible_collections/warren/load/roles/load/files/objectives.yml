@@ -1062,6 +1062,26 @@
   if_missing: no manager has a database that can be read, or only one round ran, and at least two are needed (warren_load_rounds)
   advice: *leaks
 
+- id: side-effects
+  label: Side effects
+  family: containers
+  folded: true
+  if_missed: "{value} changed without being asked to"
+  sentence: A step that resizes, updates or deletes services, or kills containers, changes no other field, service or container.
+  junit_name: A step changes only what it writes.
+  source: "an invariant of every run: a write changes only its own service"
+  statistic: count
+  path: side_effects.harmed
+  unit: services
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  marks: [hollow]
+  scenarios: *rollouts
+  if_missing: the services were not compared before and after the step
+  advice:
+    - Check how the step's RPC selects the records that it changes.
+
 - id: scale-converged
   label: Services not resized
   family: rollout

@@ -1,10 +1,11 @@
 ---
 # yaml-language-server: $schema=../../../../docs/scenario.schema.json
 name: qualify-services
-description: Resizes the services, and then kills a few of their containers.
+description: Resizes and deletes some of the services, and then ends a few containers.
 steps:
   - phase: create
   - phase: await
   - {id: up, phase: scale}
   - {id: down, phase: scale, with: {scale_to: initial}}
+  - phase: delete
   - phase: kill_containers

@@ -422,9 +422,10 @@ class Fleet:
 
     async def _stats_loop(self, stats_file: str) -> None:
         while True:
-            for container_id in hollow_log.take_kill_request(stats_file):
+            for line in hollow_log.take_kill_request(stats_file):
+                container_id = line.removesuffix(hollow_log.WITH_CODE_0)
                 for worker in self.workers:
-                    worker.kill(container_id, self.now())
+                    worker.kill(container_id, self.now(), succeeds=container_id != line)
             self.write_stats()
             await asyncio.sleep(STATS_INTERVAL)
 

@@ -96,6 +96,7 @@ class LocalContainer:
     sent: bool = False
     reported: bool = False
     exits: bool = False
+    succeeds: bool = False  # whether it exits with code 0
     due: float | None = None
     unlisted: bool = False  # whether it has been counted as running without a record
 
@@ -226,14 +227,14 @@ class HollowWorker:
                 if held.exits and state == RUNNING:
                     self._exit(container_id, due)
             else:
-                self._set_state(container_id, FAILED)
+                self._set_state(container_id, COMPLETE if held.succeeds else FAILED)
 
-    def kill(self, container_id: str, now: float) -> None:
+    def kill(self, container_id: str, now: float, *, succeeds: bool = False) -> None:
         """End a container, if it runs on this worker."""
         self.advance(now)
         held = self.held.get(container_id)
         if held is not None and held.state == RUNNING and not (held.stopping or held.exits):
-            held.exits = True
+            held.exits, held.succeeds = True, succeeds
             self._exit(container_id, now)
 
     def _exit(self, container_id: str, now: float) -> None:

@@ -718,7 +718,10 @@ def test_a_connection_pings_after_each_reply_as_grpc_go_does():
     assert [heard[index - 2 : index] for index in requests[1:]] == [between_calls] * 3
 
 
-def test_a_killed_container_is_logged_and_then_reported_as_failed(tmp_path, monkeypatch):
+@pytest.mark.parametrize(
+    ("gracefully", "state"), [(False, "failed"), pytest.param(True, "complete", marks=pytest.mark.slow)]
+)
+def test_an_ended_container_is_logged_and_then_reported(tmp_path, monkeypatch, gracefully, state):
     monkeypatch.setattr(container_kills, "TIMEOUT", 3.0)
     stats_file = str(tmp_path / "stats.json")
 
@@ -732,10 +735,11 @@ def test_a_killed_container_is_logged_and_then_reported_as_failed(tmp_path, monk
 
             def until(_fleet):
                 if "running" in reported(manager) and not kill:
-                    kill.append(
-                        asyncio.create_task(asyncio.to_thread(container_kills.kill_hollow, stats_file, ["a", "b"]))
+                    ending = asyncio.to_thread(
+                        container_kills.end_hollow, stats_file, ["a", "b"], gracefully=gracefully
                     )
-                return kill and kill[0].done() and "failed" in reported(manager)
+                    kill.append(asyncio.create_task(ending))
+                return kill and kill[0].done() and state in reported(manager)
 
             await drive(manager, until, node_ids=("w-1",), stats_file=stats_file)[0]()
             return kill[0].result()

@@ -3,13 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+import pytest
+
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.phases import victims
 from ansible_collections.warren.load.plugins.module_utils.phases.replacements import Tracker
 
 
 def service(name, replicas=2):
-    return message("Service")(id=name, name=name, replicas=replicas, mode="replicated")
+    return message("Service")(id=name, name=name, replicas=replicas, mode="global" if name in "gh" else "replicated")
 
 
 def record(name, node="w1", actual="running", desired="running"):
@@ -24,6 +26,20 @@ def chosen(services, records, nodes=("w1", "w2")):
 def test_victims_are_of_different_services_and_spread_over_the_nodes():
     records = [record(f"{name}{number}", f"w{number}") for name in "abcde" for number in (1, 2)]
     assert chosen(list(map(service, "abcde")), records) == [("a1", "w1"), ("b2", "w2"), ("c1", "w1")]
+
+
+@pytest.mark.parametrize(
+    ("names", "expected"),
+    [
+        ("abcgh", [("g", True, "SIGKILL"), ("a", False, "SIGKILL"), ("b", False, "SIGTERM")]),
+        ("gh", [("g", True, "SIGKILL"), ("h", True, "SIGTERM")]),
+        ("a", [("a", False, "SIGKILL")]),
+    ],
+)
+def test_one_victim_is_of_a_global_service_and_another_gets_sigterm(names, expected):
+    records = [record(f"{name}{number}", f"w{number}") for name in names for number in (1, 2)]
+    found = victims.choose(map(service, names), records, ("w1", "w2"))
+    assert [(victim["service"], victim["is_global"], victim["signal"]) for victim in found] == expected
 
 
 def test_only_whole_services_on_reachable_nodes_are_hit():

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
 
 SCENARIO = "steps: [{phase: create}, {phase: await}, {phase: kill_containers}]"
-VICTIM = {"id": "a", "node": "worker-1", "service": "s", "replicas": 3}
+VICTIM = {"id": "a", "node": "worker-1", "service": "s", "replicas": 3, "is_global": False, "signal": "SIGKILL"}
 
 
 @pytest.fixture
@@ -35,6 +35,18 @@ def test_only_the_chosen_containers_are_killed_and_awaited(tasks):
     assert tasks.host.called("_victims")[0]["nodes"] == ["worker-1", "worker-2"]
     assert tasks.host.called("_kill_containers")[0]["ids"] == ["a"]
     assert tasks.host.called("_replacements")[0]["killed"] == [VICTIM | {"at": 6.0}]
+
+
+@pytest.mark.parametrize(("obeys", "signal"), [(True, "SIGTERM"), (False, "SIGKILL")])
+def test_sigterm_comes_first_and_a_container_that_ignores_it_is_killed(tasks, obeys, signal):
+    tasks.host.answers["_victims"]["victims"] = [VICTIM, VICTIM | {"id": "b", "signal": "SIGTERM"}]
+    tasks.host.answers["_kill_containers"] = lambda given: {
+        "_killed": dict.fromkeys(given["ids"] if obeys or not given["gracefully"] else (), 6.0)
+    }
+    assert not run_step(tasks).get("failed")
+    calls = [(call["ids"], call["gracefully"]) for call in tasks.host.called("_kill_containers")]
+    assert calls == [(["b"], True), (["a"] if obeys else ["a", "b"], False)]
+    assert [victim["signal"] for victim in tasks.host.called("_replacements")[0]["killed"]] == ["SIGKILL", signal]
 
 
 def test_a_container_that_did_not_end_is_an_error_of_the_test(tasks):

@@ -136,6 +136,23 @@ def test_a_miss_that_no_defect_explains_fails_its_row(green, part, objective, ro
     assert green.outcome() == ("fail", [row])
 
 
+@pytest.mark.parametrize(
+    ("steps", "rows"),
+    [
+        (["down"], ["scale"]),
+        (["rolling_update"], ["update"]),
+        (["kill_containers"], ["dead-container"]),
+        (["up", "delete"], ["scale", "delete"]),
+    ],
+)
+def test_a_side_effect_fails_only_the_row_of_its_step(green, steps, rows):
+    green.miss("services", "containers-stable")
+    stable = green.objective("services", "containers-stable")
+    harm = [stable | {"id": f"side-effects-{step}", "objective": "side-effects", "step": step} for step in steps]
+    green.runs["services"]["judgement"]["objectives"] += harm
+    assert green.outcome() == ("fail", rows)
+
+
 def test_no_defect_excuses_a_target_of_the_guide(green):
     measurements = green.runs["load"]["measurements"]
     measurements["defects"]["manager-restart"] = {"state": "seen"}  # it can explain any symptom

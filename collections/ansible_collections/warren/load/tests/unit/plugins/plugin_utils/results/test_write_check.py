@@ -92,10 +92,10 @@ def test_how_many_creates_are_read_back(tmp_path, scenario, settings, count):
 
 
 @pytest.mark.parametrize("keep", [False, True])
-@pytest.mark.parametrize(("creates", "verdict"), [(200, "pass"), (0, "not judged")])
-def test_a_run_owes_the_read_back(tmp_path, keep, creates, verdict):
+@pytest.mark.parametrize(("lives", "verdict"), [(200, "pass"), (0, "not judged")])
+def test_a_run_owes_the_read_back(tmp_path, keep, lives, verdict):
     def edit(phase, _turn, result):
         if phase == "cleanup":
-            result["measurements"]["read_back"]["creates"] = creates
+            result["measurements"]["read_back"]["lives"] = lives
 
     assert objective(replay(tmp_path, "load", edit, keep=keep), "wrong-replies")["verdict"] == verdict

@@ -55,7 +55,8 @@ def test_values_are_taken_as_they_are_written():
         ("- {max_replicas: 2}", "line 1: there is no key 'max_replicas': the valid keys are"),
         (
             "- {ports: 80}",
-            "there is no key 'ports': the valid keys are image, replicas, env, command, weight, mode, failing.",
+            "there is no key 'ports': the valid keys are image, replicas, env, command, weight, mode, failing, "
+            "bystander, temporary.",
         ),
         ("- {name: ../../etc}", "the key `name` is not allowed: the run names its services"),
         ("- {mode: daemon}", "mode is 'daemon': give replicated or global."),

@@ -1,0 +1,115 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check that a step changes only what it writes.
+
+A step that resizes, updates or deletes services, or kills containers, compares the services' records before and after,
+and journals what else has changed. The final checks add the containers that stopped or appeared meanwhile without
+need. Only they can tell, because a fault beside the step journals its excuses when it ends.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
+
+from .events import COMPARED
+from .excuses import History
+from .invariants import MOST_EXAMPLES, extra_containers
+
+if t.TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from google.protobuf.message import Message
+
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+DELETED = "deleted"  # in place of a field, for a step that deletes its services
+_TIMESTAMPS = ("created_at", "updated_at")
+
+
+class Harm(t.TypedDict):
+    """What happened to one service during a step, beyond what the step asked for."""
+
+    service: str
+    written: bool  # whether the step wrote to this service
+    gone: bool
+    fields: list[str]
+    stopped: int
+    added: int
+
+
+class SideEffects(t.TypedDict):
+    harmed: int
+    examples: list[Harm]
+
+
+class Baseline:
+    """The run's services just before a step writes ``field`` of those with the ids ``written``."""
+
+    def __init__(self, services: Sequence[ServiceRecord], written: Collection[str], field: str = "") -> None:
+        self._services, self._written, self._field = services, set(written), field
+        self.since = time.time()
+
+    async def compare(self, leader: Observer, reporter: Reporter) -> None:
+        """List the services again, and journal the differences. Without a list, the step's effects are not judged."""
+        with contextlib.suppress(WarrenError):
+            listed = {service.id: service for service in await Retries(reporter)(leader.services)}
+            spared = self._written if self._field == DELETED else set()
+            kept = [service for service in self._services if service.id not in spared]
+            changes = {old.id: self._changed_fields(old, listed[old.id]) for old in kept if old.id in listed}
+            reporter.event(
+                COMPARED,
+                step=reporter.step,
+                since=self.since,
+                ids=sorted(self._written),
+                altered={service_id: fields for service_id, fields in changes.items() if fields},
+                gone=[service.id for service in kept if service.id not in listed],
+            )
+
+    def _changed_fields(self, old: ServiceRecord, new: ServiceRecord) -> list[str]:
+        """Warren may fill in a field that was not set, except for the environment."""
+        names = {"env", *(field.name for field, _value in t.cast("Message", old).ListFields())}
+        names -= {*_TIMESTAMPS, self._field if old.id in self._written else ""}
+        return sorted(name for name in names if getattr(old, name) != getattr(new, name))
+
+
+def by_step(events: Sequence[Mapping[str, t.Any]], nodes: Collection[str] | None) -> dict[str, SideEffects]:
+    """Return the side effects of each step that compared the services. ``nodes`` is as for History."""
+    steps = [event for event in events if event["event"] == COMPARED]
+    if not steps:
+        return {}
+    history = History(events, nodes)
+    harms = {step["step"]: sorted(_harms(history, step), key=lambda harm: harm["written"]) for step in steps}
+    return {key: {"harmed": len(rows), "examples": rows[:MOST_EXAMPLES]} for key, rows in harms.items()}
+
+
+def _harms(history: History, step: Mapping[str, t.Any]) -> Iterator[Harm]:
+    def during(moment: float | None) -> bool:
+        return moment is not None and step["since"] <= moment <= step["t"]
+
+    written, gone = set(step["ids"]), set(step["gone"])
+    for service in history.services.values():
+        if service.failing:
+            continue
+        stops = history.unexcused_stops(service)
+        # The replacement of a stopped container is no second harm, least of all of the next step.
+        extra = 0 if stops else extra_containers(history, service).total()
+        arrivals = (container.came for container in service.containers)
+        new = sum(during(came) and not history.may_change(service, came) for came in arrivals)
+        harm = Harm(
+            service=service.name,
+            written=service.id in written,
+            gone=service.id in gone,
+            fields=step["altered"].get(service.id, []),
+            stopped=sum(during(container.ended) for container in stops),
+            added=min(extra, new),
+        )
+        if harm["gone"] or harm["fields"] or harm["stopped"] or harm["added"]:
+            yield harm

@@ -1,0 +1,180 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of the part `services` on the small load of qualify.yml, against a Warren in memory that has a mistake."""
+
+import functools
+import json
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.api.cluster import Answer
+from ansible_collections.warren.load.plugins.module_utils.checks.events import HIT
+from ansible_collections.warren.load.plugins.module_utils.common.observing import is_active
+from ansible_collections.warren.load.plugins.module_utils.engine import journal, loop
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+from ansible_collections.warren.load.plugins.module_utils.phases import (
+    await_containers,
+    cleanup,
+    create,
+    delete,
+    rolling_update,
+    scale,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.series.parts import KINDS
+from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID, DoubleCluster
+
+IMAGE = "registry.k8s.io/pause:3.9"
+STEPS = {
+    "up": (scale, scale.Options(RUN_ID, interval=1)),
+    "down": (scale, scale.Options(RUN_ID, "initial", interval=1)),
+    "delete": (delete, delete.Options(RUN_ID, 1)),
+    "update": (rolling_update, rolling_update.Options(RUN_ID, retag=True, interval=1)),
+}
+
+
+class Warren(DoubleCluster):
+    """It schedules at each poll. A mistake is a function that runs after each write."""
+
+    def __init__(self, mistake=lambda *_write: None):
+        super().__init__()
+        self.reads_beside_writes, self.on_look, self.mistake = True, self.schedule, mistake
+
+    def active(self, service):
+        return [record for record in self.containers.values() if record.service_id == service.id and is_active(record)]
+
+    def stop(self, records):
+        for record in records:
+            record.desired_state, record.actual_state = "shutdown", "complete"
+
+    def schedule(self, _looks):
+        for service in self.services.values():
+            self.stop(self.active(service)[service.replicas :])
+            for _missing in range(service.replicas - len(self.active(service))):
+                record = self.add_container(service)
+                record.image = service.image
+                record.env.update(service.env)
+
+    async def create_service(self, request, deadline_s=30.0):
+        created = await super().create_service(request)
+        created.service.image = request.image
+        return created
+
+    async def write(self, method, request=None, deadline_s=30.0):
+        if (service := self.services.get(getattr(request, "id", ""))) is None:
+            return await super().write(method, request)
+        before = type(service).FromString(service.SerializeToString())
+        if method == "DeleteService":
+            self.stop(self.active(self.services.pop(request.id)))
+        elif method == "UpdateService":
+            service.replicas = request.replicas
+        else:
+            service.image = request.image
+            self.stop(self.active(service))
+        service.updated_at.GetCurrentTime()
+        self.mistake(self, method, before, service)
+        return Answer(None, "manager-1", 1, 0)
+
+
+@pytest.fixture
+def run_steps(tmp_path, virtual_clock):
+    def run_step(warren, key, phase, options):
+        async def main(stop):
+            with Reporter(tmp_path, phase.__name__.rpartition(".")[2], 300, stop, step=key) as reporter:
+                if phase is create:
+                    reporter.event(journal.BEGINS, step=key, options=options.journaled())
+                return await phase.run(warren, options, reporter)
+
+        virtual_clock.sleep(1)
+        return loop.run(main)
+
+    def run(warren, steps=STEPS, before_cleanup=lambda: None):
+        kinds = json.dumps(list(map(vars, services_file.parse(Path(KINDS).read_text(), KINDS, IMAGE, 3))))
+        step = functools.partial(run_step, warren)
+        step("create", create, create.Options(RUN_ID, 10, 3, IMAGE, kinds=kinds))
+        measured = {"await": step("await", await_containers, await_containers.Options(RUN_ID))}
+        measured |= {key: step(key, *definition) for key, definition in steps.items()}
+        before_cleanup()
+        return measured | {"cleanup": step("cleanup", cleanup, cleanup.Options(RUN_ID, claim_only=True))}
+
+    return run
+
+
+def harmed(measured):
+    return {key: effects["harmed"] for key, effects in measured["cleanup"]["side_effects"].items() if effects["harmed"]}
+
+
+def test_each_step_leaves_services_out_and_a_correct_warren_harms_none(run_steps):
+    warren = Warren()
+    measured = run_steps(warren, STEPS | {"await_2": (await_containers, await_containers.Options(RUN_ID))})
+    assert (list(measured["cleanup"]["side_effects"]), harmed(measured)) == (list(STEPS), {})
+    assert [measured[key]["services"] for key in ("up", "down", "update")] == [6, 6, 6]
+    assert [service.image for service in warren.services.values()].count(IMAGE) == 3
+    assert measured["cleanup"]["invariants"]["containers_changed"] == 0
+    assert (measured["await"]["expected"], measured["await_2"]["expected"], measured["await_2"]["running"]) == (
+        29,
+        27,
+        27,
+    )
+
+
+def scale_wipes_env(_warren, method, _before, service):
+    if method == "UpdateService":
+        service.env.clear()
+
+
+def scale_sets_all(warren, method, before, service):
+    if method == "UpdateService" and service.replicas > before.replicas:
+        next(iter(warren.services.values())).replicas = 7
+
+
+def scale_down_stops_all(warren, _method, before, service):
+    if service.replicas < before.replicas:
+        warren.stop(warren.active(service))
+
+
+def delete_stops_by_prefix(warren, method, before, _service):
+    for other in warren.services.values() if method == "DeleteService" else ():
+        if other.name.startswith(f"{before.name}-"):
+            warren.stop(warren.active(other))
+
+
+def delete_removes_by_prefix(warren, method, before, _service):
+    if method == "DeleteService":
+        warren.services = {key: other for key, other in warren.services.items() if before.name not in other.name}
+
+
+def update_stops_by_image(warren, method, before, _service):
+    for other in list(warren.services.values())[:3] if method == "UpdateServiceImage" else ():
+        if other.image == before.image:
+            warren.stop(warren.active(other))
+
+
+@pytest.mark.parametrize(
+    ("mistake", "expected", "example"),
+    [
+        (scale_wipes_env, {"up": 5}, {"written": True, "fields": ["env"]}),
+        (scale_sets_all, {"up": 1}, {"written": False, "fields": ["replicas"], "added": 5}),
+        (scale_down_stops_all, {"down": 6}, {"written": True, "stopped": 2}),
+        (delete_stops_by_prefix, {"delete": 1}, {"written": False, "stopped": 3}),
+        (delete_removes_by_prefix, {"delete": 1}, {"written": False, "gone": True}),
+        (update_stops_by_image, {"update": 3}, {"written": False, "stopped": 3}),
+    ],
+)
+def test_a_side_effect_counts_against_the_step_that_caused_it(run_steps, mistake, expected, example):
+    warren = Warren(mistake)
+    steps = {key: STEPS[key] for key in (("up",) if mistake is scale_sets_all else STEPS)}
+    measured = run_steps(warren, steps)
+    assert harmed(measured) == expected
+    (key,) = expected
+    assert measured["cleanup"]["side_effects"][key]["examples"][0].items() >= example.items()
+
+
+def test_a_fault_beside_the_step_excuses_the_containers_that_it_hit(run_steps, tmp_path, virtual_clock):
+    def journal_the_fault():
+        with Reporter(tmp_path, "recovery", 1, loop.Stop()) as reporter:
+            reporter.event(HIT, node="worker-1", since=1.0, back=None, until=None)
+
+    assert harmed(run_steps(Warren(delete_stops_by_prefix), before_cleanup=journal_the_fault)) == {}
