@@ -58,7 +58,7 @@ measurements:
     - The same measurements as M(warren.load.scale) returns. C(updated) counts the replacement replicas that are
       available.
     - C(images) lists the new images. C(same_image) is true if any service already used the new image before the update.
-    - C(old_image) counts the services whose replicas were all replaced, but some with the previous image.
+    - C(old_image) counts the services that the update left with some replicas of the previous image.
   returned: always
   type: dict
   sample:

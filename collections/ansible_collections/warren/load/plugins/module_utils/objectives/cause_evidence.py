@@ -89,7 +89,10 @@ def has(*traits: str) -> Need:
 
 
 def few_got_the_old_image(case: Case) -> bool:
-    """An update that meets a pass of the scheduler gets the old image, but a pass reaches few services in that time."""
+    """An update races with the scheduler, which may place the old image, and with heartbeats, which may undo a stop.
+
+    Either race hits only a few services.
+    """
     services, unfinished, outdated = (
         case.number(f"rolling_update.{name}") for name in ("services", "unconverged", "old_image")
     )

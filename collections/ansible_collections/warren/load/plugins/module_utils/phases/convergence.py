@@ -48,7 +48,7 @@ class Target:
     died: set[str] = dataclasses.field(default_factory=set)
     updated: int = 0  # available replicas that already have the requested configuration
     stopping: int = 0  # replicas marked for shutdown but still reported as running
-    outdated: bool = False  # all replicas were replaced and run, but some replacements got the previous image
+    outdated: bool = False  # the update has replaced replicas, and all run, but some still have the previous image
     fewest: int = 0
     fewest_bound: int = 0
     downtime: float = 0.0
@@ -79,8 +79,7 @@ class Target:
             if one.id in self.retired
         )
         done = self.updated == len(wanted) == self.replicas
-        replaced = len(wanted) == len(available - self.original) == self.replicas
-        self.outdated = replaced and not done
+        self.outdated = len(wanted) == len(available) == self.replicas and available != self.original and not done
         self.converged = (self.converged or (since, now)) if done else None
 
     def _is_current(self, record: ContainerRecord) -> bool:

@@ -96,6 +96,13 @@ def test_too_many_too_few_and_the_old_image_are_not_converged(polls, replicas):
     assert follow("a b", *polls, replicas=replicas).converged is None
 
 
+@pytest.mark.parametrize(
+    ("poll", "outdated"), [("x y", True), ("a b. X", True), ("a b", False), ("a b. X+", False), ("X Y", False)]
+)
+def test_a_service_is_outdated_if_the_update_reached_it_and_left_the_old_image(poll, outdated):
+    assert follow("a b", poll).outdated == outdated
+
+
 def test_a_redeploy_of_the_same_image_needs_new_containers():
     assert follow("a b", "a b", image="old").converged is None
     assert follow("a b", "x y", image="old").converged
