@@ -20,6 +20,7 @@ ROOT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT / "collections"))
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import measurement_schema as schema
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import CAUSES
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import limit_text
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 
@@ -153,6 +154,21 @@ def scenario_objectives() -> str:
     return "\n\n".join(f"### {names}\n\n{objective_table(rows)}" for names, rows in groups.items())
 
 
+def excuses() -> str:
+    """A row for each bound up to which a known defect excuses misses on the scorecard."""
+    ids = {row["id"] for row in (*built_in(), *built_in(advisory=True))}
+    rows = [
+        [
+            f"`{cause.name.removeprefix('defect ')}`",
+            ", ".join(f"`{name}`" for name in cause.explains if name in ids),
+            cause.up_to.text,
+        ]
+        for cause in CAUSES
+        if cause.up_to
+    ]
+    return table(["defect", "objectives", "up to"], rows)
+
+
 def _paths(path: str, shape: schema.Shape) -> t.Iterator[tuple[str, str]]:
     """(path, unit) of each number below ``path``. The statistics of a distribution are one entry."""
     if isinstance(shape, schema.Leaf) and shape.unit:
@@ -180,6 +196,7 @@ def path_list() -> str:
 
 TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
     COLLECTION / "docs/settings.md": {"settings": settings},
+    COLLECTION / "docs/qualify.md": {"excuses": excuses},
     COLLECTION / "docs/objectives.md": {
         "objectives": objectives,
         "advisory-objectives": advisory_objectives,

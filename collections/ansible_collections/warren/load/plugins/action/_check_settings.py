@@ -33,6 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations 
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import HOLLOW_GROUP, abbreviate_names
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
+    FROM_PARENT,
     host_settings,
     known_setting_names,
     public_variables,
@@ -189,7 +190,8 @@ class _Check:
             if self.playbook == "cluster-up":
                 yield from cluster["_notes"]
         if "load_only_run" not in self.variables:  # the cleanup of an interrupted run gets all of that run's settings
-            yield from unused.warnings(typed, reasons)
+            from_parent = t.cast("list[str]", self.typed.get(FROM_PARENT, ()))
+            yield from unused.warnings({key: name for key, name in typed.items() if name not in from_parent}, reasons)
         for name, value in self.hosts["localhost"].items():
             if name in SETTINGS and name not in typed and value != self.public.given(name):
                 yield (

@@ -1,7 +1,7 @@
 ---
 # sudo .venv/bin/ansible-playbook playbooks/scenario.yml -e scenario_file=examples/restart.yml \
 #   -e warren_load_binary=bin/warren -e warren_load_fixed=manager-restart
-description: Does the leader come back with the whole state when it restarts from a snapshot?
+description: Does restoring a snapshot at the start harm the leader's state? The snapshot's content is not checked.
 steps:
   - phase: create
   - phase: await

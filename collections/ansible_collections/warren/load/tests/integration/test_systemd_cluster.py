@@ -56,3 +56,21 @@ def test_programs_are_units_from_up_to_down(tmp_path: Path) -> None:
         assert set(shown.split()) == {"ActiveState=active", "Restart=no", "KillMode=control-group"}
         play("cluster-down")
         assert units() == []
+
+
+def test_a_restarted_follower_outlives_its_watchdog_and_leaves_no_unit(sandbox) -> None:
+    load = {"services": 12, "replicas": 2, "warren_load_create_rate": 4, "warren_load_clock_factor": 10}
+    fault = {"fault": "restart", "fault_target": "follower", "fault_after": 1, "fault_seconds": 1}
+    settings = fault | {"fixed": "manager-restart", "objectives_file": str(Path(__file__).with_name("counts.yml"))}
+    given = sandbox.variables | load | {f"warren_load_{name}": value for name, value in settings.items()}
+    environment = os.environ | {"PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"}
+    with systemd_host.at_hand() as host:
+        listing = ("systemctl", "list-units", "--plain", "--no-legend", "--all", "warren-load-restarted-*")
+        before = host.run(*listing).stdout
+        words = ["ansible-playbook", "playbooks/leader-loss.yml", "-e", json.dumps(given)]
+        done = host.run(*words, cwd=systemd_host.ROOT, env=environment)
+        assert done.returncode == 0, done.stdout
+        assert host.run(*listing).stdout == before
+    measurements = json.loads((sandbox.results / "latest/results.json").read_bytes())["measurements"]
+    managers = measurements["resources"]["managers"]
+    assert [row["name"] for row in managers if row["restarts"] and not row["ended"]] == ["manager-2"]

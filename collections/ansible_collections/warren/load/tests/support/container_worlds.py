@@ -88,7 +88,7 @@ class Plays:
         self.settings: dict[str, Any] = {
             "warren_load_netns_range": hosts.range,
             "warren_load_binary": program or str(write_program(folder / "warren")),
-            "warren_load_image_archive": str(write_image(folder / "image.tar")),
+            "warren_load_image_archive": str(write_image(folder / "image.tar", "exec sleep 2147483647")),
             "warren_load_worker_kind": "real",
             "warren_load_clock_factor": 1 if program else 10,
             "warren_load_results_dir": str(folder / "results"),

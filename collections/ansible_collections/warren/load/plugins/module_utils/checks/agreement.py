@@ -156,7 +156,7 @@ async def check(cluster: Cluster, reporter: Reporter, run_id: str | None) -> Agr
     return {
         "leader": leader,
         "compared": [follower.name for follower in decided],
-        "undecided": [follower.name for follower in followers if follower.open],
+        "undecided": [follower.name for follower in followers if follower.open or follower.down],
         "refusing": [follower.name for follower in followers if follower.refuses_reads],
         "differences": [
             _difference(follower, leader, of_leader[0] | of_leader[-1]) for follower in decided if follower.unmatched

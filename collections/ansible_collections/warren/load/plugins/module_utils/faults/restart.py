@@ -82,10 +82,9 @@ class Restart(Kill):
         if killed.is_running:
             return f"{name} is still running"
         environment, began = {**self._environment, **program.environment}, time.monotonic()
+        program = replace(program, environment=environment, ready_timeout=self.revert_timeout)
         try:
-            waited = supervision.restart(
-                replace(program, environment=environment, ready_timeout=self.revert_timeout), killed
-            )
+            waited = supervision.restart(program, killed)
         except (supervision.SupervisionError, state_folder.StateFolderError, OSError) as error:
             if not (isinstance(error, supervision.SupervisionError) and error.crash):
                 return self._not_started(Miss(f"its host could not start {name} again", str(error)))

@@ -24,6 +24,7 @@ DATA, DISK = "data", "disk"  # in a manager's folder: the mount point, and the f
 TIMEOUT = 60.0  # seconds for a command that may have to write the whole disk
 SIZE = 8 << 30  # bytes; the image is sparse
 TRIAL_SIZE = 16 << 20
+COPY_CHUNK = 1 << 20
 # The file system must not write on its own: no timed commits, no background zeroing, no flush on a rename.
 MOUNT = ("mount", "-t", "ext4", "-o", "loop,nosuid,nodev,noatime,commit=86400,noinit_itable,noauto_da_alloc")
 
@@ -63,7 +64,7 @@ class LoopDisk:
 
     def copy(self) -> None:
         """Copy the image as it is, without a sync."""
-        _run("cp", "--sparse=always", self._image, self._copy)
+        copy_sparse(self._image, self._copy)
 
     def mount_copy(self) -> None:
         """Replace the disk with its copy. The mount replays the file system's journal, as a boot would."""
@@ -74,6 +75,30 @@ class LoopDisk:
     def _mount(self) -> None:
         os.mkdir(self.data, 0o700)
         _run(*MOUNT, self._image, self.data)
+
+
+def copy_sparse(source: str, target: str) -> None:
+    """Copy a file without reading its holes, as some versions of `cp` would. Raises OSError."""
+    with open(source, "rb", buffering=0) as reader, open(target, "wb") as writer:
+        descriptor, end = reader.fileno(), 0
+        size = os.fstat(descriptor).st_size
+        while (start := _next_data(descriptor, end)) is not None:
+            end = os.lseek(descriptor, start, os.SEEK_HOLE)
+            for offset in range(start, end, COPY_CHUNK):
+                chunk = os.pread(descriptor, min(COPY_CHUNK, end - offset), offset)
+                if chunk.count(0) < len(chunk):  # a file system may report a hole as data
+                    writer.seek(offset)
+                    writer.write(chunk)
+        writer.truncate(size)
+
+
+def _next_data(descriptor: int, offset: int) -> int | None:
+    try:
+        return os.lseek(descriptor, offset, os.SEEK_DATA)
+    except OSError as error:
+        if error.errno != errno.ENXIO:
+            raise
+        return None
 
 
 def mount_error() -> str:

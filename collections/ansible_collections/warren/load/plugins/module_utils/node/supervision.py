@@ -245,9 +245,11 @@ def restart(program: Program, ended: Record) -> float:
     """Start a saved command in place of the process ``ended``, and return the seconds for which it was awaited.
 
     A program that is not ready in time keeps running. Raises SupervisionError if it cannot start, or exits.
+    Under systemd it always gets a unit, because it would otherwise end with the caller's.
     """
+    unit = program.unit or f"warren-load-restarted-{hashlib.sha256(program.pid_file.encode()).hexdigest()[:12]}"
     try:
-        return start(program)[1]
+        return start(replace(program, unit=unit))[1]
     except BaseException:
         _write_record(program.pid_file, ended)  # its labels say who may remove the data
         raise
@@ -307,6 +309,8 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
     SupervisionError and keeps the pid file.
     """
     record = running_record(pid_file) or recover_record(pid_file, addresses)
+    if record is None and (ended := read_record(pid_file)) and ended.unit and systemd.is_available():
+        _forget_unit(ended)  # systemd keeps the unit of a program that failed or was killed
     stopped = killed = False
     for _turn in range(MAX_PROCESSES):
         if record is None:
@@ -485,6 +489,7 @@ class _Unit:
         try:
             self.pid = systemd.start(program.unit, script, program.name, program.chdir, program.stop_timeout)
         except systemd.SystemdError as error:
+            self.clean_up()
             message = f"{program.name} cannot start: {error}."
             if log_tail(program.log_file):  # or else the program may not have run, and the code is systemd's
                 raise _exit_error(program, message, error.returncode) from error

@@ -115,6 +115,27 @@ def names_the_family(case: Case) -> bool:
     return case.miss.family in names(case.seen, "families")
 
 
+# How much a known defect explains
+
+
+def times_seen(case: Case) -> float:
+    return _number(case.seen, "count") or 0.0
+
+
+def replacements_after_outage(case: Case) -> float:
+    """The workers go down one after the other, so a replacement may be placed on the next one to go.
+
+    If the scheduler races with the reconciler's second pass, that happens twice: v1.6.0 has made 84 for 30.
+    """
+    healthy, starting = case.number("loss.bystanders"), case.number("recovery.bystanders_starting")
+    return healthy * (3 if starting > healthy else 2)
+
+
+def on_rejecting_workers(case: Case) -> float:
+    placed = t.cast("Mapping[str, int]", as_dict(_at(case.measurements, "await.placement")))
+    return sum(sorted(placed.values(), reverse=True)[: int(times_seen(case))])
+
+
 # Nodes
 
 

@@ -5,7 +5,8 @@
 
 A cause explains a miss if one of its rows lists the miss, the run has all the evidence that the row needs, and the miss
 happened where the row says. A failure of the test bed makes the misses that it explains `invalid`. Any other cause
-takes them into its block of the summary.
+takes them into its block of the summary. On the scorecard of qualify.yml, a known defect also excuses a miss, but only
+through a row with a bound, and only up to that bound.
 """
 
 from __future__ import annotations
@@ -32,6 +33,14 @@ FAULT, START_CRASH, SLOW_MANAGER, SLOW_HARDWARE = "fault", "start-crash", "slow 
 STATED_ERROR, STORED_PROFILE = "cause", "profile"
 
 
+class Bound(t.NamedTuple):
+    """How far a value may be from its limit, and still be due to a known defect."""
+
+    text: str
+    """As the manual lists it."""
+    amount: Callable[[ev.Case], float]
+
+
 class Cause(t.NamedTuple):
     name: str
     explains: tuple[str, ...]
@@ -44,6 +53,7 @@ class Cause(t.NamedTuple):
     size: Callable[[ev.Case], float] | None = None
     shown_by: str = ""
     """The beginning of the ids of the findings that show it best."""
+    up_to: Bound | None = None
 
 
 _NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
@@ -68,6 +78,11 @@ _TIMED_CALLS = ("calls", "reads", "creates", "cleanup")
 _DELAYED = (ev.has(AMOUNT), ev.was_only_late, ev.time_was_spent_there)
 _RUNNING, _WAITING = (*_DELAYED, ev.in_state("running")), (*_DELAYED, ev.unless(ev.in_state("running")))
 _OWN_MEMORY = (ev.same_kind_of_node, ev.unless(ev.peak_was_mapped))
+_AS_SEEN = Bound("as many as showed the defect", ev.times_seen)
+_GIVEN_UP = Bound(
+    "two replacements of each container that ended with the fault, or three if the first two never started",
+    ev.replacements_after_outage,
+)
 
 CAUSES = (
     # The test bed. The generator's disk has the journal, against which replies and writes are checked.
@@ -105,10 +120,10 @@ CAUSES = (
     Cause("missed containers-noticed", ("failed-records",)),
     Cause("missed containers", _NEED_THE_API, (ev.overloaded,)),
     # Warren's known defects.
-    Cause("defect placement", ("worker-spread",)),
+    Cause("defect placement", ("worker-spread",), up_to=Bound("all containers on one worker", lambda _case: 100.0)),
     Cause("defect orphans", ("leaked-containers",)),
     Cause("defect records", ("leaked-records", "leaked-database")),
-    Cause("defect removed-nodes", ("no-leftover",)),
+    Cause("defect removed-nodes", ("no-leftover",), up_to=_AS_SEEN),
     Cause("defect stop-reports", ("failed-records",)),
     # Records that Warren never marked for shutdown stay with any worker.
     Cause(
@@ -119,17 +134,34 @@ CAUSES = (
         (*_KEEP_RUNNING, "scale-converged", "update-finished", "start-p99", "capacity"),
         shown_by="not-running-",
     ),
+    Cause(
+        "defect reply-size",
+        ("containers-running",),
+        up_to=Bound("the containers of the workers that rejected a reply", ev.on_rejecting_workers),
+    ),
     Cause("defect reconnect", (*_KEEP_RUNNING, "containers-stable", "workers-back")),
-    Cause("defect forgotten-containers", ("leaked-containers", "left-on-hosts")),
-    Cause("defect early-stops", ("containers-stopped",)),
-    Cause("defect rolling-update", ("update-available", "update-one-by-one")),
-    Cause("defect rolling-update", ("update-finished", "phase rolling_update"), (ev.few_got_the_old_image,)),
+    Cause("defect forgotten-containers", ("leaked-containers",)),
+    Cause("defect forgotten-containers", ("left-on-hosts",), up_to=_AS_SEEN),
+    Cause(
+        "defect rolling-update",
+        ("update-available", "update-one-by-one"),
+        up_to=Bound("all replicas of the updated services", lambda case: case.number("rolling_update.before")),
+    ),
+    Cause(
+        "defect rolling-update",
+        ("update-finished", "phase rolling_update"),
+        (ev.few_got_the_old_image,),
+        up_to=Bound(
+            f"{ev.MAX_OLD_IMAGES} services, and fewer than half, that the update left with some of the old image",
+            lambda case: case.number("rolling_update.old_image"),
+        ),
+    ),
     Cause("defect data-folder", ("containers-running", "containers-stable"), shown_by="start-reason"),
     Cause("defect manager-restart", ("restart-state", "restart-time", "managers-agree"), shown_by="restart-failed"),
     Cause("defect manager-restart", ("crash",), (ev.exited_at_restart,)),
     Cause("defect manager-restart", (SYMPTOM, PHASE), (ev.exited_at_restart, ev.counted("failover.imposed"))),
-    Cause("defect manager-outage", ("containers-stable", "containers-running", "containers-died")),
-    Cause("defect failover", ("replicas-missing", "containers-stable", "containers-running")),
+    Cause("defect manager-outage", ("containers-stable", "containers-running", "containers-died"), up_to=_GIVEN_UP),
+    Cause("defect failover", ("replicas-missing", "containers-stable", "containers-running"), up_to=_GIVEN_UP),
     # Slowness. It makes a count wrong only through a timeout.
     Cause(SLOW_MANAGER, (AMOUNT,), _DELAYED),
     Cause(SLOW_HARDWARE, _WAIT_FOR_COMMITS, (ev.commits_were_slow, *_DELAYED)),

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import SEEN
@@ -42,6 +43,9 @@ _DEEPEST = (
     *("writes-recovered", "containerd-answers", "containers-noticed", "side-effects", "containers-died"),
     "containers-stable",
 )
+
+# The objectives whose limits are derived from the timers of v1.6.0.
+FROM_TIMERS = ("containers-replaced", "worker-detection", "replicas-restored", "workers-back")
 
 objective = cause_evidence.objective
 
@@ -121,6 +125,19 @@ def defect_explains(defect: str, miss: t.Mapping[str, object], results: t.Mappin
     measurements = as_dict(results.get("measurements"))
     sighting = as_dict(as_dict(measurements.get("defects")).get(defect))
     return sighting.get("state") == SEEN and Causes(measurements).explains(f"defect {defect}", miss, sighting)
+
+
+def defect_excuses(defect: str, miss: Judgement, results: t.Mapping[str, object]) -> bool:
+    """Return whether a stored run saw a known defect that explains the whole amount of its judgement ``miss``."""
+    measurements = as_dict(results.get("measurements"))
+    sighting = as_dict(as_dict(measurements.get("defects")).get(defect))
+    if sighting.get("state") != SEEN or miss["value"] is None or miss["limit"] is None:
+        return False
+    # With a gap in the data, the true value could be anything.
+    amount = math.inf if miss.get("partial") or miss.get("at_least") else abs(miss["value"] - miss["limit"])
+    case = Case(Causes(measurements).miss(miss), sighting, measurements, ())
+    rows = (row for row in cause_table.CAUSES if row.name == f"defect {defect}" and _applies(row, case))
+    return any(row.up_to and amount <= row.up_to.amount(case) for row in rows)
 
 
 def shown_by(defects: t.Iterable[str]) -> tuple[str, ...]:

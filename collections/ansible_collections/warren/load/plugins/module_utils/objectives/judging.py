@@ -245,6 +245,8 @@ def _judge_value(
     judgement["failing"] = check.fails(measured.value)
     if judgement["failing"] and row.if_missed:
         judgement["if_missed"] = row.if_missed
+    if judgement["failing"] and not measured.complete:
+        judgement["partial"] = True
     verdict, judgement["by"] = check.verdict(measured)
     verdict = "inconclusive" if inconclusive_reason else verdict
     if verdict == "pass" and measured.largest is not None and measured.high is None and is_sampled(row, measured):

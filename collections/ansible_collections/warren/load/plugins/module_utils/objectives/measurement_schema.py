@@ -411,6 +411,7 @@ _LEAKS = Fields(
     {
         "rounds": Leaf("1"),
         "churned": Leaf("services"),
+        "unreported": Items(Leaf()),
         "service_records": Leaf("services"),
         "container_records": Leaf("records"),
         "still_running": Leaf("records"),

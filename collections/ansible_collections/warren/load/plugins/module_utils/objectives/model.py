@@ -47,6 +47,7 @@ class Judgement(t.TypedDict):
     defect: t.NotRequired[str]  # the id of a known defect, if this judges one that is listed as fixed
     required: t.NotRequired[bool]  # whether this objective must be judged for the run to succeed
     incomplete: t.NotRequired[bool]  # whether gaps in the data prevent the objective from passing
+    partial: t.NotRequired[bool]  # whether it misses its limit on data with gaps, so the true value may be worse
     exempt: t.NotRequired[bool]  # whether it was measured, but the limit does not apply, as to a capped rate
     advisory: t.NotRequired[str]  # the verdict that a report-only objective would get if it were enforced
 

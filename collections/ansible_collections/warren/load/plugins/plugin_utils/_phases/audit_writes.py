@@ -65,7 +65,7 @@ def write_entries(check: Measurements) -> Iterator[Entry]:
             "Writes at Risk", f"{', '.join(map(str, counts))} acknowledged in the last second before {fault}"
         )
     if files := tree_at(check, "files"):
-        shown = f"{files['shown']} of {files['ids']} acknowledged ids were in the manager's files"
+        shown = f"{files['shown']} of {files['ids']} acknowledged ids were in the manager's files at the cut"
         yield main_fact("Power Cut", f"{shown}: " + (f"{check['lost']} lost" if files["tested"] else "not tested"))
     elif "lost" in check:
         sent = ", ".join(f"{total(name)} {name}" for name in ("acknowledged", "refused", "ambiguous"))

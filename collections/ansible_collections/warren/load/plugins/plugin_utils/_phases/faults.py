@@ -184,7 +184,7 @@ class Faults(FaultPhase):
         times = f"; {step['rounds']} times, each after a recovery" if step["rounds"] > 1 else ""
         yield "Fault", fault_plans.describe_fault(options["fault"], start) + times
         if options["fault"].get("final"):
-            yield "Measures", "whether each acknowledged id in the manager's files is still there after the cut"
+            yield "Measures", "whether the files that the cut leaves have each acknowledged id"
         elif not ("fault" in step and step["fault"]["after"]):
             writes = f"; then {options['generator']} checks every acknowledged create"
             writes = writes if "audit_writes" in options["phases"] else ""

@@ -76,6 +76,7 @@ class RunOptions(Settings):  # pylint: disable=duplicate-bases
     registry_hosts: t.NotRequired[list[str]]  # where an earlier playbook left the registry of the image archive
     ready_workers: t.NotRequired[int]  # how many the preflight check found; 0 before it has run
     discards_cluster: t.NotRequired[bool]
+    from_parent: t.NotRequired[list[str]]  # the variables that a series, and not the user, has given the run
     long_list: t.NotRequired[bool]  # whether the canaries must be enough to show a cap on lists, as in qualify.yml
     hollow_pid_file: str | None
     shares_host_with: list[str]

@@ -30,7 +30,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import (
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import SANDBOX_RANGE, Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import FROM_PARENT, public_variables
 from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import ALL, USED
 
 from . import ssh_aliases
@@ -187,8 +187,9 @@ def derive(
 
 
 def extra_var_settings(variables: Variables, templar: Templar, loader: DataLoader) -> set[str]:
-    """Return the names of the settings that were given with -e, without their prefix."""
-    names = (SHORT_NAMES.get(name, name) for name in load_extra_vars(loader))
+    """Return the names of the settings that the user gave with -e, without their prefix."""
+    typed = load_extra_vars(loader)
+    names = (SHORT_NAMES.get(name, name) for name in typed if name not in typed.get(FROM_PARENT, ()))
     return {name.removeprefix("warren_load_") for name in names if name.startswith("warren_load_")}
 
 

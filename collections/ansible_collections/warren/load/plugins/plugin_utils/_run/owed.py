@@ -71,5 +71,6 @@ def _readable(run: Run) -> Readable:
         processes={f"{kind}s": share(kind, "process") for kind in ("manager", "worker")},
         containerds=Share(answering, len(Outcome(run).container_hosts())),
         hollow_logs=bool(fleets) and all(fleets),
+        unreported={what for result in samplers for lacks in result.get("_unreadable", {}).values() for what in lacks},
         required_workers=bool(Outcome(run).required_workers()),
     )

@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule impo
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, processes
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, Settings
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import FROM_PARENT
 
 from . import cluster_lookup, node_map
 from .host import StageError
@@ -288,6 +289,7 @@ class Run:
             "real_workers": self.real_workers,
             "ready_workers": len(self.state.preflight.get("workers_ready", ())),
             "discards_cluster": self.discards_cluster,
+            "from_parent": self.variables.get(FROM_PARENT, []),
             "long_list": bool(self.variables.get("_load_long_list")),
             "shares_host_with": self.shares_host_with(self.settings["generator"]),
             "registry_hosts": list(self.state.registries),

@@ -39,7 +39,6 @@ from .evidence import (
 )
 
 SLACK = 1.0  # unused; kept because earlier releases exported it
-UNTESTED_EXIT = "untested-exit"
 
 
 @about("creates")
@@ -206,7 +205,7 @@ def untested_exit(evidence: Evidence) -> Iterator[Finding]:
         else:
             reason = f"the container's exit code after SIGTERM was {'not recorded' if code is None else code}"
         yield Finding(
-            f"{UNTESTED_EXIT}-{key}", "warning", f"Step {key}: an exit with code 0 was not tested, because {reason}"
+            f"untested-exit-{key}", "warning", f"Step {key}: an exit with code 0 was not tested, because {reason}"
         )
 
 

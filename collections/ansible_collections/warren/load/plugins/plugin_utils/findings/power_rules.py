@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
+from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 
 from .evidence import NOTICE, Evidence, Finding, about
@@ -16,7 +17,16 @@ from .evidence import NOTICE, Evidence, Finding, about
 @about("writes")
 def unsynced_writes(evidence: Evidence) -> Iterator[Finding]:
     only_cuts = {fault.get("kind") for fault in evidence.table("faults.faults")} == {POWER_LOSS}
-    if only_cuts and evidence.count("audit_writes.lost"):
+    if not (only_cuts and evidence.count("audit_writes.lost")):
+        return
+    if unwritten := evidence.count("audit_writes.files.ids") - evidence.count("audit_writes.files.shown"):
+        yield Finding(
+            "writes-unwritten",
+            "problem",
+            f"{many(unwritten, 'acknowledged create')} had not even reached the manager's files",
+            advice="Check that the manager commits a write before it acknowledges it.",
+        )
+    if unwritten < evidence.count("audit_writes.lost"):
         yield Finding(
             "writes-unsynced",
             "problem",
@@ -25,14 +35,17 @@ def unsynced_writes(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
-@about(role=NOTICE)
+@about("writes", role=NOTICE)
 def untested_cut(evidence: Evidence) -> Iterator[Finding]:
     spoiled = any(lookup(fault, "evidence.miss") for fault in evidence.table("faults.faults"))
-    if evidence.get("audit_writes.files.tested") is False and not spoiled:
-        yield Finding(
-            "power-cut-untested",
-            "problem",
-            "The power cut was not tested: the manager's files show no id from the last second before it",
-            advice="A build that does not store ids as text must restart on its data for this test, with "
-            "manager-restart in warren_load_fixed.",
+    if evidence.get("audit_writes.files.tested") is not False or spoiled:
+        return
+    if evidence.count("audit_writes.files.shown"):
+        reason, advice = "no create was acknowledged in the last second before it", "Run again."
+    else:
+        reason = "the manager's files show no ids"
+        advice = (
+            "A build that does not store ids as text must restart on its data for this test: list manager-restart in "
+            "warren_load_fixed."
         )
+    yield Finding("power-cut-untested", "problem", f"The power cut was not tested: {reason}", advice=advice)

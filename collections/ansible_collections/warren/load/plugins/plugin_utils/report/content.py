@@ -96,6 +96,12 @@ def run_problems(document: Results) -> tuple[Problem, ...]:
     return problems(document, tuple(_findings(document)))
 
 
+def run_warnings(document: Results, is_wanted: t.Callable[[Finding], bool]) -> list[Finding]:
+    """Return those of a run's warnings that are wanted, with the profiles that explain them."""
+    findings = tuple(_findings(document))
+    return _warnings(list(filter(is_wanted, findings)), problems(document, findings))
+
+
 def _with_fallback_advice(found: tuple[Problem, ...]) -> tuple[Problem, ...]:
     """Give an error without a known cause a next step. A comparison has a better one: the log of the run."""
     if not found or found[0].verdict != "error" or found[0].advice:

@@ -108,7 +108,7 @@ def describe(group: Group, document: Results) -> Problem:
     return dataclasses.replace(
         found,
         title=sentence(found.title, capital=bool(group.test_bed)),
-        effects=[*found.effects, *_doubt(group, document)],
+        effects=[*found.effects, *_timer_limits(group.rows), *_doubt(group, document)],
         objectives=[row["id"] for row in group.rows],
         findings=group.findings,
     )
@@ -210,6 +210,17 @@ def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Seq
     failed += [f"the phase {one.phase}" for one in findings if one.phase and one not in quoted]
     parts = {"Also failed": failed, "Also in doubt": [row["label"] for row in rows if row["verdict"] != "fail"]}
     return [f"{name}: {some(labels, MAX_LABELS)}." for name, labels in parts.items() if labels]
+
+
+def _timer_limits(rows: Sequence[Judgement]) -> Iterator[str]:
+    """Say how to change a limit that a correct build with longer timers can miss, if the awaited event did come."""
+    late = (causes.objective(row) for row in rows if row["verdict"] == "fail" and not row.get("at_least"))
+    if names := [name for name in dict.fromkeys(late) if name in causes.FROM_TIMERS]:
+        subject = f"The limits of {all_of(names)} come" if names[1:] else f"The limit of {names[0]} comes"
+        yield (
+            f"{subject} from the timers of v1.6.0. If your build's are longer on purpose, set `limits` in "
+            "warren_load_objectives_file: see docs/objectives.md#your-own-objectives."
+        )
 
 
 def _doubt(group: Group, document: Results) -> Iterator[str]:

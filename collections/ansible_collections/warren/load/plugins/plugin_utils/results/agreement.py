@@ -15,6 +15,7 @@ from .model import Measurements, Record
 
 def agreement_metrics(records: Iterable[Record]) -> Measurements:
     """Return the check with the most differing records, or {} if no step compared the managers."""
+    records = list(records)
     checks = [check for record in records if (check := tree_at(record, "measurements.agreement"))]
     if not checks:
         return {}
@@ -25,7 +26,10 @@ def agreement_metrics(records: Iterable[Record]) -> Measurements:
         "unit": "records",
         "coverage": many(len(compared) + 1, "manager"),
     }
-    if undecided := sorted({name for check in checks for name in texts_at(check, "undecided")}):
+    # Only the preflight's record lists managers. Nothing is expected of one that did not answer it.
+    managers = (manager for record in records for manager in rows_at(record, "managers"))
+    absent = {manager.get("name") for manager in managers if not manager.get("reachable")}
+    if undecided := sorted({name for check in checks for name in texts_at(check, "undecided")} - absent):
         count |= {"complete": False, "coverage": f"{all_of(undecided)} did not answer or catch up"}
     elif not compared and worst["refusing"]:
         count["unjudged"] = "only the leader answers reads"

@@ -97,7 +97,7 @@ def outcome_text(restart: Restart) -> str:
 
 def snapshot_text(restart: Restart) -> str:
     held = {True: "held a snapshot", False: "held no snapshot", None: "could not be read"}[restart.snapshot]
-    return f"snapshots/ {held} at the kill"
+    return f"snapshots/ {held} at the kill" + (", whose content was not checked" if restart.snapshot else "")
 
 
 def example_text(restart: Restart) -> str:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The write check without a manager: each acknowledged id in its files must still be there after a power cut."""
+"""The write check without a manager: each acknowledged id must be in the files that a power cut leaves."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import deleted_services
 from ansible_collections.warren.load.plugins.module_utils.engine import canary_writes, write_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import ACKNOWLEDGED, SHOWN
 from ansible_collections.warren.load.plugins.module_utils.faults.power_cut import LIVE, SURVIVED
@@ -30,18 +31,21 @@ class FileCheck(t.NamedTuple):
 def check(folder: Path, events: Sequence[Mapping[str, t.Any]], probe: str, at_risk_since: float) -> FileCheck:
     """Search the files that a power cut saved in ``folder``. ``probe`` is the key of its `probe` step. Raises OSError.
 
-    The kernel has had time to write the older ids, so the check passes only if it saw one since ``at_risk_since``.
+    If the files show any id, they must have every acknowledged create whose delete was not sent. The kernel has had
+    time to write the older ids, so the check passes only if one of them was acknowledged since ``at_risk_since``.
     """
     writes, canaries = write_audit.writes(events).values(), canary_writes.from_journal(events, probe)
-    creates = canary_writes.acknowledged(canaries).creates
+    creates, _deletes, kept = canary_writes.acknowledged(canaries)
     services = {write.id: write.service for write in writes if write.said == ACKNOWLEDGED}
-    ids = {*services, *(create.id for create in creates)}
-    shown = _found(folder / LIVE, [service_id for service_id in ids if len(service_id) >= MIN_ID_LENGTH])
-    lost = shown - _found(folder / SURVIVED, shown)
-    tested = bool(lost) or any(create.id in shown and create.time >= at_risk_since for create in creates)
+    searchable = {key for key in (*services, *(create.id for create in creates)) if len(key) >= MIN_ID_LENGTH}
+    ids = {*services, *(create.id for create in kept)} - deleted_services(events).keys()
+    live, survived = (_found(folder / name, searchable) for name in (LIVE, SURVIVED))
+    due = ids & searchable if live | survived else set()
+    lost = due - survived
+    tested = bool(lost) or any(create.id in due and create.time >= at_risk_since for create in kept)
     load: Measurements = {
         **Counter(write.said for write in writes),
-        "files": {"ids": len(ids), "shown": len(shown), "tested": tested},
+        "files": {"ids": len(ids), "shown": len(ids & live), "tested": tested},
     }
     sent = canary_writes.measurements(canaries, None)
     if not tested:

@@ -133,6 +133,7 @@ def leaks(
         else:
             processes[key] = seen
     found["held"] = held = list(_growth_rows(processes))
+    found["unreported"] = [name for name in JUDGED if moments and _is_unreported(name, list(moments[0].values()))]
     expected = _expected_processes(footprints, moments)
     found["unreadable"] = unreadable = [
         {**row, "host": text_at(result, "item.host")}
@@ -147,6 +148,12 @@ def leaks(
             found[name] = {"coverage": "unreadable records", **tree_at(found, name), "complete": False}
     found["unavailable"] = list(dict.fromkeys(unavailable))
     return found
+
+
+def _is_unreported(resource: str, first: t.Sequence[Row]) -> bool:
+    """Return whether a manager, or some workers but not all, lacked a resource in the footprint before the load."""
+    kinds = {"manager", *(row["kind"] for row in first if row.get(resource) is not None)}
+    return any(row["kind"] in kinds and row.get(resource) is None for row in first)
 
 
 def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tuple[str, str], Row]:

@@ -16,7 +16,7 @@ from collections.abc import Callable, Sequence
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 
-from .measurement import lookup, rows_at, tree_at, value_at
+from .measurement import lookup, rows_at, texts_at, tree_at, value_at
 from .model import Measurements
 
 
@@ -98,32 +98,22 @@ def _processes(measurements: Measurements) -> list[Measurements]:
 
 
 def _too_short_for_a_trend(measurements: Measurements) -> bool:
-    return any(value_at(row, "growth.needs") for row in _processes(measurements))
+    """Return whether the steady load was too short for every process. The short samples of one are lost evidence."""
+    processes = _processes(measurements)
+    return bool(processes) and all(value_at(row, "growth.needs") for row in processes)
 
 
-def _never_sampled(resource: str, measurements: Measurements) -> bool:
-    """Return whether a process that was sampled does not report the resource at all."""
-    return any(row.get(resource) is None for row in _processes(measurements))
-
-
-def _never_in_footprint(resource: str, measurements: Measurements) -> bool:
-    """Return whether a manager, or some workers but not all, have footprints without the resource."""
-    held = rows_at(measurements, "leaks.held")
-    reporting = {(row["kind"], row["process"]) for row in held if row["what"] == resource}
-    kinds = {"manager", *(kind for kind, _name in reporting)}
-    return any(row["kind"] in kinds and (row["kind"], row["process"]) not in reporting for row in held)
+def _unreported_at_start(resource: str, measurements: Measurements) -> bool:
+    return resource in texts_at(measurements, "leaks.unreported")
 
 
 # The observations that show that an owed objective had nothing to judge. Each gets the measurements of its step.
 _WAIVERS: dict[str, Callable[[Measurements], bool]] = {
-    "memory-bounded": _too_short_for_a_trend,
-    "memory-plateau": _too_short_for_a_trend,
-    "goroutines-plateau": functools.partial(_never_sampled, "goroutines"),
-    "files-plateau": functools.partial(_never_sampled, "open_files"),
-    "leaked-heap": functools.partial(_never_in_footprint, "heap"),
-    "leaked-goroutines": functools.partial(_never_in_footprint, "goroutines"),
-    "leaked-files": functools.partial(_never_in_footprint, "open_files"),
-    "leaked-database": functools.partial(_never_in_footprint, "database"),
+    **dict.fromkeys(("memory-bounded", "memory-plateau"), _too_short_for_a_trend),
+    "leaked-heap": functools.partial(_unreported_at_start, "heap"),
+    "leaked-goroutines": functools.partial(_unreported_at_start, "goroutines"),
+    "leaked-files": functools.partial(_unreported_at_start, "open_files"),
+    "leaked-database": functools.partial(_unreported_at_start, "database"),
     "containers-stopped": lambda measurements: bool(lookup(measurements, "retired.exempt")),
     "failover-election": lambda fault: lookup(fault, "failover.imposed") is True,
     **dict.fromkeys(

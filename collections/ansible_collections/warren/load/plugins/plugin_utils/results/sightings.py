@@ -328,8 +328,8 @@ def _manager_faults(run: Run) -> Iterator[tuple[Run, str, float]]:
 def _manager_outage(run: Run) -> Sighting | None:
     """Seen if the only manager marked workers down during its outage, or within RECONCILER_TICK after it.
 
-    Also seen if all containers ended after a cut of at least NODE_DOWN_WITHIN. Otherwise absent if the manager marked
-    no worker down after such a cut.
+    Also seen if a worker's share of the containers, or half of them, ended after a cut of at least NODE_DOWN_WITHIN.
+    Otherwise absent if the manager marked no worker down after such a cut.
     """
     down = workers = 0
     for own, kind, held in _manager_faults(run):
@@ -338,10 +338,11 @@ def _manager_outage(run: Run) -> Sighting | None:
         promptly = (value_at(own.measurements, "loss.detection.low") or 0.0) <= held + RECONCILER_TICK
         long_cut = kind == "cut" and held * run.clock_factor >= NODE_DOWN_WITHIN
         outlasted = long_cut and lookup(own.measurements, "failover.recovered")
-        # Workers can be back before the first poll. What then shows is that all their containers were given up.
+        # Workers can be back before the first poll. What then shows is that their containers were given up.
         stopped, expected = own.total("loss.bystanders"), own.total("recovery.expected")
-        if outlasted and not marked and stopped >= expected > 0 and lookup(own.measurements, "failover.imposed"):
-            return _share(expected, expected, "container", "ended with the outage")
+        gave_up = stopped * max(2, own.total("loss.workers")) >= expected > 0
+        if outlasted and not marked and gave_up and lookup(own.measurements, "failover.imposed"):
+            return _share(min(stopped, expected), expected, "container", "ended with the outage")
         if (promptly if marked else outlasted) and lookup(own.measurements, "failover.imposed"):
             down, workers = down + marked, workers + own.total("loss.workers")
     return _share(down, workers, "worker", "went down")

@@ -56,6 +56,7 @@ class Readable(t.NamedTuple):
     hollow_logs: bool
     required_workers: bool  # whether any worker must stay ready
     apis: Share  # the managers that answered the preflight check
+    unreported: Collection[str] = ()  # `goroutines` and `open_files`, if any process did not report them
 
 
 def owed_verdicts(rows: Sequence[Row], built_in: Collection[str], schedule: Schedule, hosts: Readable) -> list[Owed]:
@@ -253,9 +254,8 @@ def _replies(plan: _Planned) -> Terms | bool:
 def _agreement(plan: _Planned) -> Terms | bool:
     faults = (plan.schedule.options(step)["fault"] for step in plan.steps("faults"))
     killed = sum(fault["count"] for fault in faults if fault["kind"] in FATAL and fault["role"] != "worker")
-    answering, listed = plan.hosts.apis
-    several = answering - killed > 1 and not plan.schedule.run["endpoint"]
-    return several and Terms(partial=answering < listed, needs=plan.checks("agreement"))
+    several = plan.hosts.apis.readable - killed > 1 and not plan.schedule.run["endpoint"]
+    return several and Terms(needs=plan.checks("agreement"))
 
 
 def _churns(plan: _Planned) -> bool:
@@ -309,7 +309,9 @@ _RULES: dict[str, Callable[[_Planned], Terms | bool]] = {
     "manager-cpu": lambda plan: _sampled(plan, plan.hosts.processes, "managers"),
     "worker-cpu": lambda plan: _sampled(plan, plan.hosts.processes, "workers"),
     "process-stability": _crashes,
-    **dict.fromkeys(("memory-bounded", "memory-plateau", "goroutines-plateau", "files-plateau"), _trend),
+    **dict.fromkeys(("memory-bounded", "memory-plateau"), _trend),
+    "goroutines-plateau": lambda plan: _trend(plan) and "goroutines" not in plan.hosts.unreported,
+    "files-plateau": lambda plan: _trend(plan) and "open_files" not in plan.hosts.unreported,
     **dict.fromkeys(("api-latency-p50", "write-latency-p50"), _constant_rate),
     **dict.fromkeys(("api-latency-p99", "write-latency-p99"), _tail),
     "list-average": _lists_services,

@@ -214,7 +214,8 @@ class Plan:
                     f"remain. {RECORDS.assumption}"
                 )
             )
-        if any(kind["own"] for kind in run["kinds_shown"]) and self._assumes(COMMANDS):
+        users_kinds = () if "warren_load_services_file" in run.get("from_parent", ()) else run["kinds_shown"]
+        if any(kind["own"] for kind in users_kinds) and self._assumes(COMMANDS):
             found.append(f"The containers will run the image's default command. {COMMANDS.assumption}")
         found += dict.fromkeys(one.text for one in self._step_lines if one.kind == NOTE)
         if not self.workers:

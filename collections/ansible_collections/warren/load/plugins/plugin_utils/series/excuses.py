@@ -40,7 +40,7 @@ def excuse(document: Results) -> Excused:
     kept: list[Judgement] = []
     misses = []
     for row in document["judgement"]["objectives"]:
-        explaining = (name for name in defects if _may_be_excused(row) and causes.defect_explains(name, row, document))
+        explaining = (name for name in defects if _may_be_excused(row) and causes.defect_excuses(name, row, document))
         if defect := next(explaining, ""):
             misses.append((row, defect))
         else:
@@ -66,6 +66,5 @@ def excuse(document: Results) -> Excused:
 
 
 def _may_be_excused(row: Judgement) -> bool:
-    """An `invalid` miss is not Warren's, so it stays."""
-    missed = row["verdict"] in ("fail", "inconclusive") or (row["verdict"] == "not judged" and row.get("required"))
-    return bool(missed) and causes.objective(row) not in TARGETS
+    """An `invalid` miss is not Warren's, and one that is `not judged` lacks evidence, so both stay."""
+    return row["verdict"] in ("fail", "inconclusive") and causes.objective(row) not in TARGETS

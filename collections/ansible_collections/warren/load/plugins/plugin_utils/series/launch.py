@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.command_line i
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import FROM_PARENT
 
 from . import supervisor
 
@@ -72,9 +73,10 @@ class Launcher:
         run(self._job(supervisor.CLEANUP, variables, self.folder / "cleanup.log"), lambda _line: None, [self.lock])
 
     def _job(self, playbook: str, own: dict[str, object], log: Path) -> supervisor.Job:
+        variables = self.variables | own
         return supervisor.Job(
             playbook=playbook,
-            arguments=[*self.arguments, f"--extra-vars={json.dumps(self.variables | own)}"],
+            arguments=[*self.arguments, f"--extra-vars={json.dumps(variables | {FROM_PARENT: list(variables)})}"],
             log=str(log),
             own_cluster=self.own_cluster,
             collections=constants.COLLECTIONS_PATHS,

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
@@ -20,7 +20,17 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import RISKY, setting_of
 
 from .excuses import excuse
-from .scores import FAILED, NOT_TESTED, PASSED, PartResult, Score, scores, untested_defects
+from .scores import (
+    FAILED,
+    NOT_TESTED,
+    PASSED,
+    PartResult,
+    Score,
+    outage_too_short,
+    scores,
+    shown_defects,
+    untested_defects,
+)
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -38,7 +48,7 @@ class Outcome(t.NamedTuple):
     verdict: str
     green: bool
     defects: list[str]
-    """The known defects that any part saw, except those that are listed as fixed."""
+    """The known defects that belong to the rows, except those that are listed as fixed."""
     reason: str
 
 
@@ -51,7 +61,7 @@ def judge(series: Series, plan: Qualification) -> Outcome:
     verdicts = [part.verdict for part in parts] + [problem.verdict for problem in problems]
     verdict = min(verdicts, key=_WORST_FIRST.index)
     green = verdict in ("pass", "inconclusive") and all(part.green for part in parts)
-    defects = [name for name in DEFECTS if any(part.run and name in part.run.defects for part in parts)]
+    defects = shown_defects(rows, parts)
     reason = " ".join(_reason(verdict, plan, parts, rows, problems))
     return Outcome(parts, rows, problems, verdict, green, defects, reason)
 
@@ -130,5 +140,11 @@ def _reason(
         yield f"Only the part {plan.only} ran."
     if untested := labels(NOT_TESTED):
         yield f"Not tested: {', '.join(untested)}."
-    if plan.untested_ids and not plan.only:
-        yield f"Listed as fixed, but tested by no part: {', '.join(plan.untested_ids)}."
+    if (ids := untested_ids(plan, parts)) and not plan.only:
+        yield f"Listed as fixed, but tested by no part: {', '.join(ids)}."
+
+
+def untested_ids(plan: Qualification, parts: Sequence[PartResult]) -> list[str]:
+    """Return the defects that are listed as fixed, and that no part could have shown."""
+    hidden = MANAGER_OUTAGE.id in plan.fixed and MANAGER_OUTAGE.id not in plan.untested_ids and outage_too_short(parts)
+    return [*plan.untested_ids, MANAGER_OUTAGE.id] if hidden else plan.untested_ids

@@ -24,7 +24,6 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import GATE, SCHEMA, with_blocks
-from ansible_collections.warren.load.plugins.plugin_utils.findings.container_rules import UNTESTED_EXIT
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports, wording
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import problem_lines, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
@@ -33,7 +32,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.model import Ca
 from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text import MAX_EVIDENCE
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, write
 
-from .outcome import judge, of_part, outcome_text
+from . import part_warnings
+from .outcome import judge, of_part, outcome_text, untested_ids
 from .parts import LOAD
 from .scores import FAILED, GUIDE, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, Score, untested_defects
 
@@ -61,8 +61,14 @@ def report(series: Series, plan: Qualification) -> Scorecard:
     parts, rows, problems, verdict, green, defects, reason = judge(series, plan)
     headline = verdict.upper() + f", with {many(len(defects), 'known defect')}" * bool(defects and green)
     caveats = list(_caveats(parts, defects))
+    warnings = [
+        dataclasses.replace(warning, sentence=f"{part.name}: {warning.sentence}")
+        for part, warning in part_warnings.of_parts(parts)
+    ]
+    state = ("skipped" if plan.only else "passed") if green else "failure" if verdict == "fail" else "error"
+    texts = [warning.sentence for warning in warnings]
     gate = Case(
-        GATE, "The build is sound", "passed" if green else "failure" if verdict == "fail" else "error", kind=verdict
+        GATE, "The build is sound", state, sum(part.seconds for part in parts), verdict, output="\n".join(texts)
     )
     return Scorecard(
         title="Warren Scorecard",
@@ -73,7 +79,8 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         headline=f"{wording.SIGNS[verdict]} {headline}",
         sentence=reason,
         problems=tuple(problems),
-        sections=_sections(rows, parts, caveats),
+        warnings=warnings,
+        sections=_sections(rows, parts, caveats, texts),
         suite=current_suite([*map(_case, rows), with_blocks(gate, reason, problems)], verdict=verdict),
         rows=rows,
         caveats=caveats,
@@ -83,7 +90,9 @@ def report(series: Series, plan: Qualification) -> Scorecard:
             "green": green,
             "summary": reason,
             "known_defects": defects,
-            "untested_fixed": [*plan.untested_ids, *untested_defects(plan, parts)],
+            "untested_fixed": [*untested_ids(plan, parts), *untested_defects(plan, parts)],
+            "only_part": plan.only or None,
+            "warnings": texts,
             "rows": [_row_data(row, series.folder) for row in rows],
             "parts": [_part_data(part, series.folder) for part in parts],
         },
@@ -107,9 +116,6 @@ def _caveats(parts: Sequence[PartResult], defects: Sequence[str]) -> Iterator[st
     load = (part.run.document.get("audit") for part in parts if part.run and part.name == LOAD)
     if any(reservation("pass", audit) for audit in load):
         yield "The generator was not fit to measure, so the latencies may be too high."
-    for part in parts:
-        findings = part.run.document["findings"] if part.run else ()
-        yield from (finding["sentence"] for finding in findings if finding["id"].startswith(UNTESTED_EXIT))
     marks = {mark for part in parts if part.run for mark in part.run.document["run"].get("marks") or ()}
     if "simulator" in marks:
         yield wording.MARK_SENTENCES["simulator"]
@@ -131,7 +137,9 @@ def _result_text(row: Score) -> str:
     return ": ".join(filter(None, (row.state, row.reason)))
 
 
-def _sections(rows: Sequence[Score], parts: Sequence[PartResult], caveats: Sequence[str]) -> list[Section]:
+def _sections(
+    rows: Sequence[Score], parts: Sequence[PartResult], caveats: Sequence[str], warnings: Sequence[str]
+) -> list[Section]:
     def label(row: Score) -> Note:
         return Note(row.check.label, link=(row.part and row.part.folder) or "")
 
@@ -160,6 +168,7 @@ def _sections(rows: Sequence[Score], parts: Sequence[PartResult], caveats: Seque
     return [
         *[Section("caveats", "", paragraphs=list(map(Note, caveats)))] * bool(caveats),
         *(Section(*names, tables=[table]) for names, table in tables.items() if table.rows),
+        *([Section("warnings", "Warnings", items=list(map(Note, warnings)))] if warnings else []),
         Section(
             "parts",
             "Parts",
@@ -177,6 +186,7 @@ def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
         *(list(problem_lines(problem, columns, MAX_EVIDENCE)) for problem in card.problems),
         list(_target_lines([row for row in card.rows if row.check in GUIDE], columns)),
         list(_check_lines([row for row in card.rows if row.check not in GUIDE], columns)),
+        [line for warning in card.warnings for line in with_command(warning.sentence, "", "! ", columns, "warning")],
         [line for text in card.caveats for line in with_command(text, "", "", columns, "mark")],
         [[("Verdict: ", ""), (card.headline, card.style)], *with_command(card.sentence, "", "  ", columns)],
     ]
@@ -214,7 +224,7 @@ def _aligned(name: str, middle: str, text: str, style: str, columns: int) -> Ite
 
 def _case(row: Score) -> Case:
     state = {PASSED: "passed", FAILED: "failure"}.get(row.state, "error" if row.owed else "skipped")
-    case = Case(ROWS, f"{row.check.id}: {row.check.label}", state, kind=row.state)
+    case = Case(ROWS, f"{row.check.id}: {row.check.label}", state, row.part.seconds if row.part else 0.0, row.state)
     message = "" if row.state == PASSED else f"{row.state}: {row.reason}"
     red = row.part.problems if row.part and state in ("failure", "error") else ()
     case = with_blocks(case, message, [of_part(problem, row.part.name) for problem in red if row.part])

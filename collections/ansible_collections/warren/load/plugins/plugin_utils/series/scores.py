@@ -12,12 +12,13 @@ from ansible_collections.warren.load.plugins.module_utils.api import known_defec
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, rows_at, value_at
 
 from .excuses import TARGETS, Excused
 from .parts import LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER_LOSS, Qualification
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
     from pathlib import Path
 
     from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
@@ -144,15 +145,27 @@ def scores(plan: Qualification, parts: Sequence[PartResult]) -> list[Score]:
     return [score for score in found if not plan.only or plan.only in score.check.parts or score.state == FAILED]
 
 
-def _failures(part: PartResult) -> Iterator[tuple[Check, Judgement]]:
-    """Yield each failed check with its miss. An effect fails a check of its own only if it was to prove that."""
+def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
+    """Return each failed check with its miss.
+
+    An effect fails a check of its own only if it was to prove that. A problem fails the catch-all only if it fails no
+    other check, or if it is a crash.
+    """
     effects = {name for problem in part.problems for name in problem.objectives[1:]}
     misses = [row for row in part.judgements if row["verdict"] == "fail"]
+    failures = []
     for miss in sorted(misses, key=lambda row: row["id"] in effects):
         check = _owner(part.name, miss)
         is_proof = check is not OTHERS and part.name in check.parts and _proves(miss, check)
         if is_proof or "defect" in miss or miss["id"] not in effects:
-            yield check, miss
+            failures.append((check, miss))
+    specific = {miss["id"] for check, miss in failures if check is not OTHERS}
+    covered = {problem.objectives[0] for problem in part.problems if specific.intersection(problem.objectives[1:])}
+    return [
+        (check, miss)
+        for check, miss in failures
+        if check is not OTHERS or miss["id"] not in covered or "defect" in miss or _proves(miss, OTHERS)
+    ]
 
 
 def _proves(judgement: Judgement, check: Check) -> bool:
@@ -170,6 +183,13 @@ def _owner(part: str, miss: Judgement) -> Check:
     if part != POWER_CUT and family in ("writes", "replies"):
         return WRITES if family == "writes" else REPLIES
     return _BY_ID.get(part, OTHERS)
+
+
+def shown_defects(rows: Sequence[Score], parts: Sequence[PartResult]) -> list[str]:
+    """Return the known defects that a part saw, without those of the rows that are left out."""
+    checks = {row.check for row in rows}
+    seen = {defect for part in parts if part.run for defect in part.run.defects}
+    return [defect for defect in known.DEFECTS if defect in seen and _check_of(defect) in checks]
 
 
 def _check_of(defect: str) -> Check:
@@ -198,7 +218,24 @@ def _score(
     }
     if defects := [name for name in known.DEFECTS if name in seen]:
         return Score(check, KNOWN_DEFECT, ", ".join(defects), seen[defects[0]], defects)
+    if check.id == OUTAGE and (reason := outage_too_short(parts)):
+        return Score(check, NOT_TESTED, reason, proving)
     return Score(check, PASSED, "", proving, judgement=target)
+
+
+def outage_too_short(parts: Sequence[PartResult]) -> str:
+    """Return why the outage could not have made the build mark a worker down, by what the part `worker-loss` saw."""
+    measured = {part.name: part.run.document["measurements"] for part in parts if part.run}
+    faults = rows_at(measured.get(OUTAGE), "faults.faults")
+    held = max(((value_at(fault, "end") or 0.0) - (value_at(fault, "start") or 0.0) for fault in faults), default=0.0)
+    if held <= 0:
+        return ""
+    if count_at(measured.get(WORKER_LOSS), "loss.undetected"):
+        return "the build did not mark a dead worker down"
+    detection = value_at(measured.get(WORKER_LOSS), "loss.detection.low") or 0.0
+    if detection > held:
+        return f"it lasted {held:.0f} s, but the build took {detection:.0f} s to mark a worker down"
+    return ""
 
 
 def _obstacle(check: Check, plan: Qualification) -> str:
@@ -220,8 +257,8 @@ def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
             continue
         if row is None:
             return f"the part {part.name} did not measure {name}", True
-        if row.get("disabled"):
-            return f"{name} is disabled", False
+        if row.get("disabled") or row.get("advisory"):
+            return f"{name} is {'disabled' if row.get('disabled') else 'advisory'}", False
         if row["verdict"] == "invalid":
             return f"the part {part.name} was disturbed", True
         if row["verdict"] == "inconclusive":

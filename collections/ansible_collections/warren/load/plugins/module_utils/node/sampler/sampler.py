@@ -135,14 +135,24 @@ def sync_times(folder: str) -> dict[str, float]:
 
 
 def unreadable_at_start(folder: str, targets: Sequence[sampling.Target]) -> dict[str, list[str]]:
-    """Return what the first sample lacks, by name: the `process`, and its `memory` if no metrics page has that."""
+    """Return what the first sample lacks, by name: `process`, `memory`, `goroutines` or `open_files`.
+
+    The memory of a process that cannot be read may still be on its metrics page.
+    """
     series = read_series(os.path.join(folder, FILES["resources"]))
     pages = read_metrics(os.path.join(folder, FILES["metrics"]))
-    return {
-        target.name: ["process"] if row_from_metrics(target, pages.get(target.name, {})) else ["process", "memory"]
-        for target in targets
-        if target.kind != "other" and not series.get(target.name, Series()).times
-    }
+    unreadable = {}
+    for target in (target for target in targets if target.kind != "other"):
+        samples, page = series.get(target.name, Series()), pages.get(target.name, {})
+        readable = {
+            "process": samples.times,
+            "memory": samples.times or row_from_metrics(target, page),
+            "goroutines": sampling.GOROUTINES in page,
+            "open_files": any(count is not None for count in samples.open_files),
+        }
+        if lacking := [what for what, is_readable in readable.items() if not is_readable]:
+            unreadable[target.name] = lacking
+    return unreadable
 
 
 def stop(folder: str) -> str:

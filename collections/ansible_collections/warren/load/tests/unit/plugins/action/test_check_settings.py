@@ -99,6 +99,7 @@ def test_a_load_test_names_what_it_would_drop(check, option, start):
         "services={{ 2 + 3 }}",
         '{"services": 5, "warren_load_services": "5"}',
         "profile=true warren_load_profile_seconds=5",
+        '{"warren_load_profile_seconds": 5, "_load_from_parent": ["warren_load_profile_seconds"]}',
         "warren_load_defects=slow-list=3 warren_load_clock_factor=20 warren_load_port_base=20000",
     ],
 )

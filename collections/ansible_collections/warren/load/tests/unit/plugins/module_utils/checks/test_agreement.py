@@ -115,7 +115,7 @@ def test_the_summary_names_the_manager_and_the_record(tmp_path, third, text):
 @pytest.mark.parametrize(
     ("error", "verdict"),
     [
-        (Unreachable("connection refused", refused=True), "pass"),
+        (Unreachable("connection refused", refused=True), "not judged"),
         (NotLeader("not the leader"), "pass"),
         (DeadlineExceeded("deadline exceeded"), "not judged"),
     ],

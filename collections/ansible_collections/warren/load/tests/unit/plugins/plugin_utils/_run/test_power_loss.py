@@ -176,9 +176,10 @@ def test_a_final_cut_owes_the_writes_and_no_recovery_or_delete(cut, scenario):
     [
         (BOTH, OLD, None, "fail", 1, "writes-unsynced"),
         (BOTH, "", None, "fail", 2, "writes-unsynced"),
-        (OLD, "", None, "fail", 1, "writes-unsynced"),
+        (OLD, "", None, "fail", 2, "writes-unsynced"),
         ("compressed", "compressed", None, "not judged", None, "power-cut-untested"),
-        (OLD, OLD, None, "not judged", None, "power-cut-untested"),
+        (OLD, OLD, None, "fail", 1, "writes-unwritten"),
+        (RECENT, RECENT, None, "fail", 1, "writes-unwritten"),
         (BOTH, BOTH, NO_CLEAN_COPY, "invalid", None, "fault-not-as-planned"),
         (BOTH, BOTH, WRITTEN_BACK, "invalid", None, "fault-not-as-planned"),
         (BOTH, OLD, WRITTEN_BACK, "fail", 1, "writes-unsynced"),

@@ -1,67 +1,26 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Scorecards of real runs of qualify.yml. UPDATE_GOLDEN=1 rewrites them; read what changed before you commit it.
-
-`green` is of Warren v1.6.0. `red` is of a build that notices neither dead containers nor dead nodes, and never syncs.
-"""
+"""Scorecards of real runs of qualify.yml. UPDATE_GOLDEN=1 rewrites them; read what changed before you commit it."""
 
 from __future__ import annotations
 
 import dataclasses
 import json
 import os
-import tarfile
 import xml.etree.ElementTree as ET
-from pathlib import Path
 
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
+from ansible_collections.warren.load.plugins.plugin_utils.findings.power_rules import untested_cut
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.results import defects
 from ansible_collections.warren.load.plugins.plugin_utils.series import scorecard
 from ansible_collections.warren.load.plugins.plugin_utils.series.parts import Part, Qualification
-from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
-
-CASES = Path(__file__).with_name("scorecards")
-OBSTACLES = {"leader-loss": "manager-join is not listed as fixed", "restart": "manager-restart is not listed as fixed"}
-
-
-class Stored:
-    """A stored qualification, whose runs a test can change."""
-
-    def __init__(self, name, home):
-        with tarfile.open(CASES / f"{name}.tar.xz") as archive:
-            for member in archive:
-                (home / member.name).parent.mkdir(parents=True, exist_ok=True)
-                (home / member.name).write_bytes(archive.extractfile(member).read())
-        self.series = Series.find(home, "qualify", next(home.glob("qualify-*")).name)
-        self.plan = Qualification([Part(name, "") for name in self.series.order()], OBSTACLES, [])
-        self._paths = {
-            run.side: self.series.folder / run.side / run.run / "results.json" for run in self.series.attempts
-        }
-        self.runs = {name: json.loads(path.read_bytes()) for name, path in self._paths.items()}
-
-    def objective(self, part, name):
-        return next(row for row in self.runs[part]["judgement"]["objectives"] if row["id"] == name)
-
-    def miss(self, part, name, verdict="fail", **fields):
-        self.objective(part, name).update(
-            {"verdict": verdict, "level": "missed", "failing": True, "value": 999} | fields
-        )
-        self.runs[part]["judgement"].update(verdict=verdict, green=False)
-
-    def card(self):
-        for name, path in self._paths.items():
-            path.write_text(json.dumps(self.runs[name]))
-        return scorecard.report(self.series, self.plan)
-
-    def outcome(self):
-        """The verdict, and the rows that failed."""
-        card = self.card()
-        assert card.green == (card.verdict == "pass") == (not card.problems)
-        return card.verdict, [row.check.id for row in card.rows if row.state == "failed"]
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt
+from ansible_collections.warren.load.tests.support.scorecards import CASES, OBSTACLES, Stored
 
 
 @pytest.fixture
@@ -159,7 +118,7 @@ def test_no_defect_excuses_a_target_of_the_guide(green):
     green.miss("load", "api-latency-p50")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(
-            "ansible_collections.warren.load.plugins.module_utils.objectives.causes.defect_explains", lambda *_: True
+            "ansible_collections.warren.load.plugins.module_utils.objectives.causes.defect_excuses", lambda *_: True
         )
         assert green.outcome() == ("fail", ["api-latency-p50"])
 
@@ -230,7 +189,7 @@ def test_one_part_shows_only_its_rows(green):
     assert (card.green, "Only the part outage ran." in card.sentence) == (True, True)
 
 
-@pytest.mark.parametrize(("stopped", "state"), [(30, "seen"), (29, "absent")])
+@pytest.mark.parametrize(("stopped", "state"), [(30, "seen"), (29, "seen"), (15, "seen"), (1, "absent")])
 def test_an_outage_shows_its_defect_even_if_no_poll_saw_a_worker_down(green, stopped, state):
     run = green.runs["outage"]
     run["measurements"]["loss"] |= {"down": 0, "bystanders": stopped}
@@ -240,3 +199,95 @@ def test_an_outage_shows_its_defect_even_if_no_poll_saw_a_worker_down(green, sto
 def test_a_resumed_series_repeats_no_part_not_even_a_broken_one(green):
     green.series.attempts[1:] = [Attempt("services", "", "The port is in use.", 1.0)]
     assert green.series.pending() == ["worker-loss", "outage", "power-cut"]
+
+
+@pytest.mark.parametrize(("replaced", "failed"), [(60, []), (61, ["outage"]), (3000, ["outage"])])
+def test_an_outage_excuses_two_replacements_of_each_container(green, replaced, failed):
+    green.miss("outage", "containers-stable", value=replaced)
+    assert green.outcome() == ("fail" if failed else "pass", failed)
+
+
+def test_no_defect_excuses_missing_evidence(green):
+    green.miss("outage", "containers-stable", "not judged", value=None, required=True)
+    assert green.outcome() == ("not judged", [])
+
+
+def test_no_defect_excuses_a_count_with_gaps(green):
+    green.miss("outage", "containers-stable", value=35, partial=True)
+    assert green.outcome() == ("fail", ["outage"])
+
+
+def test_one_early_stop_does_not_excuse_the_containers_that_keep_running(green):
+    green.runs["services"]["measurements"]["defects"]["early-stops"] = {"state": "seen", "count": 1, "of": 60}
+    green.miss("services", "containers-stopped", value=59)
+    assert green.outcome() == ("fail", ["scale"])
+
+
+def test_an_advisory_objective_leaves_its_row_untested(green):
+    green.objective("services", "containers-replaced").update(verdict="not judged", advisory="pass", required=False)
+    assert green.outcome() == ("pass", [])
+    assert green.row("dead-container").reason == "containers-replaced is advisory"
+
+
+def test_the_effect_of_a_step_does_not_also_fail_the_other_checks(green):
+    green.miss("services", "containers-running", value=29)
+    assert green.outcome() == ("fail", ["others"])
+    green.miss("services", "containers-replaced")
+    assert green.outcome() == ("fail", ["dead-container"])
+
+
+def warning(name, sentence, **fields):
+    return {"id": name, "severity": "warning", "sentence": sentence, "because": "", **fields}
+
+
+def test_a_warning_about_warren_is_shown_once_in_every_format(green):
+    leak = warning("leak-goroutines", "manager-1 went from 44 to 2376 goroutines")
+    for run in green.runs.values():
+        run["findings"] += [leak, warning("sampler-cost", "The sampler used 9 % of a core")]
+    card = green.card()
+    scorecard.write_all(card, green.series.folder)
+    assert card.green
+    for name in ("report.txt", "report.md", "report.html", "junit.xml", "summary.json"):
+        text = (green.series.folder / name).read_text()
+        assert (text.count("load: manager-1 went from 44 to 2376 goroutines"), "sampler" in text) == (1, False), name
+
+
+@pytest.mark.parametrize(("state", "fixed", "shown"), [("seen", [], 0), ("absent", [], 1), ("seen", ["heartbeats"], 1)])
+def test_a_warning_is_left_out_only_if_a_known_defect_explains_it(green, state, fixed, shown):
+    green.runs["load"]["measurements"]["defects"]["heartbeats"]["state"] = state
+    green.runs["load"]["run"]["fixed"] = fixed
+    assert sum(found.id == "heartbeats-missed" for found in green.card().warnings) == shown
+
+
+def test_a_problem_keeps_the_advice_of_its_part(green):
+    run = green.runs["power-cut"]
+    run["measurements"]["audit_writes"]["files"] |= {"shown": 0, "tested": False}
+    run["findings"] += [dataclasses.asdict(finding) for finding in untested_cut(Evidence(run))]
+    green.miss("power-cut", "lost-writes", "not judged", value=None, required=True)
+    (problem,) = green.card().problems
+    assert "list manager-restart in warren_load_fixed" in problem.advice
+
+
+def test_a_miss_of_a_limit_from_the_timers_names_its_objective(green):
+    green.miss("worker-loss", "worker-detection", value=61)
+    (problem,) = green.card().problems
+    assert "The limit of worker-detection comes from the timers of v1.6.0" in " ".join(problem.effects)
+
+
+@pytest.mark.parametrize(("detection", "state"), [(31, "passed"), (61, "not tested")])
+def test_an_outage_that_is_shorter_than_the_detection_time_proves_nothing(green, detection, state):
+    green.runs["outage"]["measurements"]["defects"]["manager-outage"] = {"state": "absent"}
+    for name in ("containers-running", "containers-stable"):
+        green.objective("outage", name).update(verdict="pass", failing=False)
+    green.runs["outage"]["judgement"].update(verdict="pass", green=True)
+    green.runs["worker-loss"]["measurements"]["loss"]["detection"]["low"] = detection
+    assert green.row("outage").state == state
+
+
+def test_one_part_does_not_call_the_build_sound_or_count_defects_that_it_does_not_show(green):
+    green.series.attempts = [run for run in green.series.attempts if run.side == "outage"]
+    green.plan = Qualification([Part("outage", "")], OBSTACLES, [], "outage")
+    card = green.card()
+    assert [case.state for case in card.suite.cases if case.name == "The build is sound"] == ["skipped"]
+    assert card.summary["known_defects"] == ["placement", "manager-outage"]
+    assert {case.seconds for case in card.suite.cases} == {green.series.attempts[0].seconds}

@@ -80,7 +80,10 @@ def test_a_restart_excuses_only_its_own_kill(run, sentences):
 def test_a_failure_names_the_manager_and_the_reason(run, sentence, detail):
     (finding,) = failed_restarts(Evidence({"measurements": run}))
     assert finding.sentence == f"manager-1 {sentence}"
-    assert finding.details == [detail, "Its folder snapshots/ held a snapshot at the kill."]
+    assert finding.details == [
+        detail,
+        "Its folder snapshots/ held a snapshot at the kill, whose content was not checked.",
+    ]
 
 
 @pytest.mark.parametrize("alone", [True, False])

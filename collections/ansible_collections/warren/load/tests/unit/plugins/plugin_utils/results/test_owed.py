@@ -90,6 +90,7 @@ def test_a_run_that_lost_a_judged_value_or_its_section_is_not_green(name):
 
 
 MANAGER = {"kind": "manager", "process": "manager-1"}
+SHORT = {"growth": {"needs": 900}}
 
 
 @pytest.mark.parametrize(
@@ -98,8 +99,8 @@ MANAGER = {"kind": "manager", "process": "manager-1"}
         ("replicas-restored", {"loss": {"touched": 0}}, {"loss": {"touched": 3}}),
         ("failover-election", {"failover": {"imposed": True}}, {"failover": {"imposed": False}}),
         ("memory-plateau", *({"resources": {"managers": [{"growth": {"needs": needs}}]}} for needs in (900, None))),
-        ("goroutines-plateau", *({"resources": {"managers": [{"goroutines": count}]}} for count in (None, 40))),
-        ("leaked-heap", *({"leaks": {"held": [MANAGER | {"what": what}]}} for what in ("rss", "heap"))),
+        ("memory-plateau", *({"resources": {"managers": [SHORT, other]}} for other in (SHORT, {}))),
+        ("leaked-heap", {"leaks": {"unreported": ["heap"]}}, {"leaks": {"held": [MANAGER | {"what": "rss"}]}}),
     ],
 )
 def test_only_an_observation_excuses_an_owed_verdict(objective, excusing, not_excusing):
@@ -108,3 +109,10 @@ def test_only_an_observation_excuses_an_owed_verdict(objective, excusing, not_ex
         return "required" in owed.enforce([{"id": objective, "label": ""}], judged, measurements)[0]
 
     assert [is_required(measurements) for measurements in (excusing, not_excusing, {})] == [False, True, True]
+
+
+@pytest.mark.parametrize("objective", ["goroutines-plateau", "files-plateau"])
+def test_a_process_that_stopped_reporting_does_not_waive_a_trend(objective):
+    measurements = {"resources": {"managers": [{"goroutines": None, "open_files": None}]}}
+    judged = judge(measurements, {}, [ROWS[objective]], scale="small")["judgements"]
+    assert owed.enforce([{"id": objective, "label": ""}], judged, measurements)[0]["required"]

@@ -165,4 +165,7 @@ def test_a_listed_process_that_is_not_found_is_reported_with_the_reason(folder):
 def test_the_first_sample_tells_which_processes_cannot_be_read(folder, program):
     targets = [Target("manager-1", pid_file=program()), Target("manager-2", pid_file="/nowhere")]
     start(folder, targets, interval=600.0)
-    assert sampler.unreadable_at_start(folder, targets) == {"manager-2": ["process", "memory"]}
+    assert sampler.unreadable_at_start(folder, targets) == {
+        "manager-1": ["goroutines"],
+        "manager-2": ["process", "memory", "goroutines", "open_files"],
+    }

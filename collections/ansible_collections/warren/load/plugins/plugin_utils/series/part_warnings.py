@@ -1,0 +1,84 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Pick the warnings about Warren from the parts of qualify.yml. PRIVATE to the collection.
+
+A warning is shown unless it is about the test itself, or a known defect explains it. So a new kind is never lost.
+"""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
+from ansible_collections.warren.load.plugins.module_utils.api.timers import METRICS_TICK, SCHEDULER_TICK
+from ansible_collections.warren.load.plugins.module_utils.phases.await_containers import DECODE_SECONDS
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import BUSY, Finding
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_warnings
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+
+    from .scores import PartResult
+
+# The beginnings of the ids of the findings about the generator, the samplers and the hollow workers.
+_ABOUT_THE_TEST = (
+    *("given", "shared-host", "sampler-cost", "polling", "send-lag", "host-floor", "less-offered", "latency-rate"),
+    *("closed-loop", "measuring-was-the-load", "impossible-times", "worker-limit-"),
+)
+# The findings that a defect causes, although they do not name it.
+_CAUSED_BY = {
+    "placement": (known.PLACEMENT,),
+    "heartbeats-missed": (known.HEARTBEATS,),
+    "rpc-slow-Heartbeat": (known.HEARTBEATS,),
+    "left-on-hosts": (known.ORPHANS, known.FORGOTTEN_CONTAINERS),
+    "not-stopped-": (known.STOP_REPORTS,),
+}
+MAX_SCAN_FACTOR = 10  # a stall of up to this many times the usual decoding time is due to `container-scans`
+
+
+def of_parts(parts: Sequence[PartResult]) -> Iterator[tuple[PartResult, Finding]]:
+    """Yield each kind of warning once, with the first part that has it."""
+    runs = [(part, part.run.document) for part in parts if part.run]
+    assumed = _assumed_defects([document for _part, document in runs])
+    shown: set[str] = set()
+    for part, document in runs:
+        warnings = run_warnings(document, functools.partial(_is_news, document, assumed))
+        yield from ((part, warning) for warning in warnings if warning.id not in shown)
+        shown.update(warning.id for warning in warnings)
+
+
+def _assumed_defects(documents: Sequence[Results]) -> set[str]:
+    """Return the known defects that a part saw or that no part could test, except those listed as fixed."""
+    fixed = {defect for document in documents for defect in texts_at(document, "run.fixed")}
+    sightings = [tree_at(document, "measurements.defects") for document in documents]
+    states = {defect: {text_at(seen.get(defect), "state") for seen in sightings} for defect in known.DEFECTS}
+    return {defect for defect, found in states.items() if known.SEEN in found or known.ABSENT not in found} - fixed
+
+
+def _is_news(document: Results, assumed: set[str], finding: Finding) -> bool:
+    if finding.role == BUSY or finding.id.startswith(_ABOUT_THE_TEST):
+        return False
+    causes = [defect.id for start, defects in _CAUSED_BY.items() if finding.id.startswith(start) for defect in defects]
+    if finding.id == "periodic-stall" and _stall_fits_a_scan(document):
+        causes.append(known.CONTAINER_SCANS.id)
+    return assumed.isdisjoint([*finding.defects, *causes])
+
+
+def _stall_fits_a_scan(document: Results) -> bool:
+    """Return whether the scheduler or the metrics collector may stall the calls by decoding all containers."""
+    measurements = document["measurements"]
+    period, length = (value_at(measurements, f"latency.stalls.{name}") or 0.0 for name in ("period", "length"))
+    records = (count_at(measurements, "create.services") or 0) * (count_at(measurements, "await.expected") or 0)
+    on_a_timer = any(abs(period - tick) < 0.03 * tick for tick in (SCHEDULER_TICK, METRICS_TICK))
+    return on_a_timer and length <= MAX_SCAN_FACTOR * records * DECODE_SECONDS

@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stored runs of qualify.yml, which a test can change before it reads their scorecard.
+
+`green` is of Warren v1.6.0. `red` is of a build that notices neither dead containers nor dead nodes, and never syncs.
+"""
+
+from __future__ import annotations
+
+import json
+import tarfile
+
+from ansible_collections.warren.load.plugins.plugin_utils.series import scorecard
+from ansible_collections.warren.load.plugins.plugin_utils.series.parts import Part, Qualification
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
+
+from .worlds import COLLECTION
+
+CASES = COLLECTION / "tests/unit/plugins/plugin_utils/golden/scorecards"
+OBSTACLES = {"leader-loss": "manager-join is not listed as fixed", "restart": "manager-restart is not listed as fixed"}
+
+
+class Stored:
+    """A stored qualification, whose runs a test can change."""
+
+    def __init__(self, name, home):
+        with tarfile.open(CASES / f"{name}.tar.xz") as archive:
+            for member in archive:
+                (home / member.name).parent.mkdir(parents=True, exist_ok=True)
+                (home / member.name).write_bytes(archive.extractfile(member).read())
+        self.series = Series.find(home, "qualify", next(home.glob("qualify-*")).name)
+        self.plan = Qualification([Part(name, "") for name in self.series.order()], OBSTACLES, [])
+        self._paths = {
+            run.side: self.series.folder / run.side / run.run / "results.json" for run in self.series.attempts
+        }
+        self.runs = {name: json.loads(path.read_bytes()) for name, path in self._paths.items()}
+
+    def objective(self, part, name):
+        return next(row for row in self.runs[part]["judgement"]["objectives"] if row["id"] == name)
+
+    def miss(self, part, name, verdict="fail", **fields):
+        self.objective(part, name).update(
+            {"verdict": verdict, "level": "missed", "failing": True, "value": 999} | fields
+        )
+        self.runs[part]["judgement"].update(verdict=verdict, green=False)
+
+    def card(self):
+        for name, path in self._paths.items():
+            path.write_text(json.dumps(self.runs[name]))
+        return scorecard.report(self.series, self.plan)
+
+    def row(self, name):
+        return next(row for row in self.card().rows if row.check.id == name)
+
+    def outcome(self):
+        """The verdict, and the rows that failed."""
+        card = self.card()
+        assert card.green == (card.verdict == "pass") == (not card.problems)
+        return card.verdict, [row.check.id for row in card.rows if row.state == "failed"]
