@@ -49,7 +49,7 @@ class ActionModule(ControllerAction):
         if both := {stored_id(path.parent) for path in base} & {stored_id(path.parent) for path in new}:
             raise ResultsError(f"Run {min(both)} is in both `base` and `new`: name it on one side only.")
         folder = new[-1].parent / f"compare-{stored_id(base[0].parent)}"
-        with reporting_damaged_results(base[0].parent.parent, new[0].parent.parent):
+        with reporting_damaged_results(*base, *new):
             found = two_sets.report(read_set(base), read_set(new), threshold)
             show(set_report.printed_lines(found, "" if self._task.check_mode else display_path(folder / PAGE)))
             if not self._task.check_mode:

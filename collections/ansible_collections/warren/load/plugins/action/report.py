@@ -96,7 +96,7 @@ class ActionModule(ControllerAction):
         try:
             if "junit.xml" in files and not self.of_killed and (newest := pending_junit.placeholder_path(task_vars)):
                 write(newest, (folder / "junit.xml").read_bytes())
-            with reporting_damaged_results(folder / "results.json"):
+            with reporting_damaged_results():
                 lines = reports.printed_lines(document, folder, files)
         except ResultsError as error:
             problem = problem or str(error)
@@ -155,7 +155,7 @@ def _write_reports(document: Results, folder: Path, *, junit: bool) -> tuple[lis
         write(folder / "results.json", encode(document))
         files.append("results.json")
         point_latest(folder)
-        with reporting_damaged_results(folder / "results.json"):
+        with reporting_damaged_results():  # we have just written the results, so they are not to blame
             made = reports.files(document, folder, junit=junit)
         files.extend(reports.write_all(folder, made, write))
     except ResultsError as error:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.bugs import BUGS, bug_message
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
@@ -30,6 +31,8 @@ class ControllerAction(FramedAction):
             return self.act(options, task_vars or {})
         except self.sentences as error:
             return {"failed": True, "msg": str(error)}
+        except BUGS as error:
+            return {"failed": True, "msg": bug_message(error)}
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         """Return the task's result. ``options`` are the task's arguments, validated and with defaults."""

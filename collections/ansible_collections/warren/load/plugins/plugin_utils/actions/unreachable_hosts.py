@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.host_trouble import (
     NO_TEMPORARY_FOLDER,
     TEMPORARY_FOLDER_ADVICE,
 )
+from ansible_collections.warren.load.plugins.plugin_utils._common.bugs import BUGS, bug_message
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
@@ -50,6 +51,8 @@ class ReachingAction(FramedAction):
             return self.act(task_vars)
         except AnsibleConnectionFailure as error:
             return unreached_result(task_vars.get("inventory_hostname", "a host"), error)
+        except BUGS as error:
+            return {"failed": True, "msg": bug_message(error)}
 
     def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
         """Run the module."""

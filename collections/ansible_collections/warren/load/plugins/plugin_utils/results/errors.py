@@ -9,6 +9,10 @@ import contextlib
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.bugs import BUGS, bug_message
+
+from . import damage
+
 
 class ResultsError(Exception):
     """Results cannot be read or written. The message is one sentence that includes the remedy."""
@@ -20,12 +24,13 @@ class ResultsError(Exception):
 
 @contextlib.contextmanager
 def reporting_damaged_results(*paths: Path) -> t.Iterator[None]:
-    """Convert the exceptions that a damaged results file causes into a ResultsError that names ``paths``."""
+    """Turn an exception while using stored files into a ResultsError that blames a damaged one, or else our code."""
     try:
         yield
-    except (KeyError, TypeError, ValueError, AttributeError, IndexError, ArithmeticError) as error:
-        names = " or ".join(str(path) for path in paths)
-        raise ResultsError(f"{names} is damaged ({type(error).__name__}: {error})", "name another run") from error
+    except BUGS as error:
+        for file, defect in filter(None, map(damage.find, paths)):
+            raise ResultsError(f"{file} is damaged ({defect})", "name another run") from error
+        raise ResultsError(bug_message(error)) from error
 
 
 # Deprecated aliases

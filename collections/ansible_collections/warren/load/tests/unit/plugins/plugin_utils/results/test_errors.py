@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A stored file is called damaged only if it is. Anything else is a bug of ours, whose traceback is kept."""
+
+from __future__ import annotations
+
+import json
+import re
+import tempfile
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+
+from ansible_collections.warren.load.plugins.action import _fail, judge
+from ansible_collections.warren.load.plugins.plugin_utils.results import damage
+from ansible_collections.warren.load.plugins.plugin_utils.results.errors import ResultsError, reporting_damaged_results
+from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
+
+STORED = next((UNPACKED / "0922d231").rglob("results.json"))
+
+
+@pytest.fixture(autouse=True)
+def temporary(tmp_path, monkeypatch):
+    monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
+
+
+def message(*paths, error=None):
+    with pytest.raises(ResultsError) as caught, reporting_damaged_results(*paths):
+        raise error or TypeError(f"a mistake about {paths}")
+    return str(caught.value)
+
+
+def test_sound_results_are_not_blamed_for_our_bug():
+    text = message(STORED, STORED.parent)
+    assert re.match(r"warren.load has a bug in tests/.*test_errors.py, line \d+ \(TypeError: a mistake", text)
+    assert "Traceback (most recent call last)" in Path(text.rpartition(" ")[2].rstrip(".")).read_text()
+
+
+def test_a_bug_is_still_reported_if_its_traceback_cannot_be_kept(monkeypatch):
+    monkeypatch.setattr(tempfile, "tempdir", "/nowhere")
+    assert message(error=KeyError("rows")).endswith("(KeyError: 'rows'): report it with this message.")
+
+
+@pytest.mark.parametrize("release", sorted(path.name for path in UNPACKED.iterdir()))
+def test_no_release_stored_a_file_that_counts_as_damaged(release):
+    files = (next((UNPACKED / release).rglob(name), None) for name in ("results.json", "series.json", "begun.json"))
+    assert not any(damage.find(file) for file in files if file)
+
+
+@pytest.mark.parametrize(
+    ("change", "defect"),
+    [
+        (lambda results: results["run"].pop("id"), "run.id is missing"),
+        (
+            lambda results: results["judgement"].update(objectives=[7]),
+            "judgement.objectives[0] is not of the type object",
+        ),
+        (lambda results: results["judgement"].update(verdict="fine"), "judgement.verdict has an unknown value"),
+        (lambda results: results["measurements"].update(new={"rate": {"value": "x"}}), "measurements.new.rate."),
+    ],
+)
+def test_a_damaged_file_is_named_with_its_defect(tmp_path, change, defect):
+    results = json.loads(STORED.read_bytes())
+    change(results)
+    (tmp_path / "results.json").write_text(json.dumps(results))
+    assert message(tmp_path).startswith(f"{tmp_path}/results.json is damaged ({defect}")
+
+
+@pytest.mark.parametrize("plugin", [_fail, judge])
+def test_an_action_reports_its_bug_without_a_traceback(plugin, monkeypatch):
+    monkeypatch.setattr(plugin.ActionModule, "act", Mock(side_effect=AttributeError(plugin.__name__)))
+    task, loader = Mock(args={}, check_mode=False, async_val=0, no_log=False), DataLoader()
+    result = plugin.ActionModule(task, Mock(), Mock(), loader, Templar(loader, {}), Mock()).run(None, {})
+    assert result["failed"]
+    assert re.fullmatch(r"warren.load has a bug in .*: report it with the traceback in \S+\.", result["msg"])
