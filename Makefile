@@ -50,6 +50,7 @@ help:
 	@echo "make test ONLY=macos           unit, contract and survival tests in a stand-in for macOS; needs root on Linux"
 	@echo "make benchmark    counts, error rates, and costs beside the previous release; set WARREN_BINARY for all"
 	@echo "make confusion    how often verdicts are right, with and without defects: updates docs/trust.md"
+	@echo "make coverage     the controller's statements that no test of CI runs; ARGS=unit for some tests only"
 	@echo "make constraints  put the newest versions of all packages and their hashes into constraints.txt"
 	@echo "make fuzz         gives every parser 10 000 inputs that nobody wrote"
 	@echo "make test-kills   what kill -9 at random moments costs, in 100 runs; ARGS='--runs 20 --seed 7' for others, or to go on"
@@ -128,6 +129,10 @@ test: $(TEST_READY)
 
 check $(AREAS) benchmark confusion fuzz: $(TEST_READY)
 	@exec $(BIN)/python $(RUN_SESSIONS) $@
+
+.PHONY: coverage
+coverage: $(TEST_READY)
+	@$(BIN)/python -m nox -s coverage -- $(ARGS)
 
 test-rest: $(TEST_READY)
 	@exec $(BIN)/python $(RUN_SESSIONS) rest

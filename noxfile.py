@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 import time
@@ -63,7 +64,7 @@ LONG_INTEGRATION = {
     ),
 }
 NOT_AT_HAND = 77  # exit code of scripts/second-leg, scripts/with-python and a benchmark that cannot run here
-SUPPORTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14")  # as in scripts/find-python and .ci/run
+SUPPORTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14", "3.15")  # as in scripts/find-python and .ci/run
 
 
 def pytest(session: nox.Session, *arguments: str, prefix: Sequence[str] = (), timeout: int = TIMEOUT) -> None:
@@ -307,6 +308,23 @@ for part, names in LONG_INTEGRATION.items():
     long_part(part, *integration_files(names))
 NAMED = integration_files([name for names in LONG_INTEGRATION.values() for name in names])
 long_part("runs", f"{TESTS}/integration", *(f"--ignore={path}" for path in NAMED))
+
+
+@nox.session(python=False)
+def coverage(session: nox.Session) -> None:
+    """Runs CI's tests with their forks and subprocesses traced, and lists the controller's statements that none ran."""
+    folder = ROOT / ".cache/coverage"
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    folder.chmod(0o1777)  # some tests switch to another user
+    settings = {"COVERAGE_RCFILE": str(ROOT / ".config/coverage.toml"), "COVERAGE_FILE": str(folder / "data")}
+    tests = session.posargs or ["journey", "unit", "contract", "survival", "integration", "molecule"]
+    traced = settings | {"COVERAGE_PROCESS_START": settings["COVERAGE_RCFILE"]}
+    try:
+        session.run("python", "scripts/run_sessions.py", *tests, env=traced)
+    finally:
+        session.run("coverage", "combine", "--quiet", env=settings)
+        session.run("coverage", "report", env=settings)
 
 
 @nox.session(python=False)
