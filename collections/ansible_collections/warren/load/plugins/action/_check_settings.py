@@ -5,21 +5,26 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 import sys
 import typing as t
 from collections.abc import Iterator
+from pathlib import Path
 
 from ansible import context
+from ansible.errors import AnsibleError
 from ansible.template import Templar
 from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.action import _fail
+from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
-from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_sudo
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import FROM_PARENT, with_sudo
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
@@ -33,7 +38,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations 
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import HOLLOW_GROUP, abbreviate_names
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
-    FROM_PARENT,
     host_settings,
     known_setting_names,
     public_variables,
@@ -44,6 +48,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 WORKER_STARTING_PLAYBOOKS = ("run", "repeat", "ab", "qualify", "cluster-up")  # those that start simulated workers
 # In these playbooks, an invalid setting causes a warning instead of an error.
 READ_ONLY_PLAYBOOKS = ("report", "compare", "history", "profile-view")
+VERDICT_PLAYBOOKS = ("run", "qualify", "ab", "repeat")
 NEVER_REFUSED = ("report", "compare", "profile-view")  # history is refused, because a typo would turn its gate green
 
 
@@ -93,6 +98,7 @@ class _Check:
         has already found an error.
         """
         found = [*self._mistyped(), *self._invalid_host_settings(), *self._conflicting_totals(), *self._unfit_machine()]
+        found += self._unread_beside_playbook()
         if self.playbook in READ_ONLY_PLAYBOOKS:
             found += [Problem(error) for error in self.public.misspellings]
         if valid and not any(one.fatal for one in found):
@@ -148,6 +154,27 @@ class _Check:
                 yield Problem(
                     f"In the variables of {abbreviate_names(hosts)}: {error}",
                     self.playbook not in ("cluster-down", "hosts-down"),
+                )
+
+    def _unread_beside_playbook(self) -> Iterator[Problem]:
+        """Report settings in the group_vars and host_vars of the user's playbook, which an imported play lacks."""
+        hostvars = magic_variables(self.variables)["hostvars"]
+        own = self.raw["localhost"][0]
+        of_play = {name for name in self.variables if name.startswith(PREFIX) and self.variables[name] != own.get(name)}
+        for playbook in filter(Path.is_file, map(Path, context.CLIARGS.get("args") or ())):
+            if not any(playbook.with_name(name).is_dir() for name in ("group_vars", "host_vars")):
+                continue
+            unread: set[str] = set()
+            for host, (raw, _template) in self.raw.items():
+                with contextlib.suppress(AnsibleError):  # such as a vault that only the user's other plays open
+                    beside = ansible_compat.variables_beside(hostvars, host, str(playbook.parent.absolute()))
+                    names = (PREFIX + name for name in self.used if PREFIX + name in beside)
+                    unread.update(name for name in names if beside[name] != raw.get(name))
+            if dropped := sorted(unread - of_play):
+                yield Problem(
+                    f"Ansible does not give the variables beside {display_path(playbook)} to a playbook that it "
+                    f"imports: set {all_of(dropped)} in the import's `vars`, in the inventory, or with -e.",
+                    self.playbook in VERDICT_PLAYBOOKS,
                 )
 
     def _conflicting_totals(self) -> Iterator[Problem]:

@@ -17,7 +17,7 @@ from pathlib import Path
 from ansible import context
 
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
-from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars, vars_of_play
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions import nested
@@ -50,9 +50,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.series import (
     request,
     scorecard,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.series.children import SCENARIO, Children
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress, RunSpec
-from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
+from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import changed_inputs, inputs
 from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import ROUNDS, SIZES, LargeRounds
 from ansible_collections.warren.load.plugins.plugin_utils.series.launch import Launcher
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
@@ -67,13 +68,16 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
     Series,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.series.round_host import Result, RoundHost
-from ansible_collections.warren.load.plugins.plugin_utils.series.rounds import TRACES, Rounds
+from ansible_collections.warren.load.plugins.plugin_utils.series.rounds import DEFAULTS, TRACES, Rounds
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import SideBySide, has_pending_rounds
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
+
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 
 class ActionModule(ControllerAction):
@@ -109,6 +113,10 @@ class ActionModule(ControllerAction):
         playbook, variables = request.resolve_playbook(text_at(options, "playbook"), cluster)
         identity |= inputs(kind, playbook, task_vars, self._templar, self._loader)
         series = _series(kind, cluster, runs, identity)
+        if cluster["resume"]:
+            defaults = DEFAULTS if series.method == SIDE_BY_SIDE else {}
+            own = {PREFIX + name: value for name, value in defaults.items()} | task_vars | variables
+            self._check_unchanged(series, identity, [own | ({"load_scenario": ""} if playbook == SCENARIO else {})])
         display = SeriesDisplay(kind)
         scenario = text_at(variables, "warren_load_scenario_file")
         public = public_variables(self._templar, self._loader, task_vars)
@@ -130,8 +138,7 @@ class ActionModule(ControllerAction):
             if not (obstacles or cluster["resume"] or runs or method.given_sizes(public)):
                 series.sizes = list(SIZES)
         # Rounds use this playbook's connection, so for them it may have asked for a password.
-        starts_playbooks = series.method != SIDE_BY_SIDE or left_behind
-        arguments = launch.inherited_arguments(context.CLIARGS) if starts_playbooks else []
+        children = self._children(cluster, task_vars) if series.method != SIDE_BY_SIDE or left_behind else None
         for line in _plan(series, scenario or cluster["scenario_file"] or playbook, obstacles):
             display.say(line)
         if limit:
@@ -139,14 +146,16 @@ class ActionModule(ControllerAction):
         if self._task.check_mode:
             return {"changed": False, "green": True}
 
-        with _launcher(series, cluster, display, arguments, variables | _not_resuming(typed)) as launcher:
+        with _launcher(series, cluster, display, children, variables) as launcher:
             if left_behind:
                 launcher.remove_left_nodes(programs["base"].variables() if programs else {})
             if series.method == SIDE_BY_SIDE:
                 with raise_on_signals(), contextlib.closing(host):
                     stopped = SideBySide(series, programs, Rounds(host, programs, seen), display, threshold).run()
             else:
-                stopped = Driver(series, programs, functools.partial(launcher.play, playbook), display.say).run()
+                play = functools.partial(launcher.play, playbook)
+                verify = _verifier(children, playbook, lambda _side: variables)
+                stopped = Driver(series, programs, play, display.say, verify=verify).run()
         with reporting_damaged_results(series.folder):
             report = _build_report(series, threshold, stopped, programs.get("new"))
             show(printed_lines(report, display_path(series.folder / PAGE)))
@@ -162,30 +171,47 @@ class ActionModule(ControllerAction):
             program.files(Path(cluster["programs_dir"]))
         plan = parts.Planner(*seen).plan(only)
         own = {part.name: part.variables for part in plan.parts}
-        series = _series("qualify", cluster, None, inputs("qualify", "warren.load.qualify", *seen) | {PARTS: list(own)})
-        display, arguments = SeriesDisplay(series.kind), launch.inherited_arguments(context.CLIARGS)
+        identity = inputs("qualify", "warren.load.qualify", *seen) | {PARTS: list(own)}
+        series, children = _series("qualify", cluster, None, identity), self._children(cluster, task_vars)
+        if cluster["resume"]:
+            self._check_unchanged(series, identity, [children.plan(SCENARIO, variables) for variables in own.values()])
+        display = SeriesDisplay(series.kind)
         for line in parts.plan_lines(plan, len(series.attempts)):
             display.say(line)
         if self._task.check_mode:
             return {"changed": False, "green": True}
 
-        with _launcher(series, cluster, display, arguments, _not_resuming(load_extra_vars(self._loader))) as launcher:
+        with _launcher(series, cluster, display, children, {}) as launcher:
 
             def play(starts: list[RunSpec], progress: Progress) -> int:
                 specs = [spec._replace(variables={**own[spec.side], **spec.variables}) for spec in starts]
-                return launcher.play("warren.load.scenario", specs, progress)
+                return launcher.play(SCENARIO, specs, progress)
 
             def judge(attempt: Attempt) -> str:
                 return outcome.outcome_text(outcome.read_part(series, attempt))
 
             if left_behind:
                 launcher.remove_left_nodes({})
-            Driver(series, {}, play, display.say, judge=judge).run()
+            Driver(
+                series, {}, play, display.say, judge=judge, verify=_verifier(children, SCENARIO, own.__getitem__)
+            ).run()
         with reporting_damaged_results(series.folder):
             card = scorecard.report(series, plan)
             show(scorecard.lines(card, display_path(series.folder / PAGE), COLUMNS))
             scorecard.write_all(card, series.folder)
             return _publish(series, card)
+
+    def _children(self, cluster: Settings, task_vars: dict[str, object]) -> Children:
+        if tags := launch.ignored_tags(context.CLIARGS, list(self._task.tags)):
+            self._display.warning(f"Each run is a whole playbook of its own, so it does not get {all_of(tags)}.")
+        return Children(cluster, vars_of_play(self._task), (task_vars, self._templar, self._loader))
+
+    def _check_unchanged(self, series: Series, identity: dict[str, object], plans: list[dict[str, object]]) -> None:
+        if changed := changed_inputs(series.identity, identity, plans, self._templar, self._loader):
+            raise ResultsError(
+                f"Cannot resume {series.folder.name}, because {all_of(changed)} changed: undo the change, or run "
+                "without -e resume."
+            )
 
     def _call(
         self,
@@ -205,12 +231,6 @@ def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, 
     if not cluster["resume"]:
         return Series.new(home, kind, runs, cluster["seed"], identity)
     series = Series.find(home, kind, cluster["resume"])
-    names = {*identity, *series.identity}
-    if differing := sorted(name for name in names if identity.get(name) != series.identity.get(name)):
-        raise ResultsError(
-            f"Cannot resume {series.folder.name}, because {all_of(differing)} changed: undo the change, or run "
-            "without -e resume."
-        )
     series.given_runs = runs or series.given_runs
     return series
 
@@ -254,22 +274,29 @@ def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterat
         yield f"to compare side by side, which is faster and finds more, {method.remedy(obstacles)}"
 
 
-def _not_resuming(typed: Mapping[str, object]) -> dict[str, object]:
-    """Return the variables that keep a run from taking the `resume` of its series for its own."""
-    return dict.fromkeys(typed.keys() & {"resume", "warren_load_resume"}, "")
+def _verifier(
+    children: Children | None, playbook: str, variables_of: Callable[[str], Mapping[str, object]]
+) -> Callable[[RunSpec, Results], str] | None:
+    """Return what compares a run with its plan. ``variables_of`` gives the variables of a side or a part."""
+    if children is None:
+        return None
+    return lambda spec, results: children.mismatch(playbook, {**variables_of(spec.side), **spec.variables}, results)
 
 
 @contextlib.contextmanager
 def _launcher(
-    series: Series, cluster: Settings, display: SeriesDisplay, arguments: list[str], variables: dict[str, object]
+    series: Series, cluster: Settings, display: SeriesDisplay, children: Children | None, variables: dict[str, object]
 ) -> Iterator[Launcher]:
     """Store and lock a series, and yield what starts its runs."""
+    arguments, inherited = (children.arguments, children.variables) if children else ([], {})
     disposable = cluster["sandbox"] and not (cluster["kept_nodes"] or cluster["_network"]["kept"])
     if not cluster["resume"]:
         series.save()
     display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
     with _lock_series(series, display) as lock, contextlib.closing(display):
-        yield Launcher(series.folder, arguments, variables, series.kind != "repeat" or disposable, display, lock)
+        yield Launcher(
+            series.folder, arguments, inherited | variables, series.kind != "repeat" or disposable, display, lock
+        )
 
 
 @contextlib.contextmanager

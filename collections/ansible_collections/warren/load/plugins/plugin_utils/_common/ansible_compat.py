@@ -37,17 +37,24 @@ from .paths import COLLECTION
 from .variables import Variables
 
 if t.TYPE_CHECKING:
-    from ansible.executor.stats import AggregateStats
-    from ansible.executor.task_result import CallbackTaskResult
-    from ansible.inventory.data import InventoryData
+    from ansible.executor import stats, task_result
+    from ansible.inventory import data
     from ansible.inventory.host import Host
-    from ansible.parsing.dataloader import DataLoader
+    from ansible.parsing import dataloader
     from ansible.playbook import Playbook
+    from ansible.playbook import play as plays
     from ansible.playbook.block import Block
-    from ansible.playbook.play import Play
     from ansible.playbook.task import Task
     from ansible.plugins.callback import CallbackBase
     from ansible.vars.hostvars import HostVars
+    from typing_extensions import TypeAliasType
+
+    # These are Any at run time. Unlike a plain alias, this kind cannot be called or given to isinstance().
+    AggregateStats = TypeAliasType("AggregateStats", stats.AggregateStats)
+    CallbackTaskResult = TypeAliasType("CallbackTaskResult", task_result.CallbackTaskResult)
+    DataLoader = TypeAliasType("DataLoader", dataloader.DataLoader)
+    InventoryData = TypeAliasType("InventoryData", data.InventoryData)
+    Play = TypeAliasType("Play", plays.Play)
 else:
     AggregateStats = CallbackTaskResult = DataLoader = InventoryData = Play = t.Any
 
@@ -309,6 +316,24 @@ def inventory_variables(hostvars: Mapping[str, Variables], host: str) -> dict[st
     return {name: raw[name] for name in raw if name not in others}
 
 
+def variables_beside(hostvars: Mapping[str, Variables], host: str, folder: str) -> Variables:
+    """Return the untemplated variables that a host would have in a play of a playbook in ``folder``."""
+    with _needed_to("read the variables beside a playbook"):
+        hosts = t.cast("HostVars", hostvars)
+        own_folder = hosts._loader.get_basedir()
+        hosts._loader.set_basedir(folder)
+        try:
+            return hosts.raw_get(host)
+        finally:
+            hosts._loader.set_basedir(own_folder)
+
+
+def vars_of_play(task: Task) -> dict[str, object]:
+    """Return the untemplated `vars` of a task's play, with those of the imports that led to it."""
+    with _needed_to("read the variables of a play"):
+        return dict(task.get_play().get_vars())
+
+
 def play_variables(play: Play, **scope: t.Any) -> dict[str, t.Any]:
     """Return the untemplated variables of a play. ``scope`` may name a ``host`` and a ``task``."""
     with _needed_to("read the variables of a play"):
@@ -323,10 +348,10 @@ def play_templar(play: Play, variables: dict[str, t.Any]) -> Templar:
 def load_extra_vars(loader: DataLoader | None = None) -> dict[str, t.Any]:
     """Return the variables given with -e. A playbook has read them at its start, and then no ``loader`` is needed."""
     with _needed_to("read the variables given with -e"):
-        from ansible.parsing import dataloader
+        from ansible.parsing.dataloader import DataLoader as AnsibleLoader
         from ansible.utils.vars import load_extra_vars as load
 
-        return load(loader or dataloader.DataLoader())
+        return load(loader or AnsibleLoader())
 
 
 def split_args(option: str) -> list[str]:
@@ -351,6 +376,14 @@ def is_vaulted(value: object) -> bool:
         from ansible.parsing.vault import EncryptedString
 
         return isinstance(value, EncryptedString)
+
+
+def ciphertext_of(value: object) -> str | None:
+    """Return the encrypted form of a !vault value, also after it was templated. Return None for any other value."""
+    with _needed_to("recognise vaulted values"):
+        from ansible.parsing.vault import VaultHelper
+
+        return VaultHelper.get_ciphertext(value, with_tags=False)
 
 
 def decrypted(ciphertext: str) -> str:

@@ -16,11 +16,12 @@ from ansible import constants, context
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED
 
-from .ansible_compat import parse_kv
+from .ansible_compat import load_extra_vars, parse_kv
 from .shell import INHERITED, Command, shell
 from .wording import display_path
 
 _PARENT = "_WARREN_LOAD_PARENT"  # the environment variable in which a child playbook finds what the user typed
+FROM_PARENT = "_load_from_parent"  # in a run of a series, the names of the variables that the series has given it
 # Maps the keys of Ansible's parsed arguments to the corresponding command-line flags.
 _OPTIONS = {
     "inventory": "--inventory",
@@ -118,6 +119,9 @@ _TagHidingLoader.add_multi_constructor("!", lambda _loader, _tag, _node: REMOVED
 
 def _variables(given: str) -> dict[str, object]:
     """Parse the argument of -e as Ansible does, but read no file and decrypt nothing."""
+    if given == "@/dev/stdin" and (names := load_extra_vars().get(FROM_PARENT)):
+        values = {name: load_extra_vars()[name] for name in [*names, FROM_PARENT]}
+        return dict(json.loads(json.dumps(values, default=lambda _vaulted: REMOVED)))
     if given.startswith("@"):
         return {given: None}
     if not given.startswith("{"):

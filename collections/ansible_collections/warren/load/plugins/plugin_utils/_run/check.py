@@ -38,7 +38,12 @@ def check(run: Run, host: Host) -> None:
             raise StageError(str(error)) from error
         found = recorded.settings_and_digests(*context, run.settings)
         prepared["steps"] = [step | {"vars": dict.fromkeys(step["vars"])} for step in prepared["steps"]]
-        run.state.checked = {"scenario": prepared, "settings": found["settings"], "digests": found["digests"]}
+        run.state.checked = {
+            "scenario": prepared,
+            "settings": found["settings"],
+            "digests": found["digests"],
+            "explicit_defaults": found["explicit_defaults"],
+        }
         for warning in _unused_warnings(run, scenario):
             host.warn(warning)
         require_success(host.call("beforehand", _disk_arguments(run)))

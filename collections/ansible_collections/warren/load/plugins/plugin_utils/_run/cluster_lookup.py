@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
     DataLoader,
     load_extra_vars,
 )
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import FROM_PARENT
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder, results_home
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import fault_steps, files
@@ -30,7 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import (
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import SANDBOX_RANGE, Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import FROM_PARENT, public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import ALL, USED
 
 from . import ssh_aliases

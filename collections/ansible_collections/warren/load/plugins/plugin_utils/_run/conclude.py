@@ -101,6 +101,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
             "keep": settings["keep"],
             "profiling": settings["profile"],
             **({"settings": checked["settings"], "digests": checked["digests"]} if checked else {}),
+            **({"explicit_defaults": explicit} if checked and (explicit := checked.get("explicit_defaults")) else {}),
         },
         "environment": {
             "program": outcome.program,

@@ -44,6 +44,7 @@ def settings_and_digests(
 ) -> dict[str, t.Any]:
     """Return the settings and the file checksums to record in a run's results, as ``{settings, digests}``.
 
+    ``explicit_defaults`` has the settings that were given their declared default, which may not be the one in effect.
     ``variables`` and ``cluster`` (the result of the `cluster` lookup) must both come from the load generator.
     """
     scenario = cluster_lookup.scenario(variables, templar, loader)
@@ -68,7 +69,14 @@ def settings_and_digests(
         host for group in ("managers", "workers") for host in magic_variables(variables)["groups"].get(group, ())
     ):
         found |= node_overrides(host, own(host), common)
-    return {"settings": found, "digests": digests}
+    explicit = [name for name in SETTINGS if public.is_from_user(name) and name not in found]
+    return {"settings": found, "digests": digests, "explicit_defaults": explicit}
+
+
+def given_values(run: Mapping[str, t.Any]) -> dict[str, object]:
+    """Return every setting that was given, from a result of settings_and_digests() or the `run` of a run's results."""
+    explicit = {name: _default(name) for name in run.get("explicit_defaults", ()) if name in SETTINGS}
+    return {**explicit, **run.get("settings", {})}
 
 
 def given_settings(public: Public, vaulted: Collection[str] = ()) -> dict[str, object]:

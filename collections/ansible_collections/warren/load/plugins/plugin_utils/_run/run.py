@@ -18,6 +18,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostReport
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import FROM_PARENT
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions, Step
 from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
@@ -28,7 +29,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule impo
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, processes
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, Settings
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import FROM_PARENT
 
 from . import cluster_lookup, node_map
 from .host import StageError

@@ -51,6 +51,7 @@ class CheckedInputs(t.TypedDict):
     scenario: PreparedScenario
     settings: dict[str, object]
     digests: dict[str, str]
+    explicit_defaults: t.NotRequired[list[str]]
 
 
 class Identity(t.TypedDict):

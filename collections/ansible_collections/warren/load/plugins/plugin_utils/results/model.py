@@ -110,6 +110,7 @@ class RunInfo(t.TypedDict):
     method: t.NotRequired[int]  # the version of the measuring method; 1 if absent
     settings: t.NotRequired[dict[str, object]]
     digests: t.NotRequired[dict[str, str]]
+    explicit_defaults: t.NotRequired[list[str]]
     command: t.NotRequired[Command]
 
 

@@ -16,13 +16,15 @@ from ansible_collections.warren.load.plugins.module_utils.node.supervision impor
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, prepare, runs_in
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, prepare, runs_in
 
 from .record import SIDE_BY_SIDE, Attempt, Series
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from pathlib import Path
+
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
     from .request import Program
 
@@ -78,6 +80,7 @@ class Driver:
 
     ``label`` tells these rounds from others in the output. The series ends early once ``is_decided`` returns true.
     ``judge`` returns the outcome to announce for a run, if that is not the run's own verdict.
+    ``verify`` returns an error if a run is not the one that was planned. Its results are then not used.
     """
 
     series: Series
@@ -87,6 +90,7 @@ class Driver:
     label: str = ""
     is_decided: Callable[[], bool] = lambda: False
     judge: Callable[[Attempt], str] | None = None
+    verify: Callable[[RunSpec, Results], str] | None = None
 
     def run(self) -> str:
         """Execute the runs. Return the reason if the series stopped early, else ""."""
@@ -138,11 +142,15 @@ class Driver:
             for side, earlier in before.items()
         }
         ended = []
-        for side, _variables, log in starts:
+        for spec in starts:
+            side, log = spec.side, spec.log
             verdict, error = "stopped", ""
             # If a round exits with 0, a side has no results only because the other side broke off.
             if runs[side] or code or not any(runs.values()):
                 verdict, error = _outcome(self.series.folder / side, runs[side], code, log)
+            if self.verify and runs[side] and not error:
+                error = self.verify(spec, load(self.series.folder / side / runs[side] / "results.json"))
+                runs[side] = "" if error else runs[side]
             text = f"error: {shell.split_error(error)[0]}" if error else verdict
             if error and (earlier := sum(one.error == error for one in self.series.attempts)):
                 text = f"error, as before ({earlier + 1} times now)"

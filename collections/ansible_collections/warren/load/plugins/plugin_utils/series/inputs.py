@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The inputs of a series: its settings, hosts and files. A series can be resumed only if they are unchanged.
+"""The inputs of a series: its settings, hosts and files. Every run must have them, also after a resume.
 
 PRIVATE to the collection.
 """
@@ -11,15 +11,18 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
-from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 from .request import Program
 
 if t.TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Mapping, Sequence
 
     from ansible.template import Templar
 
@@ -27,6 +30,8 @@ if t.TYPE_CHECKING:
 
 # The settings that may change when a series is resumed. The Warren binary is compared by hash, so it may move.
 _MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")
+_OF_EACH_RUN = ("resume", "results_dir", "seed")
+EXPLICIT_DEFAULTS = "the settings that were given their default"  # a series of an earlier release lacks this input
 
 
 def inputs(
@@ -48,7 +53,10 @@ def inputs(
     if kind != "ab" and cluster["ours"] and cluster["binary"]:
         program = Program(f"{PREFIX}binary", cluster["binary"], cluster["binary_sha256"])
         digests[program.option] = program.identity()
-    settings = plain({name: value for name, value in run["settings"].items() if name not in _MAY_DIFFER})
+    settings = plain(
+        {name: value for name, value in run["settings"].items() if name not in _MAY_DIFFER},
+        secrets=collect_secrets(variables, templar.template),
+    )
     return {
         "playbook": playbook,
         "the inventory": texts_at(variables, "ansible_inventory_sources"),
@@ -56,5 +64,59 @@ def inputs(
             sorted(texts_at(variables, f"groups.{group}")) for group in ("managers", "workers", "generators")
         ],
         **{PREFIX + name: value for name, value in settings.items()},
+        EXPLICIT_DEFAULTS: [name for name in run["explicit_defaults"] if name not in _MAY_DIFFER],
         **{f"the content of {name}": digest for name, digest in digests.items()},
     }
+
+
+def changed_inputs(
+    before: Mapping[str, object],
+    now: Mapping[str, object],
+    plans: Sequence[Mapping[str, object]],
+    templar: Templar,
+    loader: DataLoader,
+) -> list[str]:
+    """Return the names of the inputs whose value in effect has changed. ``plans`` has the variables of each run."""
+    old, new = _with_defaults({EXPLICIT_DEFAULTS: now.get(EXPLICIT_DEFAULTS), **before}), _with_defaults(now)
+    secrets = collect_secrets(plans[0], templar.template)  # an earlier release stored the settings unmasked
+    old |= {name: plain(value, name.removeprefix(PREFIX), secrets) for name, value in old.items() if _is_setting(name)}
+
+    def has_same_effect(name: str, variables: Mapping[str, object]) -> bool:
+        setting = name.removeprefix(PREFIX)
+        earlier = {key: value for key, value in variables.items() if key not in (name, SETTINGS[setting].short)}
+        earlier |= {name: old[name]} if name in old else {}
+        clusters = [cluster_lookup.derive(scope, templar, loader) for scope in (earlier, variables)]
+        values = [public_variables(templar, loader, scope).get(setting) for scope in (earlier, variables)]
+        return clusters[0] == clusters[1] and (setting in clusters[0] or values[0] == values[1])
+
+    def is_only_spelt_out(name: str) -> bool:
+        is_on_one_side = _is_setting(name) and (name in old) != (name in new)
+        return is_on_one_side and all(has_same_effect(name, plan) for plan in plans)
+
+    return [name for name in _differing(old, new) if not is_only_spelt_out(name)]
+
+
+def lost_settings(planned: Mapping[str, t.Any], run: Mapping[str, t.Any]) -> list[str]:
+    """Return the names of the settings and files in which the `run` of a child's results differs from its plan.
+
+    ``planned`` is a result of settings_and_digests().
+    """
+    wanted, got = (plain(recorded.given_values(side)) for side in (planned, run))
+    # A value that contains a secret is recorded without it.
+    differing = [name for name in _differing(wanted, got) if name not in wanted or REMOVED not in str(got.get(name))]
+    differing += _differing(planned["digests"], run.get("digests", {}))
+    return [name for name in dict.fromkeys(differing) if name not in _OF_EACH_RUN]
+
+
+def _is_setting(name: str) -> bool:
+    return name.startswith(PREFIX) and name.removeprefix(PREFIX) in SETTINGS
+
+
+def _with_defaults(identity: Mapping[str, object]) -> dict[str, object]:
+    explicit = recorded.given_values({"explicit_defaults": texts_at(identity, EXPLICIT_DEFAULTS)})
+    others = {name: value for name, value in identity.items() if name != EXPLICIT_DEFAULTS}
+    return {PREFIX + name: value for name, value in plain(explicit).items()} | others
+
+
+def _differing(first: Mapping[str, object], second: Mapping[str, object]) -> list[str]:
+    return sorted(name for name in {*first, *second} if first.get(name) != second.get(name))

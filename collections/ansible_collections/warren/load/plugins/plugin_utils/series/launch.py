@@ -19,16 +19,21 @@ from pathlib import Path
 
 from ansible import constants
 
-from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import for_child, options_of
+from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import (
+    FROM_PARENT,
+    TAG_OPTIONS,
+    for_child,
+    options_of,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import FROM_PARENT
 
 from . import supervisor
+from .inheritance import Untemplated, to_yaml
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Mapping, Sequence
 
     from .display import SeriesDisplay
     from .driver import Progress, RunSpec
@@ -38,6 +43,7 @@ _PROMPTS = {
     "ask_pass": "--connection-password-file",
     "become_ask_pass": "--become-password-file",
 }
+_PASSWORD_FILES = ("vault_ids", "vault_password_files", "connection_password_file", "become_password_file")
 
 
 def inherited_arguments(options: Mapping[str, object]) -> list[str]:
@@ -49,7 +55,36 @@ def inherited_arguments(options: Mapping[str, object]) -> list[str]:
     prompts += ["--vault-id NAME@FILE" for one in texts_at(options, "vault_ids") if one.rpartition("@")[2] == "prompt"]
     if prompts:
         raise ResultsError(f"Each run is a new ansible-playbook, which cannot ask for a password: use {prompts[0]}.")
-    return options_of(options)
+    for key in _PASSWORD_FILES:
+        files = [options[key]] if isinstance(options.get(key), str) else texts_at(options, key)
+        if stream := next((name for name in map(str, files) if _is_stream(name.rpartition("@")[2])), ""):
+            raise ResultsError(f"Each run reads the password again, but {stream} can be read only once: give a file.")
+    extra_vars = [given for given in texts_at(options, "extra_vars") if not _is_streamed(given)]
+    return options_of({**options, "extra_vars": extra_vars})
+
+
+def streamed_variables(options: Mapping[str, object], extra_vars: Mapping[str, object]) -> dict[str, object]:
+    """Return the extra variables if some came from a pipe, as with ``-e @<(...)``, which a child cannot read again."""
+    streamed = any(map(_is_streamed, texts_at(options, "extra_vars")))
+    return {name: Untemplated(value) for name, value in extra_vars.items()} if streamed else {}
+
+
+def _is_streamed(extra_vars: str) -> bool:
+    return extra_vars.startswith("@") and _is_stream(extra_vars[1:])
+
+
+def _is_stream(path: str) -> bool:
+    return path == "-" or path.startswith(("/dev/fd/", "/dev/stdin", "/proc/")) or Path(path).is_fifo()
+
+
+def ignored_tags(options: Mapping[str, object], own_tags: Collection[str]) -> list[str]:
+    """Return the options about tags that have no effect on the runs. ``own_tags`` are those of the user's import."""
+    return [
+        f"{option}{tag}"
+        for key, option in TAG_OPTIONS.items()
+        for tag in sorted(texts_at(options, key))
+        if tag not in ("all", *own_tags)
+    ]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -76,7 +111,8 @@ class Launcher:
         variables = self.variables | own
         return supervisor.Job(
             playbook=playbook,
-            arguments=[*self.arguments, f"--extra-vars={json.dumps(variables | {FROM_PARENT: list(variables)})}"],
+            arguments=self.arguments,
+            variables=to_yaml(variables | {FROM_PARENT: list(variables)}),
             log=str(log),
             own_cluster=self.own_cluster,
             collections=constants.COLLECTIONS_PATHS,

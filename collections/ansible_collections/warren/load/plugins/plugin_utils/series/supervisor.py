@@ -19,6 +19,7 @@ import select
 import signal
 import subprocess
 import sys
+import tempfile
 import typing as t
 from pathlib import Path
 
@@ -33,6 +34,7 @@ class Job(t.TypedDict):
 
     playbook: str
     arguments: list[str]
+    variables: t.NotRequired[str]  # YAML for -e. It may have secrets, so it gets neither a name nor a command line
     log: str
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
@@ -42,30 +44,41 @@ def main() -> int:
     job: Job = json.loads(sys.stdin.readline())
     id_file = Path(job["log"]).absolute().with_suffix(".run")  # a run writes its id here before it creates anything
     os.environ[RUN_ID_FILE] = str(id_file)
-    with open(job["log"], "a", encoding="utf-8", buffering=1) as log:
+    job["arguments"] += ["--extra-vars=@/dev/stdin"] if "variables" in job else []
+    with open(job["log"], "a", encoding="utf-8", buffering=1) as log, _unnamed_file() as variables:
+        variables.write(job.get("variables", "").encode())
 
         def relay(line: str) -> None:
             for descriptor in (log.fileno(), sys.stdout.fileno()):
                 with contextlib.suppress(OSError):  # continue even if the disk is full or the controller has died
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
-        code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
+        code = _play(job["playbook"], job, variables, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
         run_id = ""
         with contextlib.suppress(OSError):
             run_id = id_file.read_text(encoding="utf-8")
             id_file.unlink()
         if code not in _NORMAL_EXIT_CODES and (run_id or job["own_cluster"]):
-            _play(CLEANUP, job | {"arguments": [*job["arguments"], f"-eload_only_run={run_id}"]}, relay, lambda: False)
+            job["arguments"] = [*job["arguments"], f"-eload_only_run={run_id}"]
+            _play(CLEANUP, job, variables, relay, lambda: False)
     return code
 
 
-def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
+def _unnamed_file() -> t.IO[bytes]:
+    """Return a file without a name. On Linux it is in memory."""
+    return open(os.memfd_create("variables"), "w+b") if sys.platform == "linux" else tempfile.TemporaryFile()
+
+
+def _play(
+    playbook: str, job: Job, variables: t.IO[bytes], relay: t.Callable[[str], None], cancel: t.Callable[[], bool]
+) -> int:
     # Never auto-confirm the prompts of cleanup.yml, or it could stop another user's run.
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
     # Do not use ansible-runner: it always writes the environment and the arguments to a file, secrets included.
+    variables.seek(0)
     with subprocess.Popen(
         [sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
-        stdin=subprocess.DEVNULL,
+        stdin=variables,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         env={**os.environ, "NO_COLOR": "1", "ANSIBLE_FORCE_COLOR": "0", "TERM": "dumb"},

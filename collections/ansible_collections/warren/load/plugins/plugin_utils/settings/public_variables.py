@@ -26,7 +26,6 @@ from .values import EMPTY, Public
 # The settings that size the latency test. Any two of them determine the third.
 LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}
 SERIES_ARGUMENTS = (*AB_ARGUMENTS, "part")
-FROM_PARENT = "_load_from_parent"  # in a run of a series, the names of the variables that the series has given it
 PYTHON = "ansible_python_interpreter"
 # Ansible options that break a run and that a play cannot override, as (constant name, ansible.cfg key, reason).
 INCOMPATIBLE_OPTIONS = (

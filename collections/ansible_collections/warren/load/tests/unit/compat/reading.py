@@ -20,7 +20,8 @@ REPORTS = ("compare-*", "report.*", "summary.json", "junit.xml", *EXPORTS)
 
 
 def act(plugin, variables=None, **args):
-    task, loader = Mock(args=args, check_mode=False, async_val=0, no_log=False), DataLoader()
+    task, loader = Mock(args=args, check_mode=False, async_val=0, no_log=False, tags=[]), DataLoader()
+    task.get_play().get_vars.return_value = {}
     result = plugin.ActionModule(task, Mock(), Mock(), loader, Templar(loader, variables), Mock()).run(None, variables)
     assert not result.get("failed"), result
     return result

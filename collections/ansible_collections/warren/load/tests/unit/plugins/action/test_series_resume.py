@@ -45,7 +45,8 @@ def series(tmp_path, monkeypatch):
         variables = own | {"groups": groups, "hostvars": dict.fromkeys(groups["all"], own), "load_series": "repeat"}
         variables |= {"ansible_playbook_python": sys.executable, "ansible_inventory_sources": ["inventory"]}
         arguments = {"kind": "repeat", "playbook": str(tmp_path / "play.yml")}
-        task, loader = Mock(args=arguments, check_mode=False, async_val=0, no_log=False), DataLoader()
+        task, loader = Mock(args=arguments, check_mode=False, async_val=0, no_log=False, tags=[]), DataLoader()
+        task.get_play().get_vars.return_value = {}
         action = _series.ActionModule(task, Mock(), Mock(), loader, Templar(loader, variables), Mock())
         try:
             return action.run(task_vars=variables)["msg"]

@@ -1,0 +1,68 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the child runs of a series get from their parent, and whether they ran with it. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible import context
+
+from ansible_collections.warren.load.plugins.module_utils.units import all_of
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import find_secret_values
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import setting_of
+
+from . import inheritance, inputs, launch
+
+if t.TYPE_CHECKING:
+    from ansible.template import Templar
+
+    from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
+    from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+SCENARIO = "warren.load.scenario"
+
+
+class Children:
+    """The playbooks that a series starts. The constructor raises ResultsError if they cannot get its settings."""
+
+    def __init__(self, cluster: Settings, play_vars: Variables, seen: tuple[Variables, Templar, DataLoader]) -> None:
+        self._parent, self._templar, self._loader = seen
+        if not cluster["sandbox"]:  # each run adds the sandbox's hosts itself
+            inheritance.check_hosts(self._parent)
+        typed = load_extra_vars(self._loader)
+        missing = inheritance.missing_variables(self._parent, play_vars, self._loader)
+        self._forced = set(map(setting_of, [*typed, *missing]))
+        self.arguments = launch.inherited_arguments(context.CLIARGS)
+        self.variables = {
+            **launch.streamed_variables(context.CLIARGS, typed),
+            **missing,
+            "_load_secrets": find_secret_values(self._parent, self._templar.template),  # for the run to mask
+        }
+        if cluster["resume"]:  # a run must not take the `resume` of its series for its own
+            self.variables |= dict.fromkeys({"warren_load_resume", *typed.keys() & {"resume"}}, "")
+
+    def plan(self, playbook: str, variables: Variables) -> dict[str, object]:
+        """Return the variables of a run of ``playbook`` to which the series gives ``variables``."""
+        return {**self._parent, **variables, **({"load_scenario": ""} if playbook == SCENARIO else {})}
+
+    def mismatch(self, playbook: str, variables: Variables, results: Results) -> str:
+        """Return an error if a run's recorded settings are not the planned ones, or else ""."""
+        seen = (self.plan(playbook, variables), self._templar, self._loader)
+        planned = recorded.settings_and_digests(*seen, cluster_lookup.derive(*seen))
+        forced = self._forced | set(map(setting_of, variables))
+        lost = [
+            PREFIX + name
+            for name in inputs.lost_settings(planned, results["run"])
+            # An extra variable hides the values of single hosts. Another playbook may set the other settings itself.
+            if (name.partition("@")[0] not in forced if "@" in name else playbook == SCENARIO or name in forced)
+        ]
+        if not lost:
+            return ""
+        return f"The run did not have the planned {all_of(lost)}: run again, and leave the inventory and files alone."

@@ -1,0 +1,260 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The runs of a series get its settings from every source. Ansible's own code reads both sides' variables."""
+
+from __future__ import annotations
+
+import json
+import os
+from unittest.mock import Mock
+
+import pytest
+from ansible import context
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultLib, VaultSecret, VaultSecretsContext
+from ansible.playbook.play import Play
+from ansible.template import Templar, trust_as_template
+from ansible.utils.context_objects import CLIArgs
+from ansible.utils.vars import load_extra_vars
+from ansible.vars.hostvars import HostVars
+from ansible.vars.manager import VariableManager
+
+from ansible_collections.warren.load.plugins.action import _check_settings, _series
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
+from ansible_collections.warren.load.plugins.plugin_utils.series import driver, launch, method, parts
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
+
+SECRETS = [("default", VaultSecret(b"password"))]
+IMAGE, SETTING = "example.org/ours:7", "warren_load_image"
+CIPHERTEXT = VaultLib(SECRETS).encrypt(IMAGE).decode()
+HOSTS = "[managers]\nm1\nm2\nm3\n[generators]\ng\n[all:vars]\nansible_connection=local\nwarren_load_sandbox=true\n"
+ARGUMENTS = {"qualify": {"part": "load"}, "ab": {"base_binary": "simulator", "new_binary": "simulator"}, "repeat": {}}
+
+
+def vaulted(name):
+    return f"{name}: !vault {json.dumps(CIPHERTEXT)}"
+
+
+SOURCES = {
+    "inventory": {"inventory": f"{SETTING}={IMAGE}"},
+    "group_vars of the inventory": {"files": {"inventory/group_vars/all.yml": f"{SETTING}: {IMAGE}"}},
+    "import vars": {"play_vars": f"{SETTING}: {IMAGE}"},
+    "import vars over the inventory": {"play_vars": f"{SETTING}: {IMAGE}", "inventory": f"{SETTING}=other"},
+    "a template of import vars": {"play_vars": f"ours: {IMAGE}", "inventory": f"{SETTING}={{{{ ours }}}}"},
+    "set_fact": {"facts": {SETTING: IMAGE}},
+    "a registered result": {"play_vars": f"{SETTING}: '{{{{ built.image }}}}'", "facts": {"built": {"image": IMAGE}}},
+    "-e": {"extra_vars": [f"{SETTING}={IMAGE}"], "play_vars": f"{SETTING}: other"},
+    "-e with a template": {"extra_vars": [f"{SETTING}={{{{ ours }}}}"], "play_vars": f"ours: {IMAGE}"},
+    "a vaulted value": {"play_vars": vaulted(SETTING)},
+    "a template of a vaulted value": {"play_vars": f"{vaulted('vault_image')}\n{SETTING}: '{{{{ vault_image }}}}'"},
+    "a vaulted file": {
+        "files": {"vault.yml": VaultLib(SECRETS).encrypt(f"{SETTING}: {IMAGE}").decode()},
+        "extra_vars": ["@vault.yml"],
+    },
+}
+
+
+class Playbook:
+    """What one ansible-playbook process sees."""
+
+    def __init__(self, monkeypatch, extra_vars, play_vars="{}", facts=None, **options):
+        given = {
+            "inventory": [os.path.abspath("inventory/hosts.ini")],
+            "extra_vars": list(map(trust_as_template, extra_vars)),
+        }
+        monkeypatch.setattr(context, "CLIARGS", CLIArgs(given | options))
+        monkeypatch.setattr(load_extra_vars, "extra_vars", None, raising=False)
+        cluster_lookup._settled_cache.clear()
+        self.loader = DataLoader()
+        self.loader.set_vault_secrets(SECRETS)
+        self.inventory = InventoryManager(self.loader, given["inventory"])
+        self.manager = VariableManager(self.loader, self.inventory)
+        HostVars(self.inventory, self.manager, self.loader)
+        self.play = Play.load(
+            {"hosts": "all", "vars": self.loader.load(trust_as_template(play_vars))}, self.manager, self.loader
+        )
+        self.manager.set_nonpersistent_facts("g", facts or {})
+
+    def seen(self, host="g", **own):
+        variables = self.manager.get_vars(play=self.play, host=self.inventory.get_host(host)) | own
+        return variables, Templar(self.loader, variables), self.loader
+
+    def value(self, name, host="g"):
+        variables, templar, _loader = self.seen(host)
+        return templar.template(variables.get(name))
+
+    def recorded(self):
+        variables, templar, _loader = seen = self.seen(load_scenario="")
+        run = recorded.settings_and_digests(*seen, cluster_lookup.derive(*seen))
+        return plain(run, secrets=collect_secrets(variables, templar.template))
+
+
+class Series:
+    """Runs the action up to its first run, which it does not start."""
+
+    def __init__(self, folder, monkeypatch):
+        self.folder, self.monkeypatch, self.job = folder, monkeypatch, None
+
+    def start(self, kind, inventory="", files=None, extra_vars=(), prepare=lambda _parent: None, **sources):
+        paths = f"warren_load_state_dir={self.folder}/state\nwarren_load_results_dir={self.folder}/results"
+        for name, text in {"inventory/hosts.ini": f"{HOSTS}{paths}\n{inventory}\n", **(files or {})}.items():
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / name).write_text(text)
+        self.parent = Playbook(self.monkeypatch, extra_vars, **sources)
+        prepare(self.parent)
+        variables, templar, loader = self.parent.seen(load_series=kind)
+        task = Mock(args={"kind": kind, **ARGUMENTS[kind]}, check_mode=False, async_val=0, no_log=False, tags=["ours"])
+        task.get_play.return_value = self.parent.play
+        action = _series.ActionModule(task, Mock(), Mock(), loader, templar, Mock())
+        self.warnings = action._display = Mock()
+        try:
+            return action.run(task_vars=variables)["msg"]
+        except KeyboardInterrupt:
+            return "started"
+
+    def launch(self, job, *_unused):
+        self.job = job
+        raise KeyboardInterrupt
+
+    def child(self, without=""):
+        lines = [line for line in self.job["variables"].splitlines() if not (without and line.startswith(without))]
+        (self.folder / "stdin.yml").write_text("\n".join(lines) + "\n")
+        extra_vars = [word.partition("=")[2] for word in self.job["arguments"] if word.startswith("--extra-vars=")]
+        return Playbook(self.monkeypatch, [*extra_vars, "@stdin.yml"])
+
+
+@pytest.fixture
+def series(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(VaultSecretsContext, "_current", VaultSecretsContext(SECRETS))
+    monkeypatch.setattr(parts, "_cut_obstacle", lambda: "")
+    monkeypatch.setattr(_series.RoundHost, "obstacles", lambda _self: [method.Obstacle("it is a test", "")])
+    started = Series(tmp_path, monkeypatch)
+    monkeypatch.setattr(launch, "run", started.launch)
+    return started
+
+
+@pytest.mark.parametrize("kind", ARGUMENTS)
+@pytest.mark.parametrize("source", SOURCES)
+def test_a_run_gets_the_setting(series, kind, source):
+    assert series.start(kind, **SOURCES[source]) == "started"
+    assert series.child().value(SETTING) == IMAGE
+    if "vault" in source:
+        assert IMAGE not in json.dumps(series.job)
+
+
+def test_a_secret_inside_a_setting_reaches_no_command_line_and_no_results(series):
+    play_vars = f"registry_token: s3cret-of-ours\n{SETTING}: 'example.org/{{{{ registry_token }}}}/ours'"
+    assert series.start("repeat", play_vars=play_vars) == "started"
+    stored = next(series.folder.glob("results/repeat-*/series.json")).read_text()
+    assert "s3cret" not in json.dumps([series.job["arguments"], stored, series.child().recorded()])
+    assert series.child().value(SETTING) == "example.org/s3cret-of-ours/ours"
+
+
+def test_each_host_keeps_its_own_value_of_a_template(series):
+    play_vars = "warren_load_log_file: '/logs/{{ inventory_hostname }}'\nansible_user: ops"
+    assert series.start("repeat", play_vars=play_vars) == "started"
+    child = series.child()
+    assert [child.value("warren_load_log_file", host) for host in ("m1", "m2")] == ["/logs/m1", "/logs/m2"]
+    assert child.value("ansible_user", "m1") == "ops"
+
+
+def test_text_that_looks_like_a_template_stays_text(series):
+    assert series.start("repeat", play_vars="warren_load_tls_name: !unsafe '{{ 1 + 1 }}'") == "started"
+    assert series.child().value("warren_load_tls_name") == "{{ 1 + 1 }}"
+
+
+def test_variables_from_a_pipe_are_passed_on(series, tmp_path):
+    (tmp_path / "piped.yml").write_text("{services: 7, warren_load_fixed: [records], warren_load_create_rate: 1.5}")
+    with (tmp_path / "piped.yml").open() as pipe:
+        assert series.start("repeat", extra_vars=[f"@/dev/fd/{pipe.fileno()}"]) == "started"
+    variables, templar, loader = series.child().seen()
+    public = public_variables(templar, loader, variables)
+    assert [public.get(name) for name in ("services", "fixed", "create_rate")] == [7, ["records"], 1.5]
+
+
+def give_each_host_a_log(parent):
+    for host in ("m1", "m2"):
+        parent.manager.set_nonpersistent_facts(host, {"warren_load_log_file": f"/logs/{host}"})
+
+
+@pytest.mark.parametrize(
+    ("sources", "refusal"),
+    [
+        ({"prepare": give_each_host_a_log}, "warren_load_log_file cannot be passed on"),
+        ({"play_vars": "ansible_python_interpreter: /other/python"}, "ansible_python_interpreter cannot be passed on"),
+        ({"vault_password_files": ["/dev/fd/63"]}, "/dev/fd/63 can be read only once"),
+        (
+            {
+                "extra_vars": ["warren_load_sandbox=false"],
+                "prepare": lambda parent: parent.inventory.add_host("m4", "managers"),
+            },
+            "hosts that your playbook has added (m4)",
+        ),
+    ],
+)
+def test_a_source_that_cannot_be_passed_on_is_refused_before_the_first_run(series, sources, refusal):
+    assert refusal in series.start("repeat", **sources)
+    assert not (series.folder / "results").exists()
+
+
+def test_tags_are_not_ignored_in_silence(series):
+    assert series.start("repeat", tags=["ours"], skip_tags=["cleanup"]) == "started"
+    assert "does not get --skip-tags=cleanup." in series.warnings.warning.call_args.args[0]
+
+
+@pytest.mark.parametrize("kind", ARGUMENTS)
+@pytest.mark.parametrize("lost", ["", SETTING, "warren_load_give_up"])
+def test_a_run_that_lost_a_setting_is_an_error(series, monkeypatch, kind, lost):
+    sources = {"play_vars": f"{SETTING}: {IMAGE}\nwarren_load_give_up: true"}
+    errors = []
+
+    def run(self):
+        spec = self._next_starts()[0]
+        with pytest.raises(KeyboardInterrupt):
+            self.play([spec], None)
+        with pytest.MonkeyPatch.context() as series.monkeypatch:
+            results = {"run": series.child(without=lost).recorded()}
+        errors.append(self.verify(spec, results))
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(driver.Driver, "run", run)
+    assert series.start(kind, **sources) == "started"
+    assert errors[0].startswith(f"The run did not have the planned {lost}:") if lost else errors == [""]
+
+
+@pytest.mark.parametrize(
+    ("kind", "setting", "resumes"),
+    [
+        ("qualify", "services=50", True),
+        ("qualify", "warren_load_give_up=true", True),
+        ("qualify", "services=51", False),
+        ("repeat", "warren_load_profile_interval=30", False),  # by default, a long hold has a longer one
+    ],
+)
+def test_resuming_compares_the_values_in_effect(series, kind, setting, resumes):
+    for first, second in (([], [setting]), ([setting], [])):
+        assert series.start(kind, extra_vars=first) == "started"
+        assert (series.start(kind, extra_vars=[*second, "resume=latest"]) == "started") == resumes
+
+
+@pytest.mark.parametrize(
+    ("folder", "playbook", "play_vars", "fatal"),
+    [
+        ("team", "qualify", "{}", [True]),
+        ("team", "run", "{}", [True]),
+        ("team", "hosts-up", "{}", [False]),
+        ("team", "qualify", "warren_load_services: 9", []),
+        ("inventory", "qualify", "{}", []),
+    ],
+)
+def test_a_setting_beside_an_importing_playbook_is_not_dropped(series, folder, playbook, play_vars, fatal):
+    files = {f"{folder}/ours.yml": "[]", f"{folder}/group_vars/all.yml": "warren_load_services: 7"}
+    series.start("repeat", files=files, play_vars=play_vars, args=[f"{folder}/ours.yml"])
+    problems = list(_check_settings._Check(playbook, *series.parent.seen("localhost"))._unread_beside_playbook())
+    assert [problem.fatal for problem in problems] == fatal
+    assert all("set warren_load_services in the import's `vars`" in problem.text for problem in problems)
