@@ -45,7 +45,7 @@ def main() -> int:
     id_file = Path(job["log"]).absolute().with_suffix(".run")  # a run writes its id here before it creates anything
     os.environ[RUN_ID_FILE] = str(id_file)
     job["arguments"] += ["--extra-vars=@/dev/stdin"] if "variables" in job else []
-    with open(job["log"], "a", encoding="utf-8", buffering=1) as log, _unnamed_file() as variables:
+    with open(job["log"], "a", encoding="utf-8", buffering=1) as log, tempfile.TemporaryFile() as variables:
         variables.write(job.get("variables", "").encode())
 
         def relay(line: str) -> None:
@@ -62,11 +62,6 @@ def main() -> int:
             job["arguments"] = [*job["arguments"], f"-eload_only_run={run_id}"]
             _play(CLEANUP, job, variables, relay, lambda: False)
     return code
-
-
-def _unnamed_file() -> t.IO[bytes]:
-    """Return a file without a name. On Linux it is in memory."""
-    return open(os.memfd_create("variables"), "w+b") if sys.platform == "linux" else tempfile.TemporaryFile()
 
 
 def _play(
