@@ -119,7 +119,7 @@ _TagHidingLoader.add_multi_constructor("!", lambda _loader, _tag, _node: REMOVED
 
 def _variables(given: str) -> dict[str, object]:
     """Parse the argument of -e as Ansible does, but read no file and decrypt nothing."""
-    if given == "@/dev/stdin" and (names := load_extra_vars().get(FROM_PARENT)):
+    if given.endswith("/variables-of-the-parent.yml") and (names := load_extra_vars().get(FROM_PARENT)):
         values = {name: load_extra_vars()[name] for name in [*names, FROM_PARENT]}
         return dict(json.loads(json.dumps(values, default=lambda _vaulted: REMOVED)))
     if given.startswith("@"):

@@ -20,12 +20,14 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import typing as t
 from pathlib import Path
 
 CLEANUP = "warren.load.cleanup"
 _NORMAL_EXIT_CODES = (0, 2)  # exit codes of a load test that reached its own cleanup
 _POLL_SECONDS = 0.2
+VARIABLES_PIPE = "variables-of-the-parent.yml"  # as in _common/command_line.py
 RUN_ID_FILE = "_WARREN_LOAD_RUN_ID_FILE"  # the environment variable that _run/planning.py reads
 
 
@@ -34,7 +36,7 @@ class Job(t.TypedDict):
 
     playbook: str
     arguments: list[str]
-    variables: t.NotRequired[str]  # YAML for -e. It may have secrets, so it gets neither a name nor a command line
+    variables: t.NotRequired[str]  # YAML for -e. It may have secrets, so it is neither stored nor put on a command line
     log: str
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
@@ -44,36 +46,52 @@ def main() -> int:
     job: Job = json.loads(sys.stdin.readline())
     id_file = Path(job["log"]).absolute().with_suffix(".run")  # a run writes its id here before it creates anything
     os.environ[RUN_ID_FILE] = str(id_file)
-    job["arguments"] += ["--extra-vars=@/dev/stdin"] if "variables" in job else []
-    with open(job["log"], "a", encoding="utf-8", buffering=1) as log, tempfile.TemporaryFile() as variables:
-        variables.write(job.get("variables", "").encode())
+    with open(job["log"], "a", encoding="utf-8", buffering=1) as log, _served(job.get("variables", "")) as arguments:
+        job["arguments"] = [*job["arguments"], *arguments]
 
         def relay(line: str) -> None:
             for descriptor in (log.fileno(), sys.stdout.fileno()):
                 with contextlib.suppress(OSError):  # continue even if the disk is full or the controller has died
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
-        code = _play(job["playbook"], job, variables, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
+        code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
         run_id = ""
         with contextlib.suppress(OSError):
             run_id = id_file.read_text(encoding="utf-8")
             id_file.unlink()
         if code not in _NORMAL_EXIT_CODES and (run_id or job["own_cluster"]):
             job["arguments"] = [*job["arguments"], f"-eload_only_run={run_id}"]
-            _play(CLEANUP, job, variables, relay, lambda: False)
+            _play(CLEANUP, job, relay, lambda: False)
     return code
 
 
-def _play(
-    playbook: str, job: Job, variables: t.IO[bytes], relay: t.Callable[[str], None], cancel: t.Callable[[], bool]
-) -> int:
+@contextlib.contextmanager
+def _served(variables: str) -> t.Iterator[list[str]]:
+    """Yield the arguments with which a playbook reads ``variables`` from a named pipe."""
+    with tempfile.TemporaryDirectory(prefix="warren-load-") as folder:
+        pipe = Path(folder, VARIABLES_PIPE)
+
+        def serve() -> None:
+            with contextlib.suppress(OSError):  # the folder is removed when the job ends
+                while True:
+                    with contextlib.suppress(BrokenPipeError), open(os.open(pipe, os.O_WRONLY), "wb") as reader:
+                        reader.write(variables.encode())
+                        # The next reader gets a new pipe, so that this one sees the end of the text.
+                        pipe.unlink()
+                        os.mkfifo(pipe, 0o600)
+
+        os.mkfifo(pipe, 0o600)
+        threading.Thread(target=serve, daemon=True).start()
+        yield [f"--extra-vars=@{pipe}"] if variables else []
+
+
+def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
     # Never auto-confirm the prompts of cleanup.yml, or it could stop another user's run.
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
     # Do not use ansible-runner: it always writes the environment and the arguments to a file, secrets included.
-    variables.seek(0)
     with subprocess.Popen(
         [sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
-        stdin=variables,
+        stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         env={**os.environ, "NO_COLOR": "1", "ANSIBLE_FORCE_COLOR": "0", "TERM": "dumb"},

@@ -51,10 +51,11 @@ def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, temporary, monk
             paths = [*tmp_path.rglob("*"), *temporary.rglob("*")]
             leaks.update(path.name for path in paths if path.is_file() and b"s3cret" in path.read_bytes())
 
-    arguments = ["--inventory=localhost,", "--connection=local", "--extra-vars=api_password=s3cret-typed"]
+    arguments = ["--inventory=localhost,", "--connection=local", "--extra-vars=api_password=overridden"]
     job = {"playbook": str(tmp_path / "play.yml"), "arguments": arguments, "log": str(log)}
+    job["variables"] = "api_password: s3cret-given"
     assert launch.run(job | {"own_cluster": False, "collections": []}, heard) == 2
-    assert leaks == set()
+    assert (leaks, list(temporary.glob("warren-load-*"))) == (set(), [])
     for output in ("\n".join(lines), log.read_text()):
         assert "received 19 and 12 characters" in output
         assert "the last line" in output
@@ -95,3 +96,10 @@ def test_a_run_is_killed_when_the_controller_closes_stdin(tmp_path):
         assert any("PLAY [localhost]" in line for line in process.stdout)
         process.stdin.close()
         assert process.wait(120) == 128 + signal.SIGKILL
+
+
+def test_the_run_and_its_cleanup_each_read_all_variables():
+    variables = "padding: " + "x" * 200_000
+    with supervisor._served(variables) as (argument,):
+        pipe = Path(argument.partition("@")[2])
+        assert [pipe.read_text() for _reader in range(3)] == [variables] * 3
