@@ -42,6 +42,8 @@ ROLES = ("leader", "follower", "worker")
 LEADER_PATIENCE = 10.0  # seconds to wait for a leader to be found
 LOAD_PATIENCE = 120.0  # seconds to wait for the concurrent create phase to send its first request
 JOURNAL_POLL_INTERVAL = 0.1  # seconds between polls of the journal
+PLACEMENT_PATIENCE = 30.0  # seconds to wait for the scheduler to place the load's first container
+PLACEMENT_POLL_INTERVAL = 0.5
 WORKERS_LEFT = 1
 
 
@@ -187,6 +189,10 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         await _wait_until_due(Path(options.beside), options.after)
     async with await open_cluster() as cluster:
         found = await cluster_info.read_state(cluster, LEADER_PATIENCE)
+        end = time.monotonic() + PLACEMENT_PATIENCE
+        while _awaits_placement(found, options) and time.monotonic() < end:
+            await asyncio.sleep(PLACEMENT_POLL_INTERVAL)
+            found = await cluster_info.read_state(cluster, LEADER_PATIENCE)
     choice = choose(found, options)
     if choice.refusals:
         raise ValueError(choice.refusals[0].rstrip("."))
@@ -198,6 +204,12 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         "workers_ready": found["workers_ready"],
         "held": {row["name"]: row["held"] for row in found["node_list"] if row["name"] in choice.targets},
     }
+
+
+def _awaits_placement(view: ClusterView, options: Options) -> bool:
+    """Return whether the first fault on a worker came due before the scheduler placed a container."""
+    is_first = options.role == "worker" and options.beside and not options.hit
+    return bool(is_first) and not any(node["held"] for node in view["node_list"])
 
 
 async def _wait_until_due(folder: Path, after: float) -> None:

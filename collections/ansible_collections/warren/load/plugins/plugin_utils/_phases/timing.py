@@ -53,7 +53,7 @@ def estimate_creation(options: RunOptions) -> Span:
     """Estimate the time to create the services."""
     services = options["services"]
     at_once = min(max(options["create_concurrency"], 1), 4)  # Raft commits concurrent creates together, up to a point
-    paced = services / options["create_rate"] if options["create_rate"] else 0.0
+    paced = (services - 1) / options["create_rate"] if options["create_rate"] else 0.0
     return max(paced, services * CREATE[0] / at_once), max(paced, services * CREATE[1] / at_once)
 
 

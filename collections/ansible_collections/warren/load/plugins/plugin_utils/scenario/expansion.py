@@ -42,8 +42,11 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     """
     _check_beside(scenario)
     fault_steps.check(scenario)
-    plan_of = _StepSettings(scenario, settings, derive).fault_plan
+    as_written = _StepSettings(scenario, settings, derive)
+    plan_of = as_written.fault_plan
     scenario = power_steps.after_the_creates(scenario, plan_of)
+    if (paced := fault_steps.beside_create(scenario)) and as_written.meets_single_create(paced):
+        scenario = fault_steps.moved_after_create(scenario, paced)
     expander = _StepSettings(scenario, settings, derive)
     order: list[Planned] = []
     for entry in _unrolled(scenario, scenario.steps, settings["rounds"] or 1):
@@ -238,6 +241,11 @@ class _StepSettings:
         """Return the plan of a single fault of a `faults` entry."""
         return self._derived(fault, {**fault.given, "fault_count": 1})["fault"]
 
+    def meets_single_create(self, fault: Entry) -> bool:
+        """Return whether a fault is beside the create of one service, which no rate can make outlast it."""
+        create = next(entry for entry in self._scenario.each_step() if entry.id == fault.beside)
+        return self._derive is not None and self._derived(create, create.given)["services"] == 1
+
     def fault_count(self, fault: Entry) -> int:
         """Return how often the steps of a `faults` entry run. Raises ScenarioError if its settings are invalid."""
         if not fault_steps.is_steady(self._scenario, fault):
@@ -304,7 +312,11 @@ class _StepSettings:
             return self._settings
         own = self._derived(entry, changes).copy()
         paced = fault and _phase(entry).creates_services and own["fault"]
-        if paced and (problem := fault_plans.pacing_error(paced, own["services"])):
+        if paced and (
+            problem := fault_plans.count_error(paced)
+            or fault_plans.pacing_error(paced, own["services"])
+            or fault_plans.deadline_error(paced, own["services"], own["create_deadline"])
+        ):
             raise SettingsError(problem)
         if covered:
             own["containers"] = sum(one["containers"] for one in covered)

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import copy
+import dataclasses
 import typing as t
 from collections.abc import Iterator, Mapping
 
@@ -39,6 +41,29 @@ def faults_of(scenario: Scenario) -> list[Entry]:
 def is_steady(scenario: Scenario, fault: Entry) -> bool:
     """Return whether a fault meets a complete load, rather than the first create."""
     return not any(one.id == fault.beside and one.phase == Create.name for one in scenario.each_step())
+
+
+def beside_create(scenario: Scenario) -> Entry | None:
+    """Return the fault that runs beside the first create, if there is one."""
+    return next((entry for entry in faults_of(scenario) if not is_steady(scenario, entry)), None)
+
+
+def moved_after_create(scenario: Scenario, fault: Entry) -> Scenario:
+    """Return the scenario with ``fault`` after the first create, rather than beside it."""
+    moved = dataclasses.replace(fault, source=copy.copy(fault.source))
+    create = moved.source.pop("beside")
+
+    def rearranged(entries: list[Entry]) -> Iterator[Entry]:
+        for entry in entries:
+            if entry.steps:
+                if steps := list(rearranged(entry.steps)):
+                    yield dataclasses.replace(entry, steps=steps)
+            elif entry.id == create:
+                yield from (entry, moved)
+            elif entry is not fault and not (entry.beside == create and entry.phase in WATCHERS):
+                yield entry
+
+    return dataclasses.replace(scenario, steps=list(rearranged(scenario.steps)))
 
 
 def check(scenario: Scenario) -> None:

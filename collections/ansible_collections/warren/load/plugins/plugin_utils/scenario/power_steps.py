@@ -5,16 +5,14 @@
 
 from __future__ import annotations
 
-import copy
-import dataclasses
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_RESTART
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.audit_writes import WriteCheck
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan
 
-from .fault_steps import WATCHERS, Planned, faults_of, is_steady
+from .fault_steps import WATCHERS, Planned, beside_create, moved_after_create
 from .files import Entry, Scenario
 
 PlanOf = Callable[[Entry], FaultPlan]
@@ -22,23 +20,10 @@ PlanOf = Callable[[Entry], FaultPlan]
 
 def after_the_creates(scenario: Scenario, plan_of: PlanOf) -> Scenario:
     """Move a final cut from beside the first create to after it, since no create could follow the cut."""
-    fault = next((entry for entry in faults_of(scenario) if not is_steady(scenario, entry)), None)
+    fault = beside_create(scenario)
     if fault is None or not plan_of(fault).get("final"):
         return scenario
-    moved = dataclasses.replace(fault, source=copy.copy(fault.source))
-    create = moved.source.pop("beside")
-
-    def rearranged(entries: list[Entry]) -> Iterator[Entry]:
-        for entry in entries:
-            if entry.steps:
-                if steps := list(rearranged(entry.steps)):
-                    yield dataclasses.replace(entry, steps=steps)
-            elif entry.id == create:
-                yield from (entry, moved)
-            elif entry is not fault and not (entry.beside == create and entry.phase in WATCHERS):
-                yield entry
-
-    return dataclasses.replace(scenario, steps=list(rearranged(scenario.steps)))
+    return moved_after_create(scenario, fault)
 
 
 def with_write_check(scenario: Scenario, order: Sequence[Planned], plan_of: PlanOf) -> list[Planned]:

@@ -9,6 +9,7 @@ PRIVATE to the collection.
 
 from __future__ import annotations
 
+import decimal
 import posixpath
 import typing as t
 
@@ -33,6 +34,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
     UNRESPONSIVE_KINDS,
 )
 from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import MAX_DURATION
+from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .model import FaultPlan, FaultTarget, Manager, Sampler
 from .values import Public
@@ -41,6 +43,8 @@ from .values import Public
 DEFAULT_DELAYS = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
 STEADY_DELAY = 15.0  # default seconds from the start of a fault step under a steady load to the fault
 MARGIN = 20.0  # seconds for which creates continue after the fault
+MIN_MARGIN = 10.0  # the same for a load of so few services that the gap between two creates matters
+INJECTION_SECONDS = 1.0  # the least time from when a fault is due until it is in effect
 DEFAULT_OUTAGE = 90.0  # default seconds for which a worker is paused or isolated; enough to be marked down
 DETECTION_SECONDS = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
 # Seconds from the detection of a lost node until the replacement containers are running.
@@ -75,7 +79,7 @@ def fault_plan(
     factor = public.get("clock_factor")
     if kind in UNRESPONSIVE_KINDS and kind not in (*FATAL, *RESTARTING) and public.given("fault_seconds") is None:
         seconds = DEFAULT_OUTAGE / factor if role == "worker" else NODE_DOWN_WITHIN / factor if alone else seconds
-    after = public.get("fault_after") or DEFAULT_DELAYS[role]
+    after = public.get("fault_after", DEFAULT_DELAYS[role])
     anyway = public.get("fault_anyway")
     # Repeated faults start `seconds` apart. Each lasts that long, except for a kill, which is instantaneous.
     last = after + (count - 1 if kind in FATAL else count) * seconds
@@ -119,10 +123,15 @@ def fault_plan(
         },
         "last": last,
         "span": span,
-        "create_rate": services / span,
+        "create_rate": create_rate or _fitting_rate(services, last),
         "probe_rate": public.get("probe_rate"),
         "candidates": [],
     }
+
+
+def _fitting_rate(services: int, last: float) -> float:
+    """Return a rate at which the creates outlast a fault that ends after ``last`` seconds. The first is sent at 0."""
+    return min(services / (last + MARGIN), max(1, services - 1) / (last + MIN_MARGIN))
 
 
 def restart_errors(fault: FaultPlan, fixed: t.Collection[str], managers: int, *, simulated: bool) -> t.Iterator[str]:
@@ -149,12 +158,40 @@ def restart_errors(fault: FaultPlan, fixed: t.Collection[str], managers: int, *,
 
 def pacing_error(fault: FaultPlan, services: int) -> str:
     """Return an error if the creates beside a fault would be over before the fault is, or else ""."""
-    if fault["span"] > fault["last"]:
+    seconds = (services - 1) / fault["create_rate"]
+    if seconds > fault["last"] + INJECTION_SECONDS:
+        return ""
+    fitting = decimal.Context(prec=2, rounding=decimal.ROUND_DOWN).create_decimal(
+        str(_fitting_rate(services, fault["last"]))
+    )
+    return (
+        f"warren_load_create_rate of {fault['create_rate']:g} creates {services} services within {seconds:.0f} "
+        f"s, but the fault ends only after {fault['last'] + INJECTION_SECONDS:.0f} s, so no write would follow the "
+        f"fault: set a rate of at most {fitting:f}, or leave it out."
+    )
+
+
+def deadline_error(fault: FaultPlan, services: int, deadline: float) -> str:
+    """Return an error if the creates beside a fault would not be over by their deadline, or else ""."""
+    seconds = (services - 1) / fault["create_rate"]
+    if deadline > seconds:
         return ""
     return (
-        f"warren_load_create_rate of {fault['create_rate']:g} creates {services} services within {fault['span']:.0f} "
-        f"s, but the fault ends only after {fault['last']:.0f} s, so no write would follow the fault: set a rate below "
-        f"{services / fault['last']:.2g}, or leave it out."
+        f"warren_load_create_deadline is {deadline:g} s, but the creates must outlast the fault, and take "
+        f"{seconds:.0f} s: set a longer deadline, or leave it out."
+    )
+
+
+def count_error(fault: FaultPlan) -> str:
+    """Return an error if the faults beside the creates, which each hit another node, lack targets. Else return ""."""
+    targets = len(fault["candidates"]) - (fault["role"] == "follower")
+    if not fault["candidates"] or fault["count"] <= targets:
+        return ""
+    remedies = ["lower it"] if targets else []
+    remedies.append(ADD_WORKERS if fault["role"] == "worker" else "start more managers")
+    return (
+        f"warren_load_fault_count is {fault['count']}, and each fault hits another node, but the cluster has only "
+        f"{many(targets, fault['role'])}: {', or '.join(remedies)}."
     )
 
 

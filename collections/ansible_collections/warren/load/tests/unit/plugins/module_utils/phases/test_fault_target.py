@@ -216,3 +216,15 @@ def test_it_waits_until_it_is_due(cluster, tmp_path):
     (tmp_path / "load-over").touch()
     with pytest.raises(ValueError, match="the load was over before the fault was due"):
         ask(60.0)
+
+
+def test_a_fault_on_a_worker_waits_for_the_scheduler(cluster, tmp_path):
+    service = cluster.add_service("web")
+    (tmp_path / "watching").touch()
+
+    async def opened():
+        asyncio.get_running_loop().call_later(0.1, cluster.add_container, service)
+        return cluster
+
+    chosen = asyncio.run(run(opened, Options("worker", "pause", anyway=True, beside=str(tmp_path))))
+    assert chosen["held"] == {"worker-1": 1}

@@ -247,7 +247,7 @@ def test_a_closed_loop_is_not_judged_and_the_plan_says_so():
 def test_a_planned_creation_takes_its_time():
     given = options(create_rate=0.5, create_concurrency=4)
     plan = make_plan(given)
-    assert plan["seconds"]["create"] == [100.0, 100.0]
+    assert plan["seconds"]["create"] == [98.0, 98.0]
     assert any("warren_load_create_rate" in note for note in plan["notes"])
     creates = dict(plan_facts(given, plan))["Creates"]
     assert creates == "50 services x 3 = 150 containers, planned at 0.5/s, at most 4 at a time"
