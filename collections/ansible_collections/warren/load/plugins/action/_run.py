@@ -17,7 +17,7 @@ from ansible.utils.display import Display
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
-from ansible_collections.warren.load.plugins.plugin_utils._run import stages
+from ansible_collections.warren.load.plugins.plugin_utils._run import stages, steps
 from ansible_collections.warren.load.plugins.plugin_utils._run.host import Arguments, Call, StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
@@ -90,6 +90,9 @@ class ActionModule(ProgressAction):
 
     def polled(self, status: Result) -> None:
         self._polled(status)
+
+    def must_stop(self, *, is_silent: bool) -> bool:
+        return steps.must_stop(self._run, self, is_silent=is_silent)
 
     def append(self, path: str, text: str) -> bool:
         folder, file, content = (shlex.quote(str(word)) for word in (PurePosixPath(path).parent, path, text))

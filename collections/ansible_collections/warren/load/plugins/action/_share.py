@@ -14,7 +14,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.warren.load.plugins.plugin_utils._run import relay
+from ansible_collections.warren.load.plugins.plugin_utils._run import abort, relay
 from ansible_collections.warren.load.plugins.plugin_utils._run.lanes import MAIN
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import lanes_of
@@ -32,6 +32,7 @@ class ActionModule(ProgressAction):
         """
         key = self.validate_argument_spec({"step": {"type": "str", "required": True}})[1]["step"]
         run, name = Run(Variables(task_vars, self._templar, self._loader)), task_vars["inventory_hostname"]
+        self._run = run
         lane = run.schedule.step(key)["host"] or MAIN
         self.phase, self._work_dir = name, f"{run.settings['shares_dir']}/{run.id}-{key}"
         host, place = TaskHost(self, run.variables.get("generator_python")), run.generators.index(name)
@@ -54,6 +55,9 @@ class ActionModule(ProgressAction):
         with contextlib.suppress(AnsibleError, OSError):  # the next poll tries again
             if not self._relay.polled(status.get("asks") or {}):
                 self._revoke_lease(self._work_dir)
+
+    def must_stop(self, *, is_silent: bool) -> bool:
+        return abort.is_aborted(self._run)
 
     def _failure(self, reason: str, *consequences: str) -> dict[str, t.Any]:
         return {"failed": True, "msg": "; ".join((reason, *consequences))}

@@ -66,7 +66,9 @@ def make_run(folder, scenario, facts=None, **settings):
     templar = Templar(loader=loader, variables=variables)
     cluster_lookup._settled_cache.clear()  # another test may have had other hosts of these names
     variables["load_cluster"] = cluster_lookup.derive(variables, templar, loader) | variables.get("cluster", {})
-    return Run(Variables(variables, templar, loader), State(folder / "run"))
+    state = State(folder / "run")
+    state.reserve.megabytes = state.reserve.files = 0
+    return Run(Variables(variables, templar, loader), state)
 
 
 class FakeHost:
@@ -82,7 +84,7 @@ class FakeHost:
             "judge": _judge,
             "report": self._report,
         }
-        self.results, self.summaries = None, []
+        self.results, self.summaries, self.has_full_disk = None, [], False
 
     def call(self, module, arguments, *, check_mode=False):
         given = {name: value for name, value in arguments.items() if value is not None}
@@ -109,6 +111,9 @@ class FakeHost:
 
     def files(self):
         return self
+
+    def is_disk_full(self, path):
+        return self.has_full_disk
 
     def modules_in(self, task_file):
         return [line.strip("- :") for line in Path(task_file).read_text().splitlines()]
@@ -164,7 +169,8 @@ class Tasks:
             result = {"failed": True, "msg": str(error), "phase": error.phase}
             failed = error.result | result
         task = {"name": stage, "action": "warren.load._run", "no_log": False}
-        stages.record_error(self.run(**variables, ansible_failed_result=failed, ansible_failed_task=task), self.host)
+        rescuing = self.run(**variables, ansible_failed_result=failed, ansible_failed_task=task)
+        stages.run_stage("record_error", rescuing, self.host)
         return result
 
     def load_test(self):

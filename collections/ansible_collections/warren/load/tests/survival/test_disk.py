@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import os
 import subprocess
@@ -15,10 +16,11 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.tests.support.plays import PHASES, Place, inventory_of, records_of
-from ansible_collections.warren.load.tests.support.worlds import World, simulator
+from ansible_collections.warren.load.tests.support.plays import PHASES, ROOT, Place, inventory_of, records_of
+from ansible_collections.warren.load.tests.support.worlds import World, free_ports, simulator
 
 SIZE = 64 << 20  # bytes: a run is refused where less is free than it may need
+INODES = 3000
 CLONE_NEWNS = 0x20000
 
 
@@ -81,5 +83,27 @@ def test_the_disk_fills_up_in(disk: Path, world: World, tmp_path: Path, phase: s
         place.wait_until_gone()
         if phase == "cleanup":
             place.run()
+    finally:
+        place.kill_all()
+
+
+@pytest.mark.long
+def test_no_inode_is_left_while_a_fault_is_awaited(disk: Path, tmp_path: Path) -> None:
+    """Ansible's temporary folder, which holds the run's state, is on that disk too."""
+    subprocess.run(["mount", "-o", f"remount,size={4 * SIZE},nr_inodes={INODES}", str(disk)], check=True)
+    folders = {f"warren_load_{what}_dir": str(disk / what) for what in ("state", "results")}
+    place = Place(tmp_path, ROOT / "inventories/sandbox", folders)
+    place.environment["ANSIBLE_LOCAL_TEMP"] = str(disk / "ansible")
+    try:
+        play = place.start(
+            "worker-loss", services=3, warren_load_fault_after=3000, warren_load_port_base=free_ports(30)
+        )
+        play.until(lambda: "of 3 services created" in play.output, "the first create")
+        with contextlib.suppress(OSError):
+            for number in range(INODES):
+                (disk / f"filler-{number}").touch()
+        assert play.wait() == 2
+        assert "warren.load verdict: invalid" in play.output
+        place.wait_until_gone()
     finally:
         place.kill_all()

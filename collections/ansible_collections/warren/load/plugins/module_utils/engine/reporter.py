@@ -108,6 +108,14 @@ class Reporter:
         """Make the phase stop."""
         self._stop.set(reason)
 
+    def stop_if_disk_fills(self) -> None:
+        """Make a full disk stop the phase: its samples are then lost, and so are the markers that it may wait for."""
+        self._lease.needs_space = True
+
+    @property
+    def saw_full_disk(self) -> bool:
+        return self._lease.saw_full_disk
+
     def end_early(self, reason: str = "it was stopped") -> None:
         """Record why the phase is ending early. ``reason`` is used only if stopped() does not give one."""
         self.ended_early = self.stopped() or reason

@@ -18,7 +18,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import replacing
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
-from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -124,6 +124,8 @@ class Lease:
         self._renewed = self._since
         self._lost: str | None = None
         self.veto: tuple[Path, str] | None = None  # a file that stops the phase if it exists, and the reason
+        self.needs_space = False  # whether a full disk stops the phase
+        self.saw_full_disk = False
 
     def time_left(self) -> float:
         """Return the seconds until the deadline, or infinity if there is no deadline."""
@@ -147,6 +149,8 @@ class Lease:
             self._checked_at = now
             if self.veto and self.veto[0].exists():
                 self._lost = self.veto[1]
+            elif self.needs_space and state_folder.is_disk_full(str(self._path.parent)):
+                self._lost, self.saw_full_disk = "the disk is full", True
             elif self._held:
                 self._lost = self._check_file(now)
         return self._lost

@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
     FATAL,
     UNRESPONSIVE_KINDS,
 )
+from ansible_collections.warren.load.plugins.module_utils.node.state_folder import is_disk_full
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
 from . import cluster_info
@@ -232,6 +233,9 @@ async def _wait_until_due(folder: Path, after: float) -> None:
 
 
 def _check_load_running(folder: Path) -> None:
+    # A link in place of the lease has revoked it. Like a full disk, that may keep the markers from ever appearing.
+    if (folder / "lease").is_symlink() or is_disk_full(str(folder)):
+        raise ValueError("the run was ended before the fault was due, so no fault was injected")
     if (folder / LOAD_OVER).exists():
         raise ValueError(
             "the load was over before the fault was due, so no fault was injected: set a lower "

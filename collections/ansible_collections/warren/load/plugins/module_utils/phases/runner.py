@@ -241,6 +241,8 @@ def run_phase(
             Reporter(work_dir, name, params["deadline"], stop, step=step, run_dir=run_dir) as reporter,
             call_times.recording() as calls,
         ):
+            if name != "cleanup":
+                reporter.stop_if_disk_fills()
             reporter.limits = parse_limits(params["limits"] or {})
             journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
             reporter.event(journal.BEGINS, step=step, options=journaled)
@@ -265,6 +267,7 @@ def run_phase(
                 "problems": reporter.problems,
                 "retries": most_frequent(reporter.retries),
                 "rpcs": calls.counts(),
+                **({"_full_disk": True} if reporter.saw_full_disk else {}),
             }
 
     knows_check_mode = any(field.name == "check_mode" for field in dataclasses.fields(kind))

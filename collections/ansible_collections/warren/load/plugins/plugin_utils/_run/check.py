@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
-from . import captures, cluster_lookup, listed_hosts, recorded
+from . import abort, captures, cluster_lookup, listed_hosts, recorded
 from .host import Host, StageError, require_success
 from .run import Run, merge_objectives
 from .state import Lifetime
@@ -121,6 +121,8 @@ def begin(run: Run, host: Host) -> None:
     state.id = settings["resume"] or f"{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
     state.all_ids[state.id] = True
     with run.phase("preflight"):
+        if not run.check_mode:
+            abort.take_reserve(run)
         # Skip validating the objectives if the generator lacks the Python libraries, as it may in check mode.
         if (settings["objectives_file"] or run.scenario["objectives"]) and run.has_libraries:
             require_success(host.call("judge", run.judge_arguments), phase="judge")

@@ -12,6 +12,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
+from . import abort
 from .host import Host, StageError, require_success
 from .outcome import Outcome
 from .prepare import identity_of
@@ -195,11 +196,12 @@ def _with_item_error(run: Run, host: str, error: str) -> str:
 def verdict(run: Run) -> Verdict:
     report, judgement = run.state.report, run.state.judgement
     green, written = bool(report.get("green")), run.state.written
+    full_disk = abort.message(run) if abort.record(run) else ""
     # The results record only errors that belong to a phase.
     recorded = written and written["failures"] == run.failures and all(error["phase"] for error in run.errors)
     return {
         "stats": {
-            "verdict": report.get("verdict", "error"),
+            "verdict": report.get("verdict", "invalid" if full_disk else "error"),
             "green": green,
             "run_id": run.id,
             "results": report.get("results_path", ""),
@@ -208,6 +210,7 @@ def verdict(run: Run) -> Verdict:
         "summarised": bool(written and written["printed"] and recorded),
         "reason": run.first_error
         or report.get("summary")
+        or full_disk
         or judgement.get("msg")
         or "The run ended without a verdict.",
     }

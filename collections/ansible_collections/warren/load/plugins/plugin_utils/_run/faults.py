@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.step import St
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_exits import stays_down
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, FaultTarget
 
+from . import abort
 from .host import Host, StageError, require_success
 from .run import Run
 from .state import Fault, Result
@@ -102,8 +103,7 @@ def _markers(run: Run, step: Step) -> str:
 def choose_target(run: Run, host: Host, step: Step) -> None:
     """Wait until the next fault is due, and choose its target."""
     plan, first = run.fault_of(step), all(one["step"] != step["key"] for one in run.state.faults.values())
-    if not first:
-        host.sleep(_seconds_left(run, plan) - MIN_SETUP_SECONDS)
+    abort.sleep(run, host, 0.0 if first else _seconds_left(run, plan) - MIN_SETUP_SECONDS)
     arguments = {
         **run.settings["connection"],
         "role": plan["role"],
@@ -117,8 +117,9 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
         "_fixed": run.settings["fixed"],
     }
     with run.phase(step["id"]):
-        chosen = require_success(host.call("fault_target", arguments))
-        name = chosen["targets"][0]
+        chosen = host.call("fault_target", arguments)
+        abort.require_running(run)
+        name = require_success(chosen)["targets"][0]
         where = next((one["host"] for one in plan["candidates"] if one["name"] == name), None)
         if where is None:
             raise StageError(f"The fault cannot hit {name}, whose process these playbooks did not start on its own.")
@@ -127,7 +128,7 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
     run.state.faults.append(
         Fault(step=step["key"], target=name, host=where, notes=chosen["notes"], since=0.0, rows=[], announced=False)
     )
-    host.files().write(f"{_markers(run, step)}/{HITTING}{name}", "")
+    abort.write_marker(run, host, f"{_markers(run, step)}/{HITTING}{name}")
 
 
 def _require_first_leader(run: Run, leader: str) -> None:
@@ -174,7 +175,7 @@ def announce(run: Run, host: Host, step: Step) -> None:
     The phase is notified through a marker file, and uses the file's timestamp as the time of the fault.
     """
     key, fault = _current(run)
-    host.files().write(f"{_markers(run, step)}/{HIT}{fault['target']}", "")
+    abort.write_marker(run, host, f"{_markers(run, step)}/{HIT}{fault['target']}")
     host.say(" ".join([f"Injected fault {run.fault_of(step)['kind']} on {fault['target']}.", *fault["notes"]]))
     run.state.faults[key] = fault | {"announced": True}
 
@@ -189,7 +190,7 @@ def hold_fault(run: Run, host: Host, step: Step) -> None:
     renewed = _current(run)[1]["since"]  # the injection started the lease
     while not step_failed and plan["kind"] not in FATAL:
         host.sleep(min(renewed + interval - time.monotonic(), _seconds_left(run, plan)))
-        if _seconds_left(run, plan) <= 0:
+        if _seconds_left(run, plan) <= 0 or abort.is_aborted(run):
             break
         host.call("fault", {"state": "renewed", "dir": target["dir"], "run_id": run.id})
         renewed = time.monotonic()
@@ -236,10 +237,10 @@ def finish(run: Run, host: Host, step: Step) -> None:
     lost = [row["target"] for row in injected if stays_down(row)]
     over = {"lost": lost, "silent": any(row["kind"] in UNRESPONSIVE_KINDS for row in injected)}
     if still_active(run):
-        host.append(f"{run.work_dir}/{FAULT_STAYS}", "")
+        abort.touch_marker(run, host, f"{run.work_dir}/{FAULT_STAYS}")
     if step["fault"]["steady"]:  # the folder is missing if the recovery step did not start
         host.append(f"{_markers(run, step)}/{FAULT_OVER}", "")
-    host.files().write(f"{_markers(run, step)}/{FAULT_OVER}", json.dumps(over))
+    abort.write_marker(run, host, f"{_markers(run, step)}/{FAULT_OVER}", json.dumps(over))
 
 
 def killed(run: Run) -> list[str]:

@@ -97,5 +97,4 @@ def await_replacements(run: Run, host: Host, step: Step) -> Result:
             raise StageError(f"The container {some(alive, 1)} could not be killed ({why}).")
         arguments = {**steps.arguments(run, step), "killed": state["victims"], "since": state["since"]}
         result = host.run_phase(phase_of(step).module, arguments, step["id"], lambda _status: None)
-        result = run.state.records[step["key"]] = result | {"step": step["id"]}
-        return require_success(result)
+        return steps.keep_result(run, step, result)

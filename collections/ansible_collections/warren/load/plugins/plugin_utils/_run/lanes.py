@@ -28,11 +28,18 @@ class Lanes:
     """Lets hosts that run steps in parallel signal events to each other, and wait for those events.
 
     Each host publishes a deadline as the mtime of a file. After that deadline, the other hosts stop waiting for it.
+    Nobody waits once ``is_aborted`` returns true, since a signal may then have been lost.
     """
 
-    def __init__(self, folder: Path, own: str, pause: Callable[[float], None] = time.sleep) -> None:
+    def __init__(
+        self,
+        folder: Path,
+        own: str,
+        pause: Callable[[float], None] = time.sleep,
+        is_aborted: Callable[[], bool] = lambda: False,
+    ) -> None:
         folder.mkdir(exist_ok=True)
-        self._folder, self._own, self._pause = folder, own, pause
+        self._folder, self._own, self._pause, self._is_aborted = folder, own, pause, is_aborted
 
     def busy_for(self, seconds: float) -> None:
         self._set_limit(time.monotonic() + seconds + GRACE)
@@ -65,7 +72,7 @@ class Lanes:
             limit = file.stat().st_mtime if file.exists() else unstarted
             if (self._folder / event).exists():
                 return True
-            if time.monotonic() > limit:
+            if time.monotonic() > limit or self._is_aborted():
                 return False
             self.busy_for(0.0)
             self._pause(POLL)

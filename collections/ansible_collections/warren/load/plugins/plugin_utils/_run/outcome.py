@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, model, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
-from . import builds, faults, fold, node_starts, notes
+from . import abort, builds, faults, fold, node_starts, notes
 from .cleanup import retired_containers
 from .run import Run
 from .state import Result
@@ -24,6 +24,7 @@ from .worker_kinds import count_workers
 
 # The key under which the result of unlocking the cluster is stored. The space prevents a clash with a step's key.
 RELEASE = "claim release"
+ABORT = "aborted run"
 cached = functools.cached_property
 
 
@@ -88,6 +89,8 @@ class Outcome:
         release = self._state.release
         cleanup = release if release.get("stopped") else self._state.cleanup
         records = {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
+        if cause := abort.record(self._run):
+            records[ABORT] = cause
         return t.cast("dict[str, Record]", records | ({RELEASE: release} if release is not cleanup else {}))
 
     @overridable("load_results")

@@ -56,6 +56,9 @@ class Host(t.Protocol):
 
     def get(self, path: str, dest: Path) -> None: ...
 
+    def is_disk_full(self, path: str) -> bool:
+        """Whether the disk of a folder has no blocks or no inodes left. False if the host does not tell."""
+
 
 class Clock(t.NamedTuple):
     """The offset of a host's clock: it is between ``low`` and ``high`` seconds ahead of the controller's clock.

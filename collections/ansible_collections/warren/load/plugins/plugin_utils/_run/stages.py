@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
 from . import (
+    abort,
     captures,
     check,
     cleanup,
@@ -26,7 +28,8 @@ from . import (
     watch,
     worker_hosts,
 )
-from .host import Host
+from .host import Host, StageError
+from .reserve import NO_SPACE
 from .run import Run
 from .state import Result
 
@@ -88,7 +91,8 @@ def inspect(run: Run, host: Host) -> None:
 
 
 def end_steps(run: Run, host: Host) -> Result:
-    steps.find_lost_step(run, host)
+    with contextlib.suppress(OSError):  # the cleanup must run even if no error can be recorded
+        steps.find_lost_step(run, host)
     return cleanup.clean_up(run, host, may_capture=True)
 
 
@@ -153,10 +157,34 @@ HOST_STAGES: dict[str, Callable[[Run, Host, str], None]] = {
     "signal_steady_load": captures.signal_steady_load,
     "collect": collect,
 }
+# No rescue section catches a failure of these stages, so Ansible would skip the cleanup and leave the nodes running.
+UNRESCUED = (
+    *("record_error", "join_step", "close_lane", "wait_for_lanes", "record_dropped_hosts", "share"),
+    *("collect", "decide_on_restore"),
+)
+ON_FAULT_TARGET = ("inject_fault", "keep_fault")
 
 
 def run_stage(stage: str, run: Run, host: Host, name: str = "") -> Result:
     """Run the named stage, and return the result for its Ansible task. Raises StageError."""
+    if stage in (*STEP_STAGES, "end_steps", "collect", "conclude"):
+        abort.is_aborted(run)  # on a full disk, this makes room for the stage
+    try:
+        return _dispatch(stage, run, host, name)
+    except StageError:
+        if stage in STEP_STAGES and stage not in ON_FAULT_TARGET:
+            abort.check_generator(run, host)
+        raise
+    except OSError as error:
+        if error.errno not in NO_SPACE:
+            raise
+        abort.after_failed_write(run, error)
+        if stage in UNRESCUED:
+            return {}
+        raise StageError(abort.message(run)) from error
+
+
+def _dispatch(stage: str, run: Run, host: Host, name: str) -> Result:
     if stage in HOST_STAGES:
         HOST_STAGES[stage](run, host, name)
         return {}

@@ -25,6 +25,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import PlanData
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
 
+from .reserve import NO_SPACE, Reserve
+
 T = t.TypeVar("T")
 Result = dict[str, t.Any]
 """What a module returned."""
@@ -131,11 +133,22 @@ class Written(t.TypedDict):
     printed: bool  # whether a summary of this run has been printed
 
 
-class FileMapping(MutableMapping[str, T]):
-    """A mapping with one file for each key, so that processes can write different keys at the same time."""
+class AbortCause(t.TypedDict):
+    """Why a run was aborted. See abort.py."""
 
-    def __init__(self, path: Path) -> None:
-        self._path = path
+    disk: t.Literal["generator", "controller", ""]  # whose disk was full, if any
+    failure: str
+    remedy: str
+
+
+class FileMapping(MutableMapping[str, T]):
+    """A mapping with one file for each key, so that processes can write different keys at the same time.
+
+    A write that finds no space releases ``reserve``, and is tried once more.
+    """
+
+    def __init__(self, path: Path, reserve: Reserve | None = None) -> None:
+        self._path, self.reserve = path, reserve
 
     def _file(self, key: str) -> Path:
         return self._path / f"{quote(key, safe='')}.json"
@@ -147,6 +160,15 @@ class FileMapping(MutableMapping[str, T]):
             raise KeyError(key) from None
 
     def __setitem__(self, key: str, value: T) -> None:
+        try:
+            self._write(key, value)
+        except OSError as error:
+            if error.errno not in NO_SPACE or self.reserve is None:
+                raise
+            self.reserve.release()
+            self._write(key, value)
+
+    def _write(self, key: str, value: T) -> None:
         self._path.mkdir(parents=True, exist_ok=True)
         write_whole(self._file(key), json.dumps(value, default=str).encode())
 
@@ -186,7 +208,7 @@ class StoredValue(t.Generic[T]):
         return FileMapping[T](state.folder / self._lifetime).get(self._name, self._default)
 
     def __set__(self, state: State, value: T) -> None:
-        FileMapping[T](state.folder / self._lifetime)[self._name] = value
+        FileMapping[T](state.folder / self._lifetime, state.reserve)[self._name] = value
 
 
 class State:
@@ -207,6 +229,7 @@ class State:
     to_clean_up = StoredValue(Lifetime.RUN, "")  # the run's id, for as long as Ctrl-C must be followed by a cleanup
     registered = StoredValue[list[str] | None](Lifetime.RUN, None)  # the ids of the nodes, before any is started
     members = StoredValue[Result](Lifetime.RUN, {})  # see listed_hosts.members_of()
+    abort_cause = StoredValue[AbortCause | None](Lifetime.RUN, None)
     hosts_to_watch = StoredValue[list[str]](Lifetime.RUN, [])
     # Computed once, so that the task of each host need not read the objectives.
     memory_limits = StoredValue[dict[str, float] | None](Lifetime.RUN, None)
@@ -266,6 +289,11 @@ class State:
         self.kills = FileMapping[Result](load / "kills")  # by step, the containers that it chose
         self.errors = FileMapping[Error](load / "errors")
         self.capture_errors = FileMapping[str](load / "capture-errors")  # errors from forwarding profiling requests
+
+        self.reserve = Reserve(run / "reserve")
+        for mapping in vars(self).values():
+            if isinstance(mapping, FileMapping):
+                mapping.reserve = self.reserve
 
     def reset(self, *lifetimes: str) -> None:
         for lifetime in lifetimes:

@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.audit_writes import WriteCheck
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
-from . import captures, faults, power_cut
+from . import abort, captures, faults, power_cut
 from .host import Host, StageError, require_success
 from .lanes import MAIN, Lanes
 from .relay import FirstGeneratorRelay
@@ -45,7 +45,16 @@ BYSTANDER = "step-bystander"
 def lanes_of(run: Run, sleep: Callable[[float], None]) -> Lanes:
     folder = run.state.folder / Lifetime.LOAD / "lanes"
     folder.mkdir(parents=True, exist_ok=True)
-    return Lanes(folder, MAIN if run.host == run.settings["generator"] else run.host, sleep)
+    return Lanes(
+        folder, MAIN if run.host == run.settings["generator"] else run.host, sleep, lambda: abort.is_aborted(run)
+    )
+
+
+def must_stop(run: Run, host: Host, *, is_silent: bool) -> bool:
+    """Return whether a step's module must stop. One that reports no progress may have a full disk."""
+    if is_silent:
+        abort.check_generator(run, host)
+    return abort.is_aborted(run)
 
 
 def steps_for_host(run: Run) -> list[Step]:
@@ -115,14 +124,25 @@ def start(run: Run, host: Host, step: Step) -> Result:
             if "capture" in result:
                 return captures.relay(run, result["capture"])
             return dict(captures.ask("ask_worker", captures.first_workers(run)))
-        result = run.state.records[step["key"]] = result | {"step": step["id"]}
-        require_success(result)
+        result = keep_result(run, step, result)
         if bed := result.get("audit", {}).get("test_bed"):
             raise StageError(f"The run was ended, because {bed['failure']}.")
         reason = phase_of(step).reason_to_give_up(result.get("measurements", {}))
         if reason and run.settings["give_up"]:
             raise StageError(f"{reason}, so the remaining steps were skipped (warren_load_give_up=false runs them).")
         return result
+
+
+def keep_result(run: Run, step: Step, result: Result) -> Result:
+    """Store and return the record of a step's module. Raises StageError if it failed, or if the run is aborted."""
+    if result.get("_full_disk"):
+        abort.generator_reported_full_disk(run)
+    if abort.is_aborted(run) and result.get("stopped"):
+        result = result | {"stopped": abort.reason(run)}
+    record = run.state.records[step["key"]] = result | {"step": step["id"]}
+    if not run.errors or record.get("failed"):
+        abort.require_running(run)
+    return require_success(record)
 
 
 def _begin(run: Run, host: Host, step: Step) -> bool:
@@ -144,6 +164,9 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
         lanes.wait(f"{key}.ended", run.schedule.step(key)["host"] or MAIN)
         if run.schedule.step(key)["id"] in run.broken:  # all three steps of this fault see that, and are skipped
             return False
+    if run.errors and abort.is_aborted(run):
+        return False
+    abort.require_running(run)
     lanes.busy_for(run.deadline(step))
     lanes.signal(f"{step['key']}.begun")
     run.state.began[step["key"]] = time.monotonic()
@@ -229,8 +252,11 @@ def _look_for_edits(run: Run, host: Host, step: Step, *, ended: bool) -> None:
 def join(run: Run, host: Host, step: Step) -> None:
     """Signal to the other hosts that the step has ended, and wait for its parallel steps to end."""
     lanes, ran = lanes_of(run, host.sleep), step["key"] in run.state.began
-    for name in step["touches"] if ran else ():
-        host.append(f"{run.work_dir}/{name}", "")
+    try:
+        for name in step["touches"] if ran else ():
+            abort.touch_marker(run, host, f"{run.work_dir}/{name}")
+    except StageError as error:  # this stage has no rescue section
+        run.fail(step["id"], str(error))
     lanes.signal(f"{step['key']}.ended")
     for key in step["companions"] if ran else ():
         lanes.wait(f"{key}.ended", run.schedule.step(key)["host"])

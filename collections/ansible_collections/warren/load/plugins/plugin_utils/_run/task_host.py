@@ -11,6 +11,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.warren.load.plugins.module_utils.node.state_folder import FULL_MB
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import failure_reason
@@ -21,13 +22,19 @@ if t.TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
 
 READ_CLOCK = "import time; print('clock=%.6f' % time.time())"
+# A module could not answer this, since Ansible may have to copy it to that disk.
+IS_DISK_FULL = (
+    "import os, sys; disk = os.statvfs(sys.argv[1]); "
+    f"print(disk.f_blocks > 0 and disk.f_bavail * disk.f_frsize < {FULL_MB * 2**20} "
+    "or disk.f_files > 0 and disk.f_favail == 0)"
+)
 
 
 class TaskHost:
     """Implements relay.Host over an action plugin's connection. ``python`` is the host's Python interpreter."""
 
     def __init__(self, action: ActionBase, python: str) -> None:
-        self._action = action
+        self._action, self._python = action, python
         # Try `date` first: it starts faster than Python, which gives tighter bounds on the clock offset.
         # Python is the fallback, because not every `date` prints fractions of a second.
         self._clocks = ["date +clock=%s.%N", shlex.join([python, "-S", "-c", READ_CLOCK])]
@@ -62,6 +69,12 @@ class TaskHost:
         """Copy a file from the host. It may be a key, so ssh must not print it with -vvv."""
         with ansible_compat.unlogged_output(self._action):
             fetch(self._action, path, dest)
+
+    def is_disk_full(self, path: str) -> bool:
+        try:
+            return self._run(shlex.join([self._python, "-S", "-c", IS_DISK_FULL, path])).strip() == "True"
+        except AnsibleError:
+            return False
 
     def _run(self, command: str) -> str:
         done = self._action._low_level_execute_command(command)

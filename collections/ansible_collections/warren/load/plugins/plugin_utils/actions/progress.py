@@ -77,6 +77,8 @@ SHARE, STILL = 1 / 15, 30.0  # deprecated and ignored
 UNRESPONSIVE_TIMEOUT = 60.0  # seconds to wait for an unresponsive host before the task fails
 RESULT_TIMEOUT = 5.0  # seconds to wait for a result after the engine's process has exited
 START_TIMEOUT = 60.0  # seconds to wait for a job's first status or result
+SILENCE = 20.0  # seconds without a new status after which a module counts as silent
+STOP_TIMEOUT = 45.0  # seconds to wait for the result of a module that was told to stop
 GRACE = 60.0  # seconds past its deadline after which a module is killed
 DEADLINE = 3600.0  # the deadline in seconds for a module that was given none
 MAX_ASYNC_TIMEOUT = 86400.0  # async timeout in seconds for a module whose deadline resets on progress
@@ -128,6 +130,13 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
 
     def polled(self, status: dict[str, object]) -> None:
         """Handle the engine's status after each poll of a running module. Subclasses may override this hook."""
+
+    def must_stop(self, *, is_silent: bool) -> bool:
+        """Return whether to stop the running module. Subclasses may override this hook, which follows each poll.
+
+        ``is_silent`` is true once for every SILENCE seconds in which the module writes no status.
+        """
+        return False
 
     def _progress(self) -> StepProgress:
         return StepProgress(self.phase, self._arguments.get("_shown"))
@@ -189,6 +198,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         shell = self._connection._shell
         begun = moved = answered = time.monotonic()
         gone_since: float | None = None
+        stopping_since: float | None = None
+        updated, updated_at = None, begun
         pid: int | None = None
         pause = FIRST_POLL
         here = getattr(self._connection, "transport", "") == "local"
@@ -220,6 +231,14 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                 return self._result(poll)
             progress.update(text, poll.status)
             self.polled(poll.status)
+            is_silent = poll.status.get("updated") == updated and now - updated_at > SILENCE
+            if is_silent or poll.status.get("updated") != updated:
+                updated, updated_at = poll.status.get("updated"), now
+            if stopping_since is None and self.must_stop(is_silent=is_silent):
+                stopping_since = now
+                self._revoke_lease(work_dir)
+            if stopping_since is not None and now - stopping_since > STOP_TIMEOUT:
+                return self._failure(f"it has no result {STOP_TIMEOUT:.0f} s after it was told to stop")
             capture = poll.status.get("capture")
             if self.relays_captures and isinstance(capture, dict) and capture != self._arguments.get("capture"):
                 return {"changed": False, "job": results_file, "capture": capture}

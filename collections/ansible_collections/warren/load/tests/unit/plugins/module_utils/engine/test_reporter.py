@@ -190,3 +190,11 @@ def test_what_cannot_be_written_does_not_end_a_phase_but_fails_it(tmp_path):
     assert reporter.ended_early is None
     assert json.loads((tmp_path / "journal.jsonl").read_text())["index"] == 1
     assert (tmp_path / "latency-samples.csv.gz").exists()
+
+
+def test_a_full_disk_ends_a_phase_that_watches_it(tmp_path, monkeypatch):
+    monkeypatch.setattr("ansible_collections.warren.load.plugins.module_utils.node.state_folder.FULL_MB", float("inf"))
+    assert Lease(tmp_path, None).ended() is None
+    lease = Lease(tmp_path, None)
+    lease.needs_space = True
+    assert (lease.ended(), lease.saw_full_disk) == ("the disk is full", True)

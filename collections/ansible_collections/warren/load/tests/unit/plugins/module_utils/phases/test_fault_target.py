@@ -6,11 +6,14 @@ from __future__ import annotations
 
 import asyncio
 import json
+import math
 import time
 
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.phases import fault_target
 from ansible_collections.warren.load.plugins.module_utils.phases.fault_target import Options, choose, run
 
 
@@ -228,3 +231,14 @@ def test_a_fault_on_a_worker_waits_for_the_scheduler(cluster, tmp_path):
 
     chosen = asyncio.run(run(opened, Options("worker", "pause", anyway=True, beside=str(tmp_path))))
     assert chosen["held"] == {"worker-1": 1}
+
+
+@pytest.mark.parametrize("sign", ["lease", "disk"])
+def test_it_does_not_wait_in_an_aborted_run(tmp_path, monkeypatch, sign):
+    monkeypatch.setattr(fault_target, "LOAD_PATIENCE", 0.0)
+    if sign == "lease":
+        (tmp_path / "lease").symlink_to("nowhere")
+    else:
+        monkeypatch.setattr(state_folder, "FULL_MB", math.inf)
+    with pytest.raises(ValueError, match="the run was ended before the fault was due"):
+        asyncio.run(run(None, Options("worker", "pause", beside=str(tmp_path))))

@@ -370,3 +370,10 @@ def test_a_job_needs_no_home(screen, monkeypatch, tmp_path, writable):
     monkeypatch.setattr(action, "_low_level_execute_command", lambda text: (shell if "umask" in text else played)(text))
     assert action.run() == {"changed": True}
     assert options == ({} if writable else {"async_dir": work})
+
+
+def test_a_module_that_must_stop_loses_its_lease_and_is_not_awaited_for_long(screen):
+    action = Action([seen("", STUB)], args={"work_dir": "/w", "deadline": 3000})
+    action.must_stop = lambda *, is_silent: is_silent
+    assert "it has no result 45 s after it was told to stop" in action.run()["msg"]
+    assert "ln -sfn /w/lease.taken/nowhere /w/lease" in action.commands
