@@ -35,6 +35,7 @@ if t.TYPE_CHECKING:
 _ABOUT_THE_TEST = (
     *("given", "shared-host", "sampler-cost", "polling", "send-lag", "host-floor", "less-offered", "latency-rate"),
     *("closed-loop", "measuring-was-the-load", "impossible-times", "worker-limit-"),
+    "resources-unavailable",
 )
 # The findings that a defect causes, although they do not name it.
 _CAUSED_BY = {

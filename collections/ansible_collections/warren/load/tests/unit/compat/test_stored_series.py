@@ -12,6 +12,7 @@ import shutil
 from unittest.mock import Mock
 
 import pytest
+import yaml
 
 from ansible_collections.warren.load.plugins.action import _series, compare, history
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch
@@ -80,6 +81,7 @@ def test_resuming_with_more_runs_keeps_the_stored_ones(series, monkeypatch):
         side = job["log"].removesuffix(".log").rpartition("-")[2]
         document = read_json(min((STORED / side).iterdir()) / "results.json")
         document["run"]["id"] = f"20261227-100000-{len(side):04x}"
+        document["run"]["settings"]["binary"] = yaml.safe_load(job["variables"])["warren_load_binary"]
         store(series / side, document)
         return 0
 

@@ -16,7 +16,8 @@ SECRETS = [("default", VaultSecret(b"some words"))]
 
 @pytest.mark.parametrize("encrypted", [False, True])
 def test_a_command_overrides_the_long_name_that_a_file_sets(tmp_path, monkeypatch, encrypted):
-    file, text = tmp_path / "settings.yml", b"warren_load_services: 5\n"
+    # Ansible masks a decrypted value in all later output of this process, so it must not be a common one.
+    file, text = tmp_path / "settings.yml", b"warren_load_services: 918273\n"
     file.write_bytes(VaultLib(SECRETS).encrypt(text) if encrypted else text)
     monkeypatch.setattr(context, "CLIARGS", {"extra_vars": [f"@{file}"]})
     monkeypatch.setattr(ansible_vars.load_extra_vars, "extra_vars", None, raising=False)
