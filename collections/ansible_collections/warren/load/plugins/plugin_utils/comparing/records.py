@@ -17,6 +17,7 @@ import json
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils.results.errors import DamageError
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results, RunInfo
@@ -74,7 +75,7 @@ def record(document: Results) -> Record:
     found = {_text(name): _text(value, name) for name, value in conditions(document).items()}
     values = readings(document)
     if not all(not value or 1 / _MAX_VALUE < abs(value) < _MAX_VALUE for value in values.values()):
-        raise ValueError("a measurement is out of range")
+        raise DamageError("a measurement is out of range")
     return Record(
         id=_text(run["id"]),
         started=_started(run),
@@ -126,7 +127,7 @@ def measures_of(records: t.Iterable[Record]) -> list[Measure]:
 def _started(run: RunInfo) -> datetime.datetime:
     found = parse_timestamp(run.get("started")) or parse_timestamp(str(run["id"])[:15].replace("-", "T"))
     if found is None:
-        raise ValueError("the run has no start time")
+        raise DamageError("the run has no start time")
     return found.astimezone(datetime.UTC)
 
 

@@ -22,11 +22,17 @@ class ResultsError(Exception):
         self.problem = problem
 
 
+class DamageError(ValueError):
+    """A stored value fits the schema, but cannot be right."""
+
+
 @contextlib.contextmanager
 def reporting_damaged_results(*paths: Path) -> t.Iterator[None]:
     """Turn an exception while using stored files into a ResultsError that blames a damaged one, or else our code."""
     try:
         yield
+    except DamageError as error:
+        raise ResultsError(f"{' or '.join(map(str, paths))} is damaged ({error})", "name another run") from error
     except BUGS as error:
         for file, defect in filter(None, map(damage.find, paths)):
             raise ResultsError(f"{file} is damaged ({defect})", "name another run") from error

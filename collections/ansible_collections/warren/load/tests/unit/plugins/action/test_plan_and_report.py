@@ -280,9 +280,11 @@ def test_what_cannot_be_rendered_does_not_cost_the_results(shown, tmp_path, monk
         return document["missing"]
 
     monkeypatch.setattr(reports, "screen_lines", broken)
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     result = run(report, args(tmp_path))
     assert result["failed"]
-    assert "is damaged (KeyError: 'missing')" in result["msg"]
+    assert result["msg"].startswith("warren.load has a bug")
+    assert "(KeyError: 'missing')" in result["msg"]
     assert (Path(result["results_path"]) / "results.json").is_file()
 
 

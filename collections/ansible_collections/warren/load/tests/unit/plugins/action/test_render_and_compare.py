@@ -135,5 +135,5 @@ def test_a_damaged_document_is_one_sentence(shown, home, action):
     path.write_text(json.dumps(document))
     result = run(action, home)
     assert result["failed"]
-    assert "is damaged (KeyError" in result["msg"]
+    assert "results.json is damaged (" in result["msg"]
     assert shown == []
