@@ -31,7 +31,7 @@ def results_home() -> str:
     checkout = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(COLLECTION))))
     if os.path.isdir(os.path.join(checkout, "playbooks")) and os.path.isdir(os.path.join(checkout, "inventories")):
         return os.path.join(checkout, "results")
-    return os.path.join(os.getcwd(), "results")
+    return os.path.join(caller_folder(), "results")
 
 
 def collection_version() -> str:

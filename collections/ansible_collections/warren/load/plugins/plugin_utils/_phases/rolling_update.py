@@ -67,7 +67,7 @@ class RollingUpdate(Rollout):
         own = rollout_options(options)
         images = [] if own["retag"] else options["images"]
         same = [one for one in images if not (_has_own_registry(options) and has_second_tag(one))]
-        default = f"a new tag ({SUFFIX}) of their image" + " where possible" * bool(same)
+        default = f"a new tag ({SUFFIX}) of their image{' where possible' if same else ''}"
         if same and same == images:
             default = "their current image"
         image = options["update_image"] or default

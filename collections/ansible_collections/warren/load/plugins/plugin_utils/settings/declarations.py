@@ -113,9 +113,7 @@ def as_text(value: object) -> str:
     try:
         return str(value)
     except ValueError:
-        if isinstance(value, int):
-            return hex(value)
-        raise
+        return hex(value) if isinstance(value, int) else f"<{type(value).__name__}>"  # one that holds such an integer
 
 
 def _parse_option(name: str, section: str, option: _Option) -> Setting:

@@ -14,6 +14,7 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+from types import SimpleNamespace
 
 import ansible
 import pytest
@@ -188,3 +189,16 @@ def test_the_private_api_works_on_this_ansible_core(tmp_path):
         "modules": ["ansible.builtin.ping"],
         "twin": node["ansible_remote_tmp"],
     }
+
+
+def test_output_is_logged_again_after_a_failed_copy():
+    options = SimpleNamespace(no_log=False)
+    action = SimpleNamespace(_connection=SimpleNamespace(_play_context=options))
+    with pytest.raises(OSError, match="no_log was True"), ansible_compat.unlogged_output(action):
+        raise OSError(f"no_log was {options.no_log}")
+    assert not options.no_log
+
+
+@pytest.mark.parametrize(("file", "name"), [("async_wrapper.py", "ansible.modules.async_wrapper"), ("ping.py", None)])
+def test_only_ansibles_async_wrapper_is_run_unpacked(file, name):
+    assert ansible_compat._import_name(f"{ansible_compat.ANSIBLE}/modules/{file}") == name

@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible import context
+from ansible import constants, context
 from ansible.parsing.splitter import parse_kv
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
@@ -266,3 +266,21 @@ def test_advice_ends_with_the_whole_command(monkeypatch):
 def test_a_tagged_value_becomes_a_placeholder_beside_its_neighbours(monkeypatch):
     monkeypatch.setattr(context, "CLIARGS", {"extra_vars": ['{"services": 7, "warren_load_binary": !vault "0123"}']})
     assert command_line.typed().text().endswith(" -e services=7 -e warren_load_binary=YOUR_BINARY")
+
+
+def test_the_default_inventory_and_unparsable_variables_are_not_repeated(monkeypatch):
+    typed(monkeypatch, "{a: [", inventory=constants.DEFAULT_HOST_LIST)
+    assert command_line.typed().text() == f"{PROGRAM} load.yml"
+
+
+def test_a_child_run_repeats_its_parents_variables_without_the_vaulted_ones(monkeypatch):
+    variables = {"services": 5, "token": object(), command_line.FROM_PARENT: ["services", "token"]}
+    monkeypatch.setattr(command_line, "load_extra_vars", lambda: variables | {"other": 1})
+    assert command_line._variables("@/pipes/variables-of-the-parent.yml") == variables | {"token": command_line.REMOVED}
+
+
+def test_sudo_is_told_where_the_users_own_collections_are(monkeypatch, tmp_path):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setattr(shell, "COLLECTION", f"{tmp_path}/.ansible/collections/ansible_collections/warren/load")
+    assert "ANSIBLE_COLLECTIONS_PATH=" in shell.ansible("playbook", sudo=True)
+    assert "ANSIBLE_COLLECTIONS_PATH=" not in shell.ansible("playbook")

@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
 from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
 from ansible_collections.warren.load.tests.support.searches import objectives
@@ -314,3 +315,44 @@ def test_real_workers_logs_show_late_heartbeats(logged, summary):
     search = {"capacity": answer(size(100), size(200), size(300))}
     measured = capacity.add_sampler_readings(search, {"workers": converted_rows(workers, 1000)}, {"h": 0.1})
     assert measured["capacity"]["summary"] == summary
+
+
+@pytest.mark.parametrize(
+    ("search", "advice"),
+    [
+        ({"gave_out": "generator"}, "hosts of their own."),
+        ({"holds": 800, "capped_by": "memory"}, "whose containers need no memory."),
+        ({"holds": 800, "capped_by": "warren_load_capacity_max"}, "a higher warren_load_capacity_max (now 800)."),
+        ({"sizes": [size(400, SLOW, recovery=True)]}, "a warren_load_capacity_start between 400 and 600."),
+        ({"sizes": [size(600, SLOW)]}, "a higher warren_load_capacity_budget (now 900)."),
+    ],
+)
+def test_an_undecided_search_is_told_what_would_let_it_go_on(search, advice):
+    usual = {"holds": 400, "fails_at": 600, "max_size": 800, "budget": 900}
+    assert capacity.undecided_advice({"capacity": usual | search}).endswith(advice)
+
+
+@pytest.mark.parametrize(
+    ("settings", "refusal"),
+    [
+        ({"capacity_start": 20, "capacity_max": 10}, "capacity_start is above warren_load_capacity_max"),
+        ({"capacity_budget": 70, "latency_seconds": 40}, "too short to measure one size: give at least 1:20"),
+    ],
+)
+def test_a_search_without_room_is_refused(tmp_path, settings, refusal):
+    with pytest.raises(ScenarioError, match=refusal):
+        make_run(tmp_path, "capacity", **settings).read_scenario()
+
+
+def test_the_section_has_further_evidence_and_an_early_end():
+    search = answer(size(400), size(480, SLOW, HEARTBEAT), ended="the budget was used up")
+    entries = capacity._section({"measurements": {"capacity": search}})
+    shown = {entry.name: entry.text for entry in entries if isinstance(entry, Fact)}
+    assert (shown["Also at that size"], shown["Search ended early"]) == (SLOW["evidence"], "the budget was used up")
+
+
+@pytest.mark.parametrize(("most", "warns"), [(0, True), (100, False)])
+def test_the_plan_warns_of_an_unbounded_search_on_unknown_memory(tmp_path, most, warns):
+    schedule = make_run(tmp_path, "capacity").schedule
+    options = schedule.options(schedule.steps[0]) | {"real_workers": True, "memory": {}, "capacity_max": most}
+    assert any("free memory is unknown" in text for _label, text in capacity.Capacity().describe(options)) == warns

@@ -93,3 +93,31 @@ def test_a_late_or_lost_request_is_reported(run, monkeypatch, age, delay, answer
     (error,) = tasks.host.results["measurements"]["capture_errors"]
     assert "localhost" in error
     assert why in error
+
+
+def test_profilers_hear_of_the_steady_load_once_after_its_last_change(run):
+    tasks = Tasks(
+        run("steps: [{phase: create}, {phase: await}, {phase: latency}, {phase: hold}]", profile=True, **REAL)
+    )
+    made = tasks.run()
+    made.state.watched["localhost"] = {
+        "profilers": [{"pid": 7, "item": {"dir": "/runs"}}, {"item": {"dir": "/failed"}}]
+    }
+    due = [step for step in made.schedule.steps if captures.steady_load_request(made, step)]
+    assert [step["key"] for step in due] == ["latency"]
+    assert captures.steady_load_request(made, due[0]) is None
+    tasks("signal_steady_load", "localhost")
+    assert tasks.host.written == {f"/runs/{captures.STEADY}": ""}
+
+
+def test_a_cleanup_is_resumed_after_a_capture(run):
+    tasks = Tasks(run(STEPS, **REAL))
+    for stage in ("check", "begin", "inspect", "watch", "prepare"):
+        tasks(stage, "localhost")
+    usual = tasks.host.answers["cleanup"]
+    tasks.host.answers["cleanup"] = {"job": "7", "capture": {"id": 1}, "_shown": "half"}
+    assert "run/cleanup.yml" in tasks("end_steps").values()
+    tasks.host.answers["cleanup"] = usual
+    tasks("end_steps")
+    resumed = tasks.host.called("cleanup")[-1]
+    assert (resumed["job"], resumed["_shown"], tasks.run().state.cleanup) == ("7", "half", usual)

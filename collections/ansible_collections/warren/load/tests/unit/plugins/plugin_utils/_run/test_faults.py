@@ -180,3 +180,19 @@ def test_the_simulator_restarts_no_follower_after_a_leader_change(run):
     tasks.host.answers["fault_target"] = {"targets": ["manager-1"], "notes": [], "leader": "manager-2"}
     tasks("choose_fault_target", load_step=tasks.run().schedule.step("faults"))
     assert "only while manager-1 leads" in tasks.run().first_error
+
+
+def test_a_target_that_is_not_our_own_process_is_not_hit(inject):
+    tasks = inject({"fault_target": {"targets": ["stranger"], "notes": []}})
+    assert "The fault cannot hit stranger" in tasks.run().broken["faults"]
+    assert not tasks.host.called("fault")
+
+
+@pytest.mark.parametrize(("label", "restores"), [("yes", False), ("", True)])
+def test_nodes_are_restored_only_in_a_cluster_that_stays(inject, label, restores):
+    tasks = inject(kind="kill")
+    hosts = tasks.run().variables.raw("hostvars")
+    hosts["manager-1"]["manager_founded"] = {"labels": {"run": label}}
+    tasks.run().state.began["faults"] = 0.0
+    tasks("decide_on_restore")
+    assert tasks.run().state.restores == restores

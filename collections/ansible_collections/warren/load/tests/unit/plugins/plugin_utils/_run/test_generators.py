@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._run.generators import refusal_reason
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import unreached_result
@@ -88,3 +89,18 @@ def test_every_generator_needs_a_fork(run):
     assert refusal_reason(with_others(run, forks=1)) == ""
     assert refusal_reason(with_others(run, READY, READY, forks=2)).endswith("add --forks 3.")
     assert refusal_reason(with_others(run, READY, READY, forks=3)) == ""
+
+
+def test_another_generator_shares_each_step_and_removes_its_folder(run):
+    tasks = Tasks(with_others(run, READY, None))
+    tasks("share", inventory_hostname="g3")
+    assert not tasks.host.calls
+    tasks("share", inventory_hostname="g2")
+    assert tasks.host.called("_share") == [{"step": "latency"}]
+    assert [call["state"] for call in tasks.host.called("state_folder")] == ["absent"]
+
+
+def test_the_plan_names_all_generators(run):
+    schedule = with_others(run, READY).schedule
+    step = schedule.step("latency")
+    assert "from 2 generators: " in dict(phase_of(step).describe(schedule.options(step)))["Measures"]

@@ -40,3 +40,8 @@ def test_our_own_vms_are_known_without_any_setting(tmp_path):
     """A play chooses its hosts before the settings of the inventory are known."""
     hosts = {"ours": {"ansible_host": "192.0.2.1", "lima_owner": "me"}, "theirs": {"ansible_host": "192.0.2.2"}}
     assert settings_of(tmp_path, hosts)["_own_vms"] == ["ours"]
+
+
+def test_a_name_stays_if_the_ssh_options_cannot_be_parsed():
+    variables = {"ansible_connection": "ssh", "ansible_ssh_common_args": "-o 'unclosed"}
+    assert ssh_aliases.real_name("node", variables) == "node"

@@ -161,3 +161,26 @@ def test_cleanup_returns_why_a_listed_host_was_not_cleaned(planned):
     tasks.host.answers["sampler stopped"] = {"failed": True, "msg": "SyntaxError"}
     result = tasks("stop_watching", inventory_hostname=WORKER)
     assert result == {"changed": False, "_trouble": {"unreached": False, "msg": "SyntaxError"}}
+
+
+@pytest.mark.parametrize(
+    ("dials", "machine", "endpoint", "counts"),
+    [
+        ("127.0.0.1:8080", MANAGER, BALANCER, True),
+        ("127.0.0.1:8081", MANAGER, BALANCER, False),
+        ("127.0.0.1:8080", WORKER, BALANCER, False),
+        ("127.0.0.1:9000", "localhost", "127.0.0.1:9000", True),
+        ("127.0.0.1:9000", WORKER, "127.0.0.1:9000", False),
+    ],
+)
+def test_a_worker_that_dials_loopback_counts_only_beside_its_manager_or_the_endpoint(
+    planned, dials, machine, endpoint, counts
+):
+    tasks = planned({WORKER: report(WORKER, worker(dials), machine=machine)}, endpoint=endpoint)
+    assert (WORKER in sampled(tasks)) == counts
+
+
+def test_a_manager_counts_for_nothing_if_the_members_are_unknown(planned):
+    tasks = planned({})
+    tasks.run().state.members = {}
+    assert "nothing shows" in tasks.run().listed.notes[0]

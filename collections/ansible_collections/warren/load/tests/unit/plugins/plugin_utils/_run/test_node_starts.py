@@ -49,3 +49,20 @@ def test_a_node_that_died_before_it_was_measured_is_the_first_problem(run, fails
     assert results["judgement"]["verdict"] == "error"
     assert content(results).problems[0].stack == [f"in {FRAME}"]
     assert [one.name for one in junit.document_cases(results) if FRAME in one.text] == ["start-up"]
+
+
+def test_a_crash_while_nodes_are_restored_fails_the_run(run):
+    tasks = Tasks(run(SCENARIO))
+    tasks.run().state.restores = True
+    tasks("record_failed_start", ansible_failed_result={"_crash": CRASH})
+    assert CRASH["node"] in tasks.run().broken["bring-up"]
+
+
+@pytest.mark.parametrize(
+    ("line", "refused"), [("x509: certificate signed by unknown authority", True), ("no route", False)]
+)
+def test_only_a_join_that_failed_over_a_certificate_counts_as_refused(run, line, refused):
+    tasks, crash = Tasks(run(SCENARIO)), CRASH | {"stack": [], "code": 1}
+    joined = {"_crash": crash, "log_tail": [line]}
+    tasks("record_failed_start", ansible_failed_result=joined, manager_joined=joined)
+    assert list(tasks.run().state.failed_joins) == (["localhost"] if refused else [])

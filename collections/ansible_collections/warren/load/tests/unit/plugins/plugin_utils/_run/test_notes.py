@@ -32,3 +32,16 @@ def test_workers_share_the_syncs_of_the_raft_log(sync, warned):
 def test_a_cluster_that_could_not_be_restored_is_taken_down_first():
     (note,) = notes.restore_notes(["manager-1"], "leader", True, "The join failed.", True)
     assert re.search(r"cluster.down\S* .*-e wipe=true$", note)
+
+
+@pytest.mark.parametrize(
+    ("role", "restored", "ours", "text"),
+    [
+        ("worker", True, True, "node runs again, and all workers are connected"),
+        ("leader", True, True, "node runs again (rejoined under the old name, with an empty data directory)"),
+        ("leader", False, False, "restart the node yourself."),
+    ],
+)
+def test_the_note_on_a_killed_node(role, restored, ours, text):
+    (note,) = notes.restore_notes(["node"], role, restored, "", ours)
+    assert text in note

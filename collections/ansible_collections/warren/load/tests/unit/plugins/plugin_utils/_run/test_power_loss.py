@@ -10,8 +10,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.faults.power_cut import NO_CLEAN_COPY, WRITTEN_BACK
+from ansible_collections.warren.load.plugins.plugin_utils._run import power_cut
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
-from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss
+from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, unused
 from ansible_collections.warren.load.tests.support.replayed_runs import recorded
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks, make_run
 
@@ -190,3 +191,30 @@ def test_a_loss_fails_and_no_evidence_is_no_pass(cut, live, survived, miss, verd
     assert (results["judgement"]["verdict"], results["judgement"]["green"]) == (verdict, False)
     assert results["measurements"]["audit_writes"].get("lost") == lost
     assert finding in [row["id"] for row in results["findings"]]
+
+
+@pytest.mark.parametrize(
+    ("journal", "error"), [(None, "Permission denied."), ("damaged\n{}\n", "the run's journal has unreadable records")]
+)
+def test_writes_that_cannot_be_checked_are_no_pass(cut, tmp_path, monkeypatch, journal, error):
+    check_files = power_cut.check_files
+
+    def deny(*_arguments):
+        raise PermissionError(13, "Permission denied", "disk")
+
+    def disturbed(*arguments):
+        if journal:
+            (tmp_path / "journal.jsonl").write_text(journal + (tmp_path / "journal.jsonl").read_text())
+        else:
+            monkeypatch.setattr(power_cut.file_check, "check", deny)
+        return check_files(*arguments)
+
+    monkeypatch.setattr(power_cut, "check_files", disturbed)
+    results = cut(BOTH, BOTH)
+    assert not results["judgement"]["green"]
+    assert any(error in row["error"] for row in results["run"]["phases"])
+
+
+def test_a_final_cut_has_no_use_for_a_duration(power_run):
+    reasons = list(unused.unused_by_cluster(power_run().settings, "run", False))
+    assert (["fault_seconds"], "the manager stays down after the power loss.") in reasons

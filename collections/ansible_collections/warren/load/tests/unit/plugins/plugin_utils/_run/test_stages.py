@@ -5,12 +5,22 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import re
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run import conclude, steps, watch
+from ansible_collections.warren.load.plugins.plugin_utils._run import (
+    assembly,
+    conclude,
+    planning,
+    prepare,
+    stages,
+    steps,
+    watch,
+)
+from ansible_collections.warren.load.plugins.plugin_utils._run.host import StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
@@ -350,3 +360,137 @@ def test_a_refused_run_names_an_unread_host_unless_the_login_did(run, login, lin
     tasks.host.answers |= {"host_info": failure("SyntaxError"), "preflight": failure("No worker is registered.")}
     tasks.load_test()
     assert sum(line.endswith(" cannot be read: SyntaxError.") for line in tasks.host.said) == lines
+
+
+def rescued(run, result, **task):
+    """Return the result of the stage that records a failed task of the user, and the error that it recorded."""
+    tasks = Tasks(run(OWN))
+    task = {"name": "mine", "no_log": False, "delegate_to": None, "timeout": 10, "become": None} | task
+    step = tasks.run().schedule.step("mine")
+    search = tasks("record_error", load_step=step, ansible_failed_result=result, ansible_failed_task=task)
+    return search, tasks.run().broken["mine"]
+
+
+def test_the_message_of_a_task_with_no_log_is_not_recorded(run):
+    search, error = rescued(run, {"msg": "private"}, no_log=True)
+    assert (error, search["timed_out_on"]) == ('Step mine failed in task "mine": no_log hides why', ["localhost"])
+
+
+def test_processes_of_a_looped_task_are_searched_on_each_known_host(run):
+    items = [{"ansible_loop_var": "item", "item": item, "timedout": {}} for item in ("manager-2", "other", {})]
+    search, _error = rescued(run, {"results": items}, delegate_to="manager-1", become=True)
+    assert search == {
+        "timed_out_on": ["localhost", "manager-1", "manager-2"],
+        "seconds": 30 + stages.PROCESS_AGE_MARGIN,
+        "become": True,
+    }
+
+
+def test_a_task_file_that_ansible_cannot_load_is_refused_first(run, monkeypatch):
+    def reject(_path):
+        raise ValueError("mine-tasks.yml, line 1: there is no module nope.")
+
+    tasks = Tasks(run(OWN))
+    monkeypatch.setattr(tasks.host, "modules_in", reject)
+    assert "Ansible cannot load mine-tasks.yml, line 1: there is no module nope." in tasks("check")["msg"]
+
+
+def test_a_task_file_that_lost_its_host_fails_its_step(run):
+    tasks = Tasks(run(OWN))
+    tasks("record_dropped_hosts", ansible_play_hosts=[])
+    assert "could not reach a host" in tasks("finish_task_file", load_step=tasks.run().schedule.step("mine"))["msg"]
+
+
+def test_a_measurement_needs_a_known_unit():
+    with pytest.raises(ValueError, match="gives size the unit 'inch': use one of"):
+        steps._parse_measurements({"size": {"value": 1, "unit": "inch"}})
+
+
+@pytest.mark.parametrize(("before", "warns"), [("{phase: await}", True), ("{phase: await}, {phase: scale}", False)])
+def test_a_failed_listing_around_a_task_file_warns_unless_a_rollout_runs_beside_it(run, before, warns):
+    own = "{id: mine, tasks: mine-tasks.yml" + ("}" if warns else ", beside: scale}")
+    tasks = Tasks(run(f"steps: [{{phase: create}}, {before}, {own}]"))
+    tasks.host.answers["_edits"] = failure("No manager answers.")
+    steps._look_for_edits(tasks.run(), tasks.host, tasks.run().schedule.step("mine"), ended=True)
+    assert ["excuses no change" in text for text in tasks.host.warnings] == ([True] if warns else [])
+
+
+@pytest.mark.parametrize("give_up", [True, False])
+def test_a_hopeless_step_ends_the_run_unless_told_otherwise(run, monkeypatch, give_up):
+    tasks = Tasks(run(MODULES, give_up=give_up))
+    monkeypatch.setattr(
+        type(steps.phase_of(tasks.run().schedule.step("create"))), "reason_to_give_up", lambda *_given: "No use"
+    )
+    error = tasks.load_test().broken.get("create", "")
+    assert error.startswith("No use, so the remaining steps were skipped") == give_up
+    assert bool(tasks.host.called("await_containers")) != give_up
+
+
+def test_a_step_is_skipped_if_its_main_step_never_begins(run):
+    tasks = Tasks(run("steps: [{phase: create}, {phase: hold}, {phase: latency, beside: hold}]"))
+    step = tasks.run().schedule.step("latency")
+    tasks("close_lane")
+    assert tasks("start_step", load_step=step, inventory_hostname=step["host"]) == {}
+    assert not tasks.host.calls
+
+
+def test_a_silent_containerd_is_named_once(run):
+    tasks = Tasks(run(MODULES))
+    for _poll in range(2):
+        tasks.run().state.worker_answers["await"] = {"worker-1": {"silent": "timed out"}}
+        steps._show_worker_answers(tasks.run(), tasks.host, tasks.run().schedule.step("await"))
+    assert tasks.host.said == ["await      containerd on worker-1 does not answer (timed out)"]
+
+
+def test_the_bystander_joins_only_a_run_with_task_files_and_no_error(run):
+    assert steps.helper_hosts(run(MODULES)) == []
+    own = run(OWN)
+    assert [host["name"] for host in steps.helper_hosts(own)] == [steps.BYSTANDER]
+    own.fail("preflight", "No.")
+    assert (steps.helper_hosts(own), steps.companions(own), watch.profilers_to_signal(own)) == ([], {}, [])
+
+
+def test_only_a_full_disk_is_reported_as_one(run, monkeypatch):
+    def deny(*_arguments):
+        raise OSError(errno.EACCES, "Permission denied")
+
+    made = run(MODULES)
+    monkeypatch.setattr(type(made.state.records), "_write", deny)
+    monkeypatch.setitem(stages.RUN_STAGES, "share", lambda *_given: made.state.records.update(create={}))
+    with pytest.raises(PermissionError):
+        Tasks(made)("share")
+
+
+def test_a_run_of_a_series_does_not_start_if_it_cannot_tell_its_id(tmp_path, monkeypatch):
+    monkeypatch.setenv("_WARREN_LOAD_RUN_ID_FILE", str(tmp_path / "gone/id"))
+    with pytest.raises(StageError, match=r"gone/id cannot be written \(No such file or directory\)"):
+        planning.tell_supervisor(RUN_ID)
+
+
+def test_the_retries_of_a_step_are_in_its_row(run):
+    tasks = Tasks(run(MODULES))
+    tasks.host.answers["create"] = {"measurements": {"duration": 1.0}, "retries": {"unavailable": 2}}
+    tasks.load_test()
+    assert [row["retries"] for row in tasks.host.results["run"]["phases"] if "retries" in row] == [{"unavailable": 2}]
+
+
+def test_all_targets_makes_no_objective_advisory(run):
+    assert any(row.get("advisory") for row in run(MODULES).objectives)
+    assert not any(row.get("advisory") for row in run(MODULES, all_targets=True).objectives)
+
+
+def test_a_note_with_a_command_becomes_advice(small):
+    small["findings"] = ["A node is left:\nansible-playbook cleanup.yml"]
+    (note,) = (row for row in assembly.assemble(small)["findings"] if row["id"] == "given")
+    assert (note["sentence"], note["command"]) == ("A node is left.", "ansible-playbook cleanup.yml")
+
+
+def test_objectives_that_cannot_be_planned_fail_the_plan(run, monkeypatch):
+    def reject(_run):
+        raise prepare.ObjectiveError("The limit is no number.")
+
+    monkeypatch.setattr(prepare, "_plan", reject)
+    tasks = Tasks(run(MODULES))
+    for stage in ("check", "begin", "inspect", "watch", "prepare"):
+        tasks(stage, "localhost")
+    assert dict(tasks.run().broken) == {"plan": "The limit is no number."}

@@ -18,13 +18,15 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_o
 from ansible_collections.warren.load.plugins.plugin_utils._run import (
     builds,
     cluster_lookup,
+    guards,
     memory_fit,
     sandbox_hosts,
+    survey,
     worker_hosts,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import build_text
 from ansible_collections.warren.load.plugins.plugin_utils.series.request import Program
-from ansible_collections.warren.load.plugins.plugin_utils.settings import follow_up, sandbox_network
+from ansible_collections.warren.load.plugins.plugin_utils.settings import follow_up, sandbox_network, unused
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
 
 STEPS = "steps: [{phase: create}, {phase: await}]"
@@ -308,3 +310,61 @@ def test_a_power_loss_asks_for_sudo_last(run, binary, monkeypatch, facts, keep, 
     monkeypatch.setattr(sys, "platform", "linux")
     monkeypatch.setattr(sandbox_network.state_folder, "is_root", lambda: False)
     assert remedy in decided(run("leader-loss", facts, binary=binary, fault="power_loss", keep=keep))[1]
+
+
+def test_a_program_does_not_serve_for_the_simulator(run):
+    assert (
+        "a Warren program instead of the simulator"
+        in decided(run(STEPS, binary="simulator"), {"labels": {"binary": "/w"}})[1]
+    )
+
+
+def test_a_node_of_another_sandbox_is_no_difference(run, binary):
+    assert decided(run(STEPS, binary=binary), {"program": {"sha256": OLD}})[1] == ""
+
+
+def test_no_manager_joins_a_cluster_that_someone_else_started(run, binary):
+    cluster = {"_embedded": False, "sandbox": False, "manager_hosts": ["manager-1", "manager-2"]}
+    tasks = Tasks(run(STEPS, {"cluster": cluster}, binary=binary, fixed="manager-join"))
+    tasks.run().state.surveyed["manager-1"] = {"processes": [{"name": "manager-1", "kind": "manager"}]}
+    assert "did not start manager-1, so they add no manager" in tasks("decide_on_cluster")["msg"]
+
+
+@pytest.mark.parametrize(("host", "fails"), [("worker-1", False), ("manager-1", True)])
+def test_only_a_worker_may_be_unreachable_when_a_cluster_is_replaced(run, host, fails):
+    tasks = Tasks(run(STEPS, {"cluster": {"_embedded": False}}))
+    tasks.host.answers["process"] = {"failed": True, "unreached": True, "msg": "No route."}
+    assert bool(tasks("replace", inventory_hostname=host).get("failed")) == fails
+    assert len(tasks.host.called("process", "stopped")) == 1
+
+
+def test_the_generator_alone_replaces_a_sandbox(run):
+    tasks = Tasks(run(STEPS, {"cluster": {"running": [{"node": "manager-1"}]}}))
+    assert survey.hosts_to_replace(tasks.run()) == []
+    tasks.run().state.replaces = True
+    assert survey.hosts_to_replace(tasks.run()) == ["localhost"]
+    tasks.host.answers["process"] = {"changed": True}
+    assert tasks("replace") == {"changed": True}
+    assert [call["name"] for call in tasks.host.called("process", "stopped")] == ["hollow-workers", "manager-1"]
+
+
+def test_the_plan_says_that_the_memory_check_is_off(run, binary):
+    warnings = guards._unchecked_workers(run(STEPS, REAL, binary=binary, container_memory=0), {"localhost": 5})
+    assert next(warnings) == "The workers' memory is not checked, because warren_load_container_memory is 0."
+
+
+@pytest.mark.parametrize(("playbook", "is_unused"), [("run", True), ("capacity", False)])
+def test_a_repair_of_hollow_workers_is_unused_without_them(run, binary, playbook, is_unused):
+    settings = run(STEPS, REAL, binary=binary).settings | {"repairs": unused.OF_HOLLOW_WORKERS, "hollow_hosts": []}
+    assert (
+        ["repairs"] in [names for names, _reason in unused.unused_by_cluster(settings, playbook, False)]
+    ) == is_unused
+
+
+def test_the_command_to_repeat_names_the_program_of_the_running_sandbox(run):
+    assert run(STEPS, {"cluster": {"binary": "/w"}}).program_to_repeat == {"warren_load_binary": "/w"}
+
+
+def test_the_memory_of_a_resumed_run_is_not_checked_again(run, binary):
+    tasks, _refusal = decided(run(STEPS, REAL, binary=binary, resume=RUN_ID), memory=100)
+    assert memory_fit.need(tasks.run()) == {}

@@ -143,3 +143,15 @@ def test_a_run_that_goes_on_is_not_reported(tmp_path):
     assert unfinished.find(tmp_path, "latest") is None
     with pytest.raises(ResultsError, match="is still running"):
         unfinished.find(tmp_path, RUN_ID)
+
+
+@pytest.mark.parametrize("text", ["{", "[]", "{}", '{"run": 1, "work_dir": ""}'])
+def test_a_damaged_record_of_the_start_is_named(tmp_path, text):
+    (tmp_path / "begun.json").write_text(text)
+    with pytest.raises(ResultsError, match=r"begun\.json"):
+        unfinished.read_begun(tmp_path)
+
+
+def test_a_run_without_a_recorded_owner_is_not_running(tmp_path):
+    (tmp_path / "begun.json").write_text('{"run": {}, "work_dir": ""}')
+    assert not unfinished._is_running(tmp_path)

@@ -127,3 +127,12 @@ def test_a_worker_that_warren_loses_fails_the_run_unless_its_host_is_excused(tas
     results = [{"failed": True, "unreachable": True, "item": {"host": name, "processes": []}} for name in unreachable]
     state.collected["localhost"] = {"removals": [], "samplers": results, "profilers": []}
     assert Outcome(tasks.run()).measurements["workers"] == {"lost": len(lost), "lost_names": lost}
+
+
+@pytest.mark.parametrize(("processes", "needed"), [([], True), ([{"name": "worker-1"}], False)])
+def test_the_runtime_of_a_worker_that_never_ran_is_stopped(tasks, processes, needed):
+    tasks, _groups = tasks
+    lose(tasks, "worker-1")
+    tasks.run().state.surveyed["worker-1"] = {"processes": processes}
+    assert worker_hosts.needs_stop(tasks.run(inventory_hostname="worker-1")) == needed
+    assert not worker_hosts.needs_stop(tasks.run(inventory_hostname="worker-2"))

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Load, StepError
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments as module_arguments
 from ansible_collections.warren.load.plugins.plugin_utils._run.watch import steady_load_start
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
@@ -86,3 +88,34 @@ def test_steps_that_run_together_share_one_set_of_probes(run):
 def test_an_update_knows_whether_our_registry_runs(run, ours, archive, served):
     cluster = {"container_hosts": ["worker-1"], "ours": ours, "image_archive": archive}
     assert arguments(run("rolling-update", {"cluster": cluster}), "_own_registry") == [(served,)]
+
+
+TAGGED, PINNED = "127.0.0.1:5000/sleep:1", "example.org/app:1"
+
+
+@pytest.mark.parametrize(
+    ("changes", "target", "warns"),
+    [
+        ({"retag": True}, "of their image", False),
+        ({"images": [TAGGED], "own_registry": True}, "of their image", False),
+        ({"images": [TAGGED, PINNED], "own_registry": True}, "of their image where possible", True),
+        ({}, "to their current image", True),
+        ({"update_image": "example.org/app:2"}, "to example.org/app:2", False),
+    ],
+)
+def test_the_plan_names_the_image_of_an_update(changes, target, warns):
+    options = {"retag": False, "own_registry": False, "images": [PINNED], "update_image": ""}
+    options |= {"containers": 10, "bystanders": 4}
+    (_label, text), *notes = PHASES["rolling_update"].describe(options | changes)
+    assert text.startswith("all services but the bystanders at once, 6 containers, to ")
+    assert text.endswith(target)
+    assert [f"redeploys {PINNED} unchanged" in note for _label, note in notes] == ([True] if warns else [])
+
+
+def test_a_build_with_the_dialect_tasks_gets_no_rolling_update():
+    with pytest.raises(StepError, match="UpdateServiceImage"):
+        PHASES["rolling_update"].change(Load(), {"dialect": "tasks", "simulated": False})
+
+
+def test_a_scenario_without_load_has_no_steady_load(run):
+    assert steady_load_start(run("steps: [{phase: latency}]")) is None

@@ -175,3 +175,52 @@ def test_too_many_steps_are_refused_when_the_file_is_read():
     longest = files.parse("steps:\n- {id: latency_3, phase: latency}\n" + "- phase: latency\n" * 1999, "mine.yml")
     assert [step.id for step in longest.steps[:4]] == ["latency_3", "latency", "latency_2", "latency_4"]
     assert len({step.id for step in longest.steps}) == 2000
+
+
+RUNNING = f"{CREATE}- phase: await\n"
+
+
+@pytest.mark.parametrize(
+    ("text", "refusal"),
+    [
+        (f"name: My Test\n{CREATE}", "line 1: write the name with at most 40 lower-case letters"),
+        (f"name: [a]\n{CREATE}", "line 1: name is ['a']: give one word or path."),
+        (f"settings: fast\n{CREATE}", "line 1: settings is not a mapping"),
+        ("steps: create", "line 1: steps is not a list"),
+        ("steps: [{steps: [{steps: [{steps: [{phase: create}]}]}]}]", "groups are nested more than 2 deep"),
+        ("steps: [{phase: capacity}, {phase: latency}]", "phase capacity makes its own load"),
+        ("steps: [{phase: capacity, repeat: 2}]", "phase capacity makes its own load"),
+        (f"{CREATE}- phase: delete", "line 3: `delete` needs running containers"),
+        (f"{CREATE}- phase: kill_containers", "line 3: `kill_containers` needs running containers"),
+        (
+            f"{RUNNING}- {{id: kill, phase: kill_containers}}\n- {{phase: hold, beside: kill, with: {{churn: 5}}}}",
+            "line 5: hold changes the services that kill_containers measures",
+        ),
+        (
+            "steps:\n- repeat: 2\n  steps: [{phase: create}, {phase: faults, beside: create}]\n"
+            "settings: {fault_target: worker}",
+            "a fault beside the first create can run only once",
+        ),
+        ("missing.yml", "missing.yml, which is not a file: correct the path, or name a built-in scenario"),
+        ("", "This playbook needs a scenario"),
+    ],
+)
+def test_a_scenario_that_cannot_run_is_refused_with_the_reason(run, text, refusal):
+    with pytest.raises(files.ScenarioError, match=re.escape(refusal)):
+        run(text).read_scenario()
+
+
+@pytest.mark.parametrize("phase", ["hold", "latency"])
+def test_a_step_that_changes_no_service_may_run_beside_a_rollout(run, phase):
+    scenario = run(f"{RUNNING}- phase: scale\n- {{phase: {phase}, beside: scale}}").read_scenario()
+    assert scenario["steps"][-1]["beside"] == "scale"
+
+
+def test_a_mistyped_built_in_scenario_gets_a_suggestion():
+    with pytest.raises(files.ScenarioError, match="no built-in scenario 'soka': did you mean soak"):
+        files.built_in("soka")
+
+
+def test_containers_behind_an_endpoint_are_not_killed(run):
+    with pytest.raises(files.ScenarioError, match="only read with warren_load_endpoint"):
+        run(f"{RUNNING}- phase: kill_containers", sandbox=False, endpoint="127.0.0.1:8080").read_scenario()

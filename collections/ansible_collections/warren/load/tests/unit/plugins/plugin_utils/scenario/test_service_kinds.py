@@ -56,3 +56,8 @@ def test_a_scenario_refuses_kinds_that_it_cannot_measure(with_kinds, scenario, k
 def test_a_load_needs_a_healthy_service(with_kinds):
     (error,) = with_kinds("load", "- {failing: true, weight: 9}\n- {}", services=2).settings["errors"]
     assert "all 2 services would be failing ones" in error
+
+
+def test_a_step_cannot_override_the_replicas_of_the_kinds(with_kinds):
+    with pytest.raises(ScenarioError, match="line 1: services_file sets the replicas"):
+        with_kinds("steps: [{phase: create, with: {replicas: 2}}]", MIXED).read_scenario()

@@ -4,13 +4,14 @@
 
 """The order of a series, its record, and what it does when runs fail."""
 
+import errno
 import itertools
 import json
 
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
-from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request
+from ansible_collections.warren.load.plugins.plugin_utils.series import driver, launch, record, request
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import SIDE_BY_SIDE, Attempt, Series
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
@@ -211,3 +212,33 @@ def test_runs_inherit_the_command_line():
     for prompt in ({"ask_vault_pass": True}, {"vault_ids": ["dev@prompt"]}):
         with pytest.raises(ResultsError, match="cannot ask for a password: use --vault"):
             launch.inherited_arguments(prompt)
+
+
+def test_a_run_with_damaged_results_is_an_error_of_its_side(tmp_path):
+    series = Bench(tmp_path).series
+    (series.folder / "base/one").mkdir(parents=True)
+    (series.folder / "base/one/results.json").write_text("{")
+    verdict, error = driver._outcome(series.folder / "base", "one", 0, tmp_path / "log")
+    assert (verdict, "results.json" in error) == ("", True)
+    series.attempts.append(Attempt("base", "one", "", 1.0))
+    results = series.results("base")
+    assert (results.documents, len(results.errors)) == ([], 1)
+
+
+def test_a_run_without_any_report_is_described_by_its_last_line(tmp_path):
+    (tmp_path / "log").write_text("first\nKilled.\n")
+    assert driver._outcome(tmp_path, "", 137, tmp_path / "log") == (
+        "",
+        "The run ended with exit code 137 and no results (Killed).",
+    )
+
+
+def test_a_series_that_cannot_be_read_is_not_resumed(tmp_path, monkeypatch):
+    def deny(_path):
+        raise OSError(errno.EACCES, "Permission denied")
+
+    series = Bench(tmp_path).series
+    series.save()
+    monkeypatch.setattr(record.untrusted, "read_file", deny)
+    with pytest.raises(ResultsError, match=r"cannot be read \(Permission denied\): leave out resume"):
+        Series.find(tmp_path, "ab", series.folder.name)

@@ -140,3 +140,18 @@ def test_one_part(plan):
         plan(only="leader-loss")
     with pytest.raises(ResultsError, match="part is 'outages': give one of load, services"):
         parts.parse_name("outages")
+
+
+@pytest.mark.parametrize(
+    ("platform", "uid", "obstacle"),
+    [("darwin", 0, "it needs Linux"), ("linux", 1000, "it needs root"), ("linux", 0, "it needs iproute2")],
+)
+def test_a_machine_that_cannot_cut_the_network_says_why(monkeypatch, platform, uid, obstacle):
+    monkeypatch.setattr(parts.sys, "platform", platform)
+    monkeypatch.setattr(parts.os, "geteuid", lambda: uid)
+    monkeypatch.setenv("PATH", "/nowhere")
+    assert parts._cut_obstacle() == obstacle
+
+
+def test_a_given_number_of_managers_is_named_as_the_obstacle(plan):
+    assert plan(fixed="manager-join", managers=1).obstacles["leader-loss"] == "warren_load_managers is 1"

@@ -15,6 +15,8 @@ from ansible_collections.warren.load.plugins.module_utils.paired.spec import CHE
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import StoppedError
+from ansible_collections.warren.load.plugins.plugin_utils.series.request import Program
+from ansible_collections.warren.load.plugins.plugin_utils.series.rounds import TRACES, Batch
 from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed
 
 
@@ -164,3 +166,37 @@ def test_fixed_defects_judge_the_new_side_and_change_the_hollow_workers_of_both(
     comparison = changed(tmp_path, lambda _sides: None, fixed="reconnect")
     assert {name: one["run"]["fixed"] for name, one in comparison.play().items()} == {"base": [], "new": ["reconnect"]}
     assert all("reconnect" in side["workers"]["argv"] for side in comparison.specs[0]["sides"])
+
+
+def test_the_obstacles_of_the_controller_name_this_machine(tmp_path):
+    comparison = Comparison(tmp_path, None)
+    comparison.answers["_round_host"]["obstacles"] = [("has one core", "use another")]
+    assert [tuple(obstacle) for obstacle in comparison.host.obstacles()] == [
+        ("this machine has one core", "use another")
+    ]
+
+
+@pytest.mark.parametrize(
+    ("message", "shown"),
+    [("warren_load_binary is empty.", "new_binary is empty."), ("No space.", "new_binary: No space.")],
+)
+def test_a_program_that_cannot_be_installed_is_named_by_its_option(tmp_path, message, shown):
+    (tmp_path / "warren").write_text("#!/bin/sh\n")
+    comparison = Comparison(tmp_path, None)
+    comparison.answers["program"] = {"failed": True, "msg": message}
+    with pytest.raises(ResultsError) as refusal:
+        comparison.host._install(Program("new_binary", str(tmp_path / "warren")))
+    assert str(refusal.value) == shown
+
+
+def test_a_given_python_needs_no_libraries(tmp_path):
+    comparison = Comparison(tmp_path, None, {"generator_python": "/my/python"})
+    assert (comparison.host._install_libraries(), comparison.calls) == ("/my/python", [])
+
+
+def test_a_failed_round_of_traces_does_not_fail_the_comparison(tmp_path):
+    comparison = Comparison(tmp_path, lambda _spec: {"failed": True, "msg": "No space."})
+    (comparison.series.folder / "logs").mkdir(exist_ok=True)
+    comparison.rounds.trace(Batch(comparison.series, comparison.rounds.load), ["ListServices"])
+    assert [spec["trace"] for spec in comparison.specs] == [["ListServices"]]
+    assert not (comparison.series.folder / TRACES).exists()

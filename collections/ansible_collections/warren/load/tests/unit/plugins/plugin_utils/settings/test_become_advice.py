@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible.release import __version__ as ansible_version
 
+from ansible_collections.warren.load.plugins.plugin_utils.settings import become_advice
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings, login_errors
 
 
@@ -45,3 +46,11 @@ def test_a_timeout_names_sudo_rs_only_if_ansible_misses_its_prompt():
     assert "raise ansible_ssh_timeout" in told
     assert advice("Timed out waiting for become success or become password prompt") == told
     assert ("Python 3.12 or later" in told) == ansible_version.startswith("2.19.")
+
+
+@pytest.mark.parametrize(
+    ("answers", "start"), [(True, "raise ansible_ssh_timeout"), (False, "this ansible-core misses")]
+)
+def test_a_missed_prompt_is_blamed_on_sudo_rs_only_if_ansible_cannot_answer_it(monkeypatch, answers, start):
+    monkeypatch.setattr(become_advice, "_ansible_answers_sudo_rs", lambda: answers)
+    assert advice("Timed out waiting for become success").startswith(start)

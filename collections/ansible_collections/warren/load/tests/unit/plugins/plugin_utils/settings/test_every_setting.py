@@ -159,3 +159,8 @@ def test_modules_have_the_defaults_of_the_settings(module: str) -> None:
             pairs[name] = (spec["default"], SETTINGS[name].default)
     assert pairs
     assert {name for name, (ours, declared) in pairs.items() if ours not in (declared, [declared])} <= exceptions
+
+
+def test_a_list_with_an_unprintable_number_is_refused_like_any_other():
+    (error,) = derived("services", [HUGE])["errors"]
+    assert error.startswith("warren_load_services is '<list>': ")

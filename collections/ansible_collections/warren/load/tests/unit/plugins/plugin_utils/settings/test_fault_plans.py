@@ -173,3 +173,8 @@ def test_what_can_be_restarted(role, nodes, fixed, simulated, refusal):
     errors += restart_errors(plan, fixed, nodes, simulated=simulated)
     assert [refusal in error for error in errors] == ([True] if refusal else [])
     assert plan["seconds"] == 20
+
+
+def test_the_plan_explains_a_restart():
+    plan, _errors = planned(**{"": "restart"})
+    assert any("started with the same command on the same data" in note for note in explain_effects(plan))

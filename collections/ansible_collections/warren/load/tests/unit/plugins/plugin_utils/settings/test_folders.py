@@ -6,9 +6,14 @@
 
 from __future__ import annotations
 
+import os
 from typing import Any
 
 import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.plugin_utils.settings import folders, former_state
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import SANDBOX_RANGE
 
 from .derived import facts, manager
 
@@ -114,3 +119,28 @@ def test_a_tilde_in_the_state_folder_is_the_home_on_each_host(own: dict[str, Any
     groups = {"managers": ["m"], "generators": ["m"], "all": ["m"]}
     found = facts(values, groups=groups, host_vars={"m": own}, host="m", local=False)
     assert found["state_dir"] == f"{home}/x/m-22"
+
+
+def test_a_host_of_the_sandbox_ignores_the_given_state_folder():
+    host_vars = {"localhost": {SANDBOX_RANGE: "10.77.0.0/24"}}
+    cluster = facts({"warren_load_state_dir": "/mine"}, local=False, host_vars=host_vars)
+    assert cluster["state_dir"] == state_folder.NAMESPACE_STATE_DIR
+
+
+@pytest.mark.parametrize("rest", ["", "/not/there", "/nul\0"])
+def test_the_nearest_owner_is_that_of_the_part_that_exists(tmp_path, rest):
+    assert folders.nearest_owner(f"{tmp_path}{rest}") == (str(tmp_path), os.geteuid())
+
+
+@pytest.mark.parametrize("error", [PermissionError(), state_folder.StateFolderError("It is a link.")])
+def test_a_former_place_that_cannot_be_checked_is_not_used(tmp_path, monkeypatch, error):
+    def refuse(_path):
+        raise error
+
+    monkeypatch.setattr(state_folder, "check", refuse)
+    monkeypatch.setattr(state_folder, "has_file", refuse)
+    former, current = str(tmp_path), str(tmp_path / "current")
+    assert (former_state.keeps_former_folder(former, current), former_state.choose_file(former, current)) == (
+        False,
+        current,
+    )

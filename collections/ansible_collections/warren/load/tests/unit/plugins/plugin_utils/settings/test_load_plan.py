@@ -132,3 +132,12 @@ def test_services_of_ones_own() -> None:
     assert told.startswith(
         "warren_load_services_file /here/mine.yml, line 2: image is 'nginx', which names no registry"
     )
+
+
+def test_failing_services_cannot_use_the_sandboxs_own_image(run, tmp_path):
+    (tmp_path / "warren").touch()
+    (tmp_path / "kinds.yml").write_text("- {}\n- {failing: true}\n")
+    given = {"binary": str(tmp_path / "warren"), "services_file": str(tmp_path / "kinds.yml")}
+    assert "failing services need an image that exits" in " ".join(
+        run("load", worker_kind="real", **given).settings["errors"]
+    )

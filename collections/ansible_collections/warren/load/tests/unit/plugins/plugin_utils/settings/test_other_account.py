@@ -174,3 +174,24 @@ def test_root_with_a_state_home_finds_the_sandbox_in_another_home(machine, monke
 def test_qualify_cannot_use_roots_sandbox_with_sudo_either(machine):
     machine.start(0, ROOTS)
     assert machine.meets("qualify") == f"The sandbox runs as root, so stop it first: sudo {DOWN}"
+
+
+@pytest.mark.parametrize(("owner", "may_enter", "warns"), [(0, False, True), (0, True, False), (PAT, False, False)])
+def test_a_journal_that_only_root_can_read_asks_for_sudo(tmp_path, monkeypatch, owner, may_enter, warns):
+    monkeypatch.setattr(folders, "nearest_owner", lambda _path: (str(tmp_path), owner))
+    monkeypatch.setattr(os, "access", lambda *_arguments, **_options: may_enter)
+    warnings = other_account.journal_warnings(str(tmp_path / "run"))
+    assert ["use sudo for a full report" in text for text in warnings] == ([True] if warns else [])
+
+
+def test_the_login_of_a_process_is_read_from_proc(tmp_path, monkeypatch):
+    (tmp_path / "7").mkdir()
+    (tmp_path / "7/loginuid").write_text(str(PAT))
+    monkeypatch.setattr(process_table, "PROC", str(tmp_path))
+    assert (other_account._login(7), other_account._login(8)) == (PAT, other_account.NO_LOGIN)
+
+
+def test_nodes_do_not_count_if_the_generator_is_reached_by_a_login(machine):
+    machine.start(0, ROOTS)
+    assert other_account._running_folders({"generator": "desk", "logins": []}, 0) == {f"{ROOTS}/sandbox"}
+    assert other_account._running_folders({"generator": "desk", "logins": ["desk"]}, 0) == set()

@@ -12,6 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.common.workload import Kind, Workload, workload
+from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.services_file import (
     ServicesFileError,
     parse,
@@ -194,3 +195,10 @@ def test_a_refusal_shows_no_value_that_may_be_secret(text):
 def test_leading_zeros_do_not_lift_a_limit():
     with pytest.raises(ServicesFileError, match="from 1 to 10000"):
         kinds("- {replicas: 000000001000000}")
+
+
+def test_too_many_entries_are_refused(monkeypatch):
+    monkeypatch.setattr(services_file, "MAX_KINDS", 2)
+    assert len(kinds("- {}\n" * 2)) == 2
+    with pytest.raises(ServicesFileError, match="has 3 entries: give 2 at most"):
+        kinds("- {}\n" * 3)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 
 import pytest
 
@@ -51,3 +52,34 @@ def test_a_process_keeps_it(tmp_path, monkeypatch):
 def test_a_folder_that_we_did_not_create_stays(tmp_path):
     begin(tmp_path)()
     assert (tmp_path / "sandbox/file").exists()
+
+
+@pytest.mark.parametrize(
+    ("check", "stranger", "held"), [(False, False, True), (True, False, False), (False, True, False)]
+)
+def test_only_a_real_run_in_the_callers_folders_is_removed_at_exit(tmp_path, monkeypatch, check, stranger, held):
+    handlers, caller = [], 4242 if stranger else os.geteuid()
+    hold = sudo_state._hold
+    monkeypatch.setattr(sudo_state, "other_uid", lambda: 4242)
+    monkeypatch.setattr(sudo_state, "_hold", lambda state, _uid: hold(state, caller))  # the tests may run as root
+    monkeypatch.setattr(sudo_state.multiprocessing, "parent_process", lambda: None)
+    monkeypatch.setattr(sudo_state.context, "CLIARGS", {"check": check})
+    monkeypatch.setattr(sudo_state.atexit, "register", lambda *call: handlers.append(call))
+    sudo_state.remove_at_exit(str(tmp_path / "state/sandbox"), sandbox=True)
+    assert (tmp_path / "state").exists() == held
+    for handler, *arguments in handlers:
+        handler(*arguments)
+    assert not list(tmp_path.iterdir())
+
+
+def test_a_folder_that_is_removed_during_the_wait_is_made_again(tmp_path, monkeypatch):
+    state, lock = tmp_path / "state", sudo_state.fcntl.flock
+
+    def remove_once(_handle, _mode):
+        monkeypatch.setattr(sudo_state.fcntl, "flock", lock)
+        shutil.rmtree(state)
+
+    monkeypatch.setattr(sudo_state.fcntl, "flock", remove_once)
+    handle = sudo_state._hold(state, os.geteuid())
+    assert os.path.samestat(os.fstat(handle), state.stat())
+    os.close(handle)

@@ -12,6 +12,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.warren.load.plugins.module_utils.node.state_folder import StateFolderError
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import SANDBOX_RANGE
+
 from .derived import MANAGERS, facts, manager
 
 
@@ -269,3 +272,54 @@ def test_only_numbers_of_managers_that_the_inventory_has_are_offered(there, offe
     groups = {"managers": [f"manager-{number + 1}" for number in range(there)]}
     (error,) = facts({"warren_load_managers": 5}, groups=groups)["errors"]
     assert error.endswith(f"ask for {offered}.")
+
+
+BUILD = {"warren_load_binary": "/warren"}
+REAL_WORKERS = BUILD | {"warren_load_worker_kind": "real"}
+NETWORK = {"range": "10.77.0.0/24", "workers": 3, "labels": {"role": "manager", "binary": "/warren"}}
+
+
+@pytest.mark.parametrize(
+    ("values", "differences"),
+    [
+        ({}, []),
+        ({"warren_load_workers": 3}, []),
+        ({"warren_load_workers": 4}, ["warren_load_workers=3 instead of 4"]),
+        ({"warren_load_worker_kind": "hollow"}, ["real workers instead of hollow ones"]),
+    ],
+)
+def test_a_sandbox_with_real_workers_is_compared_with_the_settings(values, differences):
+    cluster = facts(values, files=("/warren",), network=lambda *_names: NETWORK)
+    assert (cluster["_other_shape"], cluster["binary"], cluster["found"]["workers"]) == (differences, "/warren", "3")
+
+
+def test_a_sandbox_with_hollow_workers_does_not_serve_for_real_ones():
+    cluster = facts(REAL_WORKERS, files=("/warren",), running=[manager({})])
+    assert cluster["_other_shape"] == ["hollow workers instead of real ones"]
+
+
+@pytest.mark.parametrize(
+    ("values", "host_vars", "error"),
+    [
+        (REAL_WORKERS | {"warren_load_workers": 0}, {}, "ask for at least one worker."),
+        (
+            BUILD | {"warren_load_worker_kind": "hollow"},
+            {name: {SANDBOX_RANGE: NETWORK["range"]} for name in MANAGERS},
+            "test hollow ones with another ansible-playbook.",
+        ),
+        (
+            {"warren_load_sandbox": False, "warren_load_binary": "simulator"},
+            {},
+            "the simulator runs only in the sandbox and in network namespaces",
+        ),
+    ],
+)
+def test_nodes_that_cannot_be_started_are_refused(values, host_vars, error):
+    assert error in " ".join(facts(values, files=("/warren",), host_vars=host_vars)["errors"])
+
+
+def test_a_state_folder_that_cannot_be_checked_is_an_error():
+    def refuse(_folder):
+        raise StateFolderError("It is a link.")
+
+    assert "It is a link." in facts(unsafe=refuse)["errors"]

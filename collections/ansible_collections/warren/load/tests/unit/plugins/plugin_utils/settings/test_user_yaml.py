@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.merging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
-from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file, user_yaml
 from ansible_collections.warren.load.plugins.plugin_utils.settings.user_yaml import YamlError, line_of, parse, read
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
@@ -216,3 +216,17 @@ def test_a_row_that_inherits_no_number_may_measure_something_else():
     }
     (row,) = load_rows(merge([ROW], [change]))
     assert row.limits_at("large") == {"target": 1, "acceptable": 1, "critical": 2}
+
+
+def test_a_file_that_cannot_be_opened_is_named(tmp_path):
+    with pytest.raises(YamlError, match=r"gone.yml cannot be read \(No such file or directory\)"):
+        read(str(tmp_path / "gone.yml"), str)
+
+
+def test_an_unsupported_ansible_is_not_blamed_on_the_vaulted_value(monkeypatch):
+    def unsupported(_text):
+        raise user_yaml.UnsupportedAnsibleError("too new")
+
+    monkeypatch.setattr(user_yaml, "decrypted", unsupported)
+    with pytest.raises(user_yaml.UnsupportedAnsibleError):
+        parse("a: !vault b", "mine.yml")

@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a series shows of a run that is in progress."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils.series import display
+from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Progress
+
+PROGRESS = Progress(2, 4, "new", 0.0, None)
+
+
+@pytest.fixture
+def screen(monkeypatch):
+    shown = SimpleNamespace(lines=[], verbosity=0, now=0.0)
+    shown.display = lambda text, **_options: shown.lines.append(text)
+    monkeypatch.setattr(display, "Display", lambda: shown)
+    monkeypatch.setattr(display, "time", SimpleNamespace(monotonic=lambda: shown.now))
+    monkeypatch.setattr(display, "playbook_pid", lambda: 1)
+    monkeypatch.setattr(display.Board, "active", False)
+    return shown
+
+
+def test_a_log_gets_the_latest_step_every_two_minutes(screen):
+    series = display.SeriesDisplay("ab")
+    for screen.now, line in ((1, "create   5 of 50"), (121, "TASK [other]"), (200, ""), (242, "")):
+        series.on_output(PROGRESS, line)
+    series.close()
+    assert [line.split(maxsplit=1)[1] for line in screen.lines] == [
+        "run 2 of 4 (new), after 2:01: create 5 of 50",
+        "run 2 of 4 (new), after 4:02: still running",
+    ]
+
+
+def test_a_terminal_gets_a_row_that_is_removed_at_the_end(screen, monkeypatch):
+    monkeypatch.setattr(display.Board, "active", True)
+    series, screen.now = display.SeriesDisplay("ab"), 61
+    series.on_output(PROGRESS, "")
+    series.close()
+    rows = display.Row("ab", "run 2 of 4 (new): starting", 25, "1:01 so far"), display.Row("ab")
+    assert screen.lines == [row.encode() for row in rows]
+
+
+def test_verbose_output_has_each_line_without_escapes(screen):
+    screen.verbosity = 1
+    display.SeriesDisplay("ab").on_output(PROGRESS, "\x1b[31mTASK [other]")
+    assert screen.lines == ["TASK [other]"]

@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The scorecard of a qualification whose parts are damaged, incomplete or inconclusive."""
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils.series import outcome
+from ansible_collections.warren.load.tests.support.scorecards import Stored
+
+
+@pytest.fixture
+def stored(tmp_path):
+    return Stored("green", tmp_path)
+
+
+def test_a_part_with_damaged_results_is_an_error(stored):
+    attempt = stored.series.attempts[0]
+    (stored.series.folder / attempt.side / attempt.run / "results.json").write_text("{")
+    part = outcome.read_part(stored.series, attempt)
+    assert (part.verdict, part.green, "results.json" in part.problems[0].title) == ("error", False, True)
+
+
+def test_a_refused_part_offers_the_command_of_its_refusal(stored):
+    error = "It needs root:\nsudo ansible-playbook qualify.yml"
+    stored.series.attempts[0] = attempt = dataclasses.replace(stored.series.attempts[0], run="", error=error)
+    (problem,) = outcome.read_part(stored.series, attempt).problems
+    assert (problem.advice, problem.command) == ("Run", "sudo ansible-playbook qualify.yml")
+
+
+def test_parts_that_tested_different_programs_are_no_pass(stored):
+    for name, digit in (("load", "a"), ("services", "b")):
+        stored.runs[name]["environment"]["program"]["sha256"] = digit * 64
+    card = stored.card()
+    assert (card.green, [problem.title for problem in card.problems]) == (
+        False,
+        ["The program changed between the parts."],
+    )
+
+
+def test_a_row_with_too_few_samples_is_neither_passed_nor_failed(stored):
+    stored.miss("load", "api-latency-p99", "inconclusive")
+    card = stored.card()
+    assert (card.verdict, card.green) == ("inconclusive", False)
+    assert "it needs more samples" in [row.reason for row in card.rows]
+
+
+def test_a_row_whose_objective_is_missing_is_no_pass(stored):
+    stored.runs["load"]["judgement"]["objectives"].remove(stored.objective("load", "api-latency-p50"))
+    card = stored.card()
+    assert not card.green
+    assert "the part load did not measure api-latency-p50" in [row.reason for row in card.rows]
