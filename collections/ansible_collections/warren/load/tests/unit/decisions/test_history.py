@@ -14,6 +14,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import record
+from ansible_collections.warren.load.plugins.plugin_utils.history import content, folder
 from ansible_collections.warren.load.plugins.plugin_utils.history.content import short_report
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.history.groups import group_runs
@@ -52,3 +53,50 @@ def test_weakly_correlated_noise_is_no_change_point():
             records.append(dataclasses.replace(template, id=str(number), readings=readings))
         alarms += bool(group_runs(records)[0].changes)
     assert alarms <= 0.1 * HISTORIES
+
+
+def test_the_parts_of_a_qualification_are_no_runs_of_the_history(tmp_path):
+    stored_runs.store(tmp_path, stored_runs.run(0, id="qualify-1"))
+    assert not read_runs(tmp_path).records
+
+
+def test_a_series_that_cannot_be_listed_is_skipped(tmp_path, monkeypatch):
+    def list_only_home(path, list_folders=folder._folders):
+        if path != tmp_path:
+            raise PermissionError(13, "Permission denied")
+        return list_folders(path)
+
+    (tmp_path / "repeat-1").mkdir()
+    monkeypatch.setattr(folder, "_folders", list_only_home)
+    assert read_runs(tmp_path).skipped == ["repeat-1 cannot be read (Permission denied)."]
+
+
+def test_a_run_that_is_too_deep_for_python_but_not_for_the_parser_is_skipped(tmp_path, monkeypatch):
+    def recurse(_path, **_options):
+        raise RecursionError
+
+    stored_runs.store(tmp_path, stored_runs.run(0, id="deep"))
+    monkeypatch.setattr(folder, "load", recurse)
+    assert read_runs(tmp_path).skipped == ["deep/results.json is nested too deeply."]
+
+
+def test_a_red_run_is_reported_with_its_main_problem(tmp_path):
+    run = stored_runs.run(0)
+    run["judgement"].update(verdict="fail", green=False)
+    missed = next(entry for entry in run["judgement"]["objectives"] if entry["id"] == "api-latency-p99")
+    missed.update(verdict="fail", level="missed", value=9000.0)
+    stored_runs.store(tmp_path, run)
+    runs = read_runs(tmp_path)
+    (problem,) = content.judge_newest_runs(runs, group_runs(runs.records)).problems
+    assert f"did not pass (fail). {missed['label']}" in problem.title
+
+
+def test_the_short_report_counts_what_it_leaves_out(tmp_path, monkeypatch):
+    stored_runs.store(tmp_path, *(stored_runs.run(night, 2.0 if night < 8 else 20.0) for night in range(16)))
+    runs = read_runs(tmp_path)
+    (group,) = group_runs(runs.records)
+    monkeypatch.setattr(content, "MAX_SHORT_REPORT_ITEMS", 0)
+    assert [fact.text for fact in content._short_section(group, [group]).facts] == ["1 earlier change point."]
+    assert "1 more problem." in [
+        fact.text for section in short_report(runs, [group]).sections for fact in section.facts
+    ]

@@ -134,9 +134,7 @@ class Run:
 
     @functools.cached_property
     def _clocks(self) -> Clocks:
-        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
-            return Clocks.of_environment(self.get("environment"))
-        return Clocks()
+        return Clocks.of_environment(self.get("environment"))
 
     @functools.cached_property
     def start_unix_time(self) -> float:

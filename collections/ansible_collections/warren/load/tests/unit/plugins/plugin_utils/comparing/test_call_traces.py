@@ -9,8 +9,10 @@ import json
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.paired import trace
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.call_traces import trace_gains
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FASTER, SLOWER, Change
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 WARREN = "github.com/cuemby/warren/"
@@ -74,3 +76,14 @@ def test_a_dump_is_counted_by_stack():
         "time.Sleep /go/time.go:300\nmain.run /src/main.go:7": 2,
         "main.main /src/main.go:3": 1,
     }
+
+
+def test_without_a_change_no_trace_is_read(tmp_path):
+    assert trace_gains(tmp_path, []) == []
+
+
+def test_the_loss_of_a_size_is_explained_by_its_trace(sentences, tmp_path):
+    expected = sentences({COMMIT: 150}, {COMMIT: 150, SLEEP: 50})
+    rounds = sizes.SizeRounds("large", "1000 services", RunSet(), RunSet(), RunSet(), tmp_path, True)
+    change = Change(Measure("create-p50", "Create p50", "ms", rpc="CreateService"), [3], [4], SLOWER, 5)
+    assert [gain.sentence for gain in sizes._gains(rounds, change)] == expected

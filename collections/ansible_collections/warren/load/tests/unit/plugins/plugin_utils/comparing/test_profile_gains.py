@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing import size_
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.answered_calls import answered_calls
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gains import profile_gains
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_owners import stable_name
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_shares import FunctionUsage, RunUsage
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_usage import read_usage
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet
 from ansible_collections.warren.load.tests.support import stored_runs
@@ -340,3 +341,26 @@ def test_an_interceptor_pays_for_what_it_does_outside_the_handler(runs):
     found = profile_gains(runs("base"), runs("new", {**PROGRAM, (*GRPC, "encoding/json.Marshal"): 0.7}))
     assert named(found) == both("api.MetricsInterceptor")
     assert found.gains[0].sentence.endswith("most of it in json.Marshal.")
+
+
+def test_a_round_has_its_heap_and_needs_no_baseline_of_allocations(tmp_path):
+    folder = write_run(tmp_path, PROGRAM, random.Random(1))
+    document = json.loads((folder / "results.json").read_text())
+    cpu, _baseline, after = document["measurements"]["profiles"]["captures"]
+    in_use = after | {"moment": "load", "profile": "heap", "file": "manager-1-load-heap.pb.gz"}
+    (folder / "profiles" / in_use["file"]).write_bytes(
+        encoded(heap([Sample(stack([LOOP]), (9, 9 * NOTED, 2, 2 * NOTED), ())]))
+    )
+    document["measurements"]["profiles"]["captures"] = [cpu, in_use, after | {"from_start": True}]
+    (folder / "results.json").write_text(json.dumps(document))
+    usage, problems = read_usage(folder, heap=True)
+    assert not problems
+    assert usage["allocations", "managers"].seconds == 30
+    assert list(usage["heap", "managers"].stacks.values()) == [2 * NOTED]
+
+
+def test_calls_that_only_one_profile_has_are_not_compared():
+    usage, notes = RunUsage({"owner": 100.0}, 10, 1), []
+    share = FunctionUsage(HANDLER, "ListServices", [usage], [usage, usage])
+    assert not list(module._candidates(("CPU", "managers"), [share], 100.0, {HANDLER}, notes))
+    assert notes == ["The CPU of ListServices calls cannot be compared, because too few profiles contain such calls."]

@@ -14,9 +14,19 @@ from unittest.mock import Mock
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._common import command_line
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
-from ansible_collections.warren.load.plugins.plugin_utils.comparing import one_set, set_report, two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import compute_changes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import (
+    change_text,
+    crashes,
+    failed_runs,
+    one_set,
+    set_report,
+    size_report,
+    sizes,
+    two_sets,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import UNKNOWN, Change, compute_changes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import conditions, differences
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, parse_threshold
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG, readings
@@ -478,3 +488,89 @@ def test_runs_are_known_by_their_id(tmp_path):
 
     assert named(str(tmp_path)) == [kept, second, third]
     assert named(f"{first.name},previous,{third.name},{copy}") == [kept, second, third]
+
+
+@pytest.mark.usefixtures("plain_shell")
+def test_too_few_runs_offer_the_command_that_resumes(monkeypatch):
+    monkeypatch.setattr(command_line.context, "CLIARGS", {"args": ["warren.load.ab"]})
+    change = Change(LATENCY, [1, 2], [1, 3], UNKNOWN, 5, 10, -20, 40, more_runs=3)
+    assert change_text.undecided([change], "ab-1").command.endswith("-e resume=ab-1 -e runs=5")
+
+
+def test_a_pull_on_one_side_is_a_different_condition():
+    documents = [run(0), run(1)]
+    for document, cold in zip(documents, (["w1"], []), strict=True):
+        document["measurements"]["containers"] = {"cold": cold}
+    assert differences(*documents) == ["Only the base had to pull the image, which delays its containers."]
+
+
+def test_a_crash_in_a_log_is_not_blamed_on_the_build_if_the_test_bed_failed():
+    document = run(0)
+    document["measurements"]["resources"]["managers"] = [{"name": "m1", "log": {"crash": ["panic: no", "main.run"]}}]
+    (crash,) = crashes.of_run(document)
+    assert crash[:3] == ("m1 crashed", ["panic: no", "main.run"], "m1 crashed: panic: no")
+    assert failed_runs._crash(document) == crash
+    document["audit"]["test_bed"] = {"nodes": ["m1"]}
+    assert failed_runs._crash(document) is None
+
+
+def test_a_single_inconclusive_run_is_green_and_has_no_interval():
+    runs = sides(count=1)[0]
+    runs.documents[0]["judgement"].update(verdict="inconclusive", green=True)
+    story = one_set.report(runs).story
+    assert story.sentence == "No run failed, but 1 of 1 had too few samples to be sure."
+    assert "one run" in [cells[-1] for cells in story.sections[0].tables[0].rows]
+
+
+def test_the_error_of_a_series_follows_its_first_problem():
+    runs = sides(count=1)[0]
+    runs.errors.append("The manager did not start.")
+    sentence = one_set.report(runs, error="The series was stopped.").story.sentence
+    assert sentence.endswith(" The series was stopped.")
+
+
+def test_a_gain_without_profiles_says_how_to_explain_it():
+    base, new = sides(0.5)
+    for document in (*base.documents, *new.documents):
+        document["run"]["profiling"] = False
+    notes = two_sets.report(base, new, 5).summary["notes"]
+    assert "To see which functions cost less, run both programs with -e profile=true." in notes
+
+
+def size_rounds(base=None, new=None, has_all=True):
+    return sizes.SizeRounds(
+        "large", "1000 services", base or RunSet(), new or RunSet(), RunSet(), Path("/traces"), has_all
+    )
+
+
+@pytest.mark.parametrize(
+    ("rounds", "reason"),
+    [
+        (size_rounds(RunSet(errors=["It broke off."])), "the base program fails"),
+        (size_rounds(has_all=False), "the rounds did not finish"),
+    ],
+)
+def test_a_size_that_was_skipped_says_why(rounds, reason):
+    outcome = sizes.judge(rounds, 5)
+    assert (outcome.verdict, outcome.green) == ("skipped", True)
+    assert list(size_report.doubts(outcome)) == [f"With 1000 services, nothing was compared, because {reason}."]
+
+
+def test_a_size_fails_if_the_new_program_crashes_at_its_start():
+    document = run(0)
+    crash = {"node": "manager-1", "code": 2, "stack": ["panic: no"], "last_lines": [], "known": False}
+    document["measurements"]["start_crashes"] = [crash]
+    assert sizes.judge(size_rounds(new=RunSet(errors=["It crashed."], broken=[document])), 5).verdict == "fails"
+
+
+def test_an_undecided_loss_of_a_green_size_is_mentioned():
+    outcome = sizes.SizeOutcome(size_rounds(), "no change", [Change(LATENCY, [1, 1], [1, 2], UNKNOWN, 5, 40, -20, 90)])
+    (doubt,) = size_report.doubts(outcome)
+    assert doubt.startswith("With 1000 services, this may be a loss or noise: ")
+
+
+@pytest.mark.parametrize(
+    ("new", "percent", "close"), [([5, 7], -40, True), ([5, 10], -25, False), ([5, 7], None, False)]
+)
+def test_an_unproven_gain_in_every_round_is_a_close_call(new, percent, close):
+    assert sizes.is_close_call([Change(LATENCY, [10, 10], new, UNKNOWN, 20, percent)]) == close

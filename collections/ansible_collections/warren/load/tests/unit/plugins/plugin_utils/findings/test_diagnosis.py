@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
+from ansible_collections.warren.load.plugins.plugin_utils.findings import diagnosis
 from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import (
     ClusterSnapshot,
     diagnose,
@@ -307,3 +308,35 @@ def test_a_manager_on_a_host_starts_again_only_without_its_data(signs: dict[str,
 def test_no_playbook_is_offered_to_restart_the_nodes_of_somebody_else(name: str) -> None:
     for one in found(lambda p: (CASES[name][0](p), p.update(ours=False))):
         assert not re.search(r"cluster.down|cluster_up|(with|run) cluster-up", one.remedy)
+
+
+@pytest.mark.parametrize(
+    ("change", "words"),
+    [
+        (lambda p: p.update(provider="lima", hosts=p["hosts"] | {"w2": {"error": "refused"}}), "Run hosts-up"),
+        (lambda p: row(p, "w1").update(pid=None, signs=sign(certificate="x509")), "another cluster's certificates"),
+        (lambda p: row(p, "w1").update(pid=None, signs=sign(not_leader="no")), "connect the worker to the leader"),
+        (lambda p: p["cluster"].update(node_list=[]), "No worker is registered."),
+        (
+            lambda p: p["cluster"]["managers"].append({"name": "m2", "reachable": False}),
+            "m2 is not reachable on the API port.",
+        ),
+    ],
+)
+def test_a_fault_is_named_with_its_own_remedy(change, words) -> None:
+    assert words in " ".join(said(change).split())
+
+
+def test_late_heartbeats_to_a_follower_are_cured_by_the_leader() -> None:
+    values = copy.deepcopy(HEALTHY)
+    row(values, "w1").update(signs=sign(not_leader="not the leader"))
+    assert "connect them to the leader" in diagnosis._heartbeat_remedy(ClusterSnapshot(**values))
+
+
+def test_a_log_from_the_journal_is_named_with_its_command() -> None:
+    values = copy.deepcopy(HEALTHY)
+    row(values, "m1").update(log_file="journal:warren.service")
+    row(values, "w1").update(log_file="/var/log/warren.log")
+    assert diagnosis.journald_notes(ClusterSnapshot(**values)) == [
+        "- The log of m1 came from the journal: journalctl -u warren.service"
+    ]

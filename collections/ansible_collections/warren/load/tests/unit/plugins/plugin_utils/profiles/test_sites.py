@@ -217,3 +217,11 @@ def test_the_user_s_profile_stands_in_for_one_that_it_prevented(tmp_path, began,
     found, errors = captured.with_shared_profiles(rows, [own], tmp_path)
     assert [(one["function"], one["families"]) for one in found] == [("api.(*Server).List", ["calls"])] * named
     assert bool(errors) != named
+
+
+def test_the_share_of_dumps_with_a_sync_is_a_site_without_a_function():
+    dumps = [*(dump(("syscall.Fdatasync", "main.main")) for _number in range(3)), dump((PARKED, "main.main"))]
+    contents = [made.encoded(each) for each in dumps]
+    assert [site for site, _content in captured._sites("calls", "goroutine", contents)] == [
+        {"kind": "disk", "function": "", "frames": [], "share": 75.0, "total": 4}
+    ]

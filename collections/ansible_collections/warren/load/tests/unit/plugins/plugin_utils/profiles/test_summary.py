@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame, Location, Sample
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.profiles import profile_lines
+from ansible_collections.warren.load.plugins.plugin_utils.profiles import analysis, earlier_captures, profile_lines
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import display_path
@@ -465,3 +465,37 @@ def test_goroutines_by_stack_are_told_for_each_service(tmp_path):
     (sentence,) = [one["sentence"] for one in found.findings if one["id"] == "profile-goroutines"]
     assert sentence.endswith("started as main.main), 1 (1 to 1) for each of 6 services.")
     assert profiles.study(kept, folder).stacks == []
+
+
+def test_a_damaged_archive_is_an_os_error(tmp_path):
+    (tmp_path / "sent.tar").write_bytes(b"no archive")
+    with pytest.raises(OSError, match="the archive of the profiles is damaged"):
+        profiles.unpack(tmp_path / "sent.tar", tmp_path, [])
+
+
+def test_a_profile_that_was_damaged_later_is_a_note(tmp_path):
+    folder, kept, _notes = unpacked(tmp_path, [row("load", "cpu")])
+    (folder / kept[0]["file"]).write_bytes(b"no profile")
+    studied = analysis.study(kept, folder)
+    (note,) = studied.notes
+    assert kept[0]["file"] in note
+    assert not studied.pages
+
+
+def test_findings_of_the_steady_profile_say_so(tmp_path):
+    folder, kept, _notes = unpacked(tmp_path, [row("steady", "cpu")])
+    sentences = [finding["sentence"] for finding in analysis.study(kept, folder).findings]
+    assert sentences[0].startswith("Under steady load, ")
+
+
+def test_a_capture_without_metrics_has_no_known_load():
+    assert earlier_captures._describe_load([row("now", "heap", load=None)]) == ""
+
+
+def test_findings_with_the_same_reason_share_it():
+    findings = [
+        {"sentence": sentence, "because": because} for sentence, because in (("A.", "X."), ("B.", "X."), ("C.", "Y."))
+    ]
+    index = {"captures": [], "findings": findings, "unavailable": []}
+    lines = render(profiles.table(index, "profiles", "Compared with Monday.")).splitlines()
+    assert [line for line in lines if line] == ["Compared with Monday.", "- A.", "- B.", "  X.", "- C.", "  Y."]

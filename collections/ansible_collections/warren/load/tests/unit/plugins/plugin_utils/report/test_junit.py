@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import importlib.util
 import re
+import sys
 import xml.etree.ElementTree as ET
 
 import pytest
@@ -12,6 +14,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.report import junit, pending_junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     RED,
     STATES,
@@ -119,3 +122,40 @@ def test_numbers_are_in_message_and_text_and_never_in_the_name(large):
             assert "- " in case.text
     failure = objective_case(large["judgement"]["judgements"][0])
     assert failure.message == "max 611 MB, limit < 512 MB, level critical"
+
+
+def test_without_junit_xml_the_error_says_how_to_install_it(monkeypatch):
+    monkeypatch.setitem(sys.modules, "junit_xml", None)
+    spec = importlib.util.spec_from_file_location(f"{junit.__name__}_alone", junit.__file__)
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    with pytest.raises(RuntimeError, match=r"has no junit-xml .* install it with: .*junit-xml"):
+        module.build(CASES, name="small")
+
+
+def test_a_damaged_file_has_no_foreign_cases():
+    assert junit.foreign_cases(b"<testsuites><testcase") == []
+
+
+@pytest.fixture
+def placeholder(tmp_path, monkeypatch):
+    monkeypatch.setattr(pending_junit, "callback_writes", lambda: False)
+    monkeypatch.setattr(pending_junit.context, "CLIARGS", {"args": ["warren.load.load_small"]})
+    return tmp_path / "results/junit.xml"
+
+
+def test_a_refusal_replaces_the_placeholder_and_nothing_else(placeholder):
+    pending_junit.record_refusal(placeholder, "Too early.")
+    assert not placeholder.exists()
+    pending_junit.write_placeholder(placeholder)
+    (case,) = ET.parse(placeholder).iter("testcase")
+    assert (case.get("name"), case.find("error").get("type")) == ("load-small runs to its end", "interrupted")
+    pending_junit.record_refusal(placeholder, "No\nhosts.")
+    pending_junit.record_refusal(placeholder, "Too late.")
+    assert ET.parse(placeholder).find(".//error").attrib == {"type": "refused", "message": "No hosts."}
+
+
+def test_no_placeholder_is_written_if_the_callback_writes_the_file(placeholder, monkeypatch):
+    monkeypatch.setattr(pending_junit, "callback_writes", lambda: True)
+    pending_junit.write_placeholder(placeholder)
+    assert not placeholder.exists()

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import shlex
+from unittest.mock import Mock
 
 import pytest
 
@@ -15,11 +16,12 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.merging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
+from ansible_collections.warren.load.plugins.plugin_utils.report import problem_text, screen, sections
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import SECTIONS, banner, figure_lines, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import command, settings
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import Finding, content
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped, markdown
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.summary import MAX_FACTS, summary
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 pytestmark = pytest.mark.usefixtures("plain_shell")
@@ -200,3 +202,85 @@ def test_processes_that_were_not_found_are_reported_once_with_the_objectives(sma
     assert text.count("was not found") == 1
     assert f"for w0, w1 and {hosts - 2} more (w0: it is gone). Not judged: Worker memory" in text
     assert "Crashed or restarted" in text.partition("Not judged: ")[2].partition(". Check that Warren runs")[0]
+
+
+def test_figures_that_do_not_fit_are_left_to_the_report(small):
+    report = content(assemble(small))
+    section = next(section for section in report.figures if section.facts)
+    facts = [dataclasses.replace(section.facts[0], name=f"Fact {number}", brief="1") for number in range(MAX_FACTS + 1)]
+    lines = lines_of(dataclasses.replace(report, figures=(dataclasses.replace(section, facts=facts),)))
+    assert lines[lines.index(f"  Fact {MAX_FACTS - 1}: 1") + 1] == "  and more in the report"
+
+
+def test_a_given_warning_has_its_command(small):
+    warning = Finding("given", "warning", "The disk is full.", advice="Free it", command="df -h")
+    text = " ".join(" ".join(lines_of(dataclasses.replace(content(assemble(small)), warnings=[warning]))).split())
+    assert "The disk is full. Free it: df -h" in text
+
+
+def test_the_figures_alone_lack_the_configuration_and_the_verdict(small):
+    document = assemble(small)
+    titles = {section.id: section.title for section in content(document).figures}
+    figures, everything = render(figure_lines(document)), render(list(SECTIONS[0](document)))
+    assert [name for name, title in titles.items() if title not in figures] == ["configuration"]
+    assert all(title in everything for title in titles.values())
+    assert "PASS" not in everything
+
+
+@pytest.mark.parametrize(
+    ("search", "start", "recovered"),
+    [
+        ({}, "The cluster held at least 800 services, and ", True),
+        (
+            {"fails_at": 900, "sizes": [{"recovery": True, "failures": ["slow"]}]},
+            "The cluster held 800 services, and ",
+            False,
+        ),
+    ],
+)
+def test_a_passed_search_says_what_held(small, search, start, recovered, monkeypatch):
+    document = assemble(small)
+    document["measurements"]["capacity"] = {"holds": 800, "dimension": "services"} | search
+    monkeypatch.setitem(content.__globals__, "sections", lambda _document: ())
+    monkeypatch.setitem(content.__globals__, "standalone_phase", lambda _document: None)
+    sentence = content(document).sentence
+    assert sentence.startswith(start)
+    assert ("did not recover" not in sentence) == recovered
+
+
+@pytest.mark.parametrize(
+    ("row", "measurements", "setting"),
+    [
+        ({"family": "capacity"}, {"capacity": {"holds": 9, "max_size": 9}}, "capacity_max"),
+        ({"family": "memory"}, {"hold": {}}, "hold"),
+        ({"family": "containers", "at_least": True}, {}, "await_deadline"),
+    ],
+)
+def test_an_undecided_objective_names_the_setting_to_raise(row, measurements, setting):
+    document = {"judgement": {"verdict": "inconclusive"}, "measurements": measurements}
+    advice, _command = problem_text._next_step(problem_text.Group("inconclusive", [row], []), [], document)
+    assert advice.startswith(f"Run again with a higher warren_load_{setting}")
+
+
+def test_a_pass_under_too_little_load_does_not_excuse_warren():
+    row = {"verdict": "invalid", "failing": False, "note": "the generator fell behind"}
+    group = problem_text.Group("invalid", [row], [], in_doubt=True)
+    assert list(problem_text._doubt(group, {"audit": {}})) == ["The generator fell behind."]
+
+
+def test_each_step_of_a_scenario_has_its_main_figures():
+    steps = {
+        "fill": {"created": 5, "attempts": 6, "causes": {}, "duration": 2},
+        "mine": {"lag": {"value": 3, "unit": "ms"}, "remark": "text"},
+        "reads": {"method": "ListServices", "response_time": {"p50": {"value": 7, "unit": "ms"}}},
+    }
+    title, fill, mine, *reads = sections._steps({"measurements": {"steps": steps}})
+    assert (title, fill.text, mine.text) == ("Steps", "created 5, duration 2 s", "lag 3 ms")
+    assert "reads" in reads[0].name
+    assert any("7" in fact.text for fact in reads)
+
+
+def test_a_warning_goes_to_ansible_s_display(monkeypatch):
+    monkeypatch.setattr(screen, "Display", display := Mock())
+    screen.warn("The page was not drawn.")
+    display().warning.assert_called_once_with("The page was not drawn.")

@@ -7,7 +7,12 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.report.wording import mark_sentence, value_text
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import (
+    build_text,
+    interval_text,
+    mark_sentence,
+    value_text,
+)
 
 
 @pytest.mark.parametrize(
@@ -37,3 +42,22 @@ def test_a_lower_bound_is_marked():
 def test_hollow_workers_say_whom_they_imitate(settings, stats, end):
     document = {"environment": {}, "run": {"settings": settings}, "measurements": {"hollow": stats}}
     assert mark_sentence("hollow", document).endswith(f"imitate v1.6.0's {end}")
+
+
+def test_a_value_keeps_a_unit_that_is_unknown():
+    assert value_text({"value": 3, "unit": "widgets"}) == "3 widgets"
+
+
+def test_an_interval_without_a_lower_bound():
+    entry = {"id": "mine", "verdict": "pass", "low": None, "high": 4.5, "basis": {"interval": "– to 4.5"}}
+    assert interval_text(entry) == "4.5 or less"
+
+
+def test_hollow_workers_beside_real_ones_are_counted():
+    document = {"environment": {"workers_ready": 5, "hollow_workers": 3}, "run": {}, "measurements": {}}
+    assert mark_sentence("hollow", document).startswith("Hollow workers (3 of 5) run no containers")
+
+
+def test_a_build_says_if_its_file_was_replaced():
+    program = {"name": "warren", "sha256": "9f86d081884c7d65", "replaced": True}
+    assert build_text(program) == "warren, sha256 9f86d081884c, started before its file was replaced"

@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils.results import container_lives
 from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import container_metrics
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
@@ -228,3 +229,8 @@ def test_an_inexact_clock_offset_does_not_turn_a_prompt_stop_into_a_death(end, d
     seen = host("w1", ("a", 31.0, 20 + end, 0), ("b", 31.0, None, None), ("c", 31.0, None, None))
     clocks = [{"name": "w1", "clock_offset": {"value": 20.4, "low": 19.9, "high": 20.9}}]
     assert container_metrics([seen], run(*"abc"), AWAITED, clocks=clocks)["died"] == died
+
+
+def test_containers_of_skipped_nodes_never_count_as_running():
+    measurements = AWAITED | {"cleanup": {"invariants": {"containers_skipped": 1}}}
+    assert container_lives._min_running(None, {}, run(), measurements) == 2

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.plugin_utils._run import assembly
 from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage as shortages
+from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_waits
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
 
@@ -136,3 +137,9 @@ def test_each_fault_is_excused_only_by_its_own_recovery():
 def test_a_busy_host_excuses_failed_starts_only_if_they_timed_out(reason, verdict):
     measurements = {"await": STUCK, "failed_starts": {"is_cause": True, "reasons": [{"text": reason}]}}
     assert judged(measurements, {"managers": [process("one", 0, 300)]})["containers-running"]["verdict"] == verdict
+
+
+def test_a_duration_outside_the_sampled_waits_is_not_marked():
+    measurements = {"latency": {"started": 500.0, "ended": 510.0, "response_time": {"p50": {"value": 2.0}}}}
+    waits = {"manager-1": cpu_waits.Waits("1:0 2:0.5", 0.0)}
+    assert cpu_waits.with_starved_fractions(measurements, waits, busy=True) == measurements

@@ -90,3 +90,23 @@ def test_a_failure_names_the_manager_and_the_reason(run, sentence, detail):
 def test_an_exit_explains_failed_phases_only_if_no_manager_could_take_over(alone):
     table = Causes(measured({}, crash=CRASH) | {"failover": {"imposed": alone}})
     assert table.explains("defect manager-restart", failed_phase("cleanup")) == alone
+
+
+@pytest.mark.parametrize(
+    ("polls", "text"),
+    [
+        (SERVED, "manager-1 served all 9 records 3.0s after its start"),
+        ({"result": "failed"}, "manager-1 did not answer after its restart"),
+        ({"result": "refuses reads"}, "the state of manager-1 was not checked, because it leaves reads to the leader"),
+        ({}, "the state of manager-1 was not checked"),
+    ],
+)
+def test_the_outcome_of_a_restart_in_words(polls, text):
+    (restart,) = fault_restarts.recorded(measured(polls))
+    assert fault_restarts.outcome_text(restart) == text
+
+
+def test_a_manager_that_never_answered_has_the_error_of_the_last_poll():
+    run = measured(LACKING | {"lacking": 0, "example": None, "error": "connection refused"})
+    (finding,) = failed_restarts(Evidence({"measurements": run}))
+    assert finding.details[0] == "The last poll failed: connection refused."

@@ -261,3 +261,9 @@ def test_what_fills_a_cache_is_not_counted_as_leaked(rounds_to_fill):
     heap = leaks(rounds(6), [moment(process(heap=size)) for size in sizes])["heap"]
     assert (heap["value"], heap["coverage"]) == (0, "manager-1 fills up")
     assert heap["high"] > 5  # a leak may hide behind it
+
+
+def test_a_skipped_host_is_not_reported_as_unreadable():
+    moments = [moment(process(database=size)) for size in (1024, 2048)]
+    skipped = {"skipped": True, "item": {"host": "node-2"}}
+    assert leaks(rounds(1), [[*hosts, skipped] for hosts in moments]) == leaks(rounds(1), moments)

@@ -116,3 +116,11 @@ def test_a_process_that_stopped_reporting_does_not_waive_a_trend(objective):
     measurements = {"resources": {"managers": [{"goroutines": None, "open_files": None}]}}
     judged = judge(measurements, {}, [ROWS[objective]], scale="small")["judgements"]
     assert owed.enforce([{"id": objective, "label": ""}], judged, measurements)[0]["required"]
+
+
+@pytest.mark.parametrize(
+    ("sampled", "gap"), [(2, ""), (1, "only 1 of the 2 managers that could be read at the start have samples")]
+)
+def test_every_process_that_was_readable_owes_samples(sampled, gap):
+    measurements = {"resources": {"managers": [{} for _number in range(sampled)]}}
+    assert owed._gap({"processes": {"managers": 2}}, measurements) == gap

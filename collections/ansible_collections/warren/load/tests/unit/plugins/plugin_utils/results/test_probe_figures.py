@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.timing.probe_results import Probe, measurements
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
+from ansible_collections.warren.load.plugins.plugin_utils.results.probe_figures import with_overall_rates
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
 
@@ -112,3 +113,7 @@ def test_how_many_probes_a_step_gets(changes, count):
     options = collections.defaultdict(lambda: None, options | changes)
     options["step"].setdefault("probes", False)
     assert PHASES[options["step"]["phase"]].arguments(options).get("probes", 0) == count
+
+
+def test_creates_that_were_killed_get_no_overall_rate():
+    assert with_overall_rates({"services": 5}, [{"create_rate": {"value": 2.0}}]) == {"services": 5}

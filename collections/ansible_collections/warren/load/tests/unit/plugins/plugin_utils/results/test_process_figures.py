@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import IN_MANAGER
 from ansible_collections.warren.load.plugins.plugin_utils._run.peaks import annotate_peaks
+from ansible_collections.warren.load.plugins.plugin_utils.results import process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merge_sampler_results
 
 
@@ -265,3 +266,12 @@ def test_the_metrics_page_of_a_process_that_was_not_found_does_not_show_crashes(
     told = merge_sampler_results([answer(process("m", source="metrics")) | {"not_found": missing}])
     assert told["not_found"] == missing
     assert (told["ended"]["coverage"], told["ended"]["complete"]) == ("0 of 1 process", False)
+
+
+@pytest.mark.parametrize(("host", "complete"), [("node-1", False), ("node-2", True)])
+def test_a_total_is_incomplete_if_its_own_samples_were_unreadable(host, complete):
+    resources = merge_sampler_results([answer(process("manager-1"))], managers=1)
+    resources["unreadable"] = [{"host": host, "process": "", "source": "samples.csv"}]
+    process_figures._mark_gaps(resources, [])
+    assert resources["manager_rss_max"]["complete"] is complete
+    assert resources["manager_rss_max"]["coverage"].endswith(", unreadable records") is not complete

@@ -153,3 +153,14 @@ def test_a_peak_names_the_phase_of_its_round():
     resources = {"manager_rss_max": {"at": 1105.0, "coverage": "1 of 1 manager"}}
     found = outcome({"create": creates}, resources=resources)["measurements"]["resources"]
     assert found["peaks"]["manager"] == {"phase": "await", "after": 3.0}
+
+
+def test_settle_rounds_keep_the_worst_delete_time_and_add_up_removed_records():
+    def settled(slowest, services_left, removed):
+        delete_time = {"max": {"value": slowest, "unit": "ms"}}
+        counts = {"orphans": 0, "deleted": 5, "duration": 1.0, "services_left": services_left}
+        return {"measurements": counts | {"delete_time": delete_time, "fates": {"removed": removed, "kept": removed}}}
+
+    merged = merge_rounds([settled(9.0, 2, 3), settled(4.0, 0, 4)])["measurements"]
+    assert (merged["delete_time"]["max"]["value"], merged["services_left"], merged["deleted"]) == (9.0, 2, 10)
+    assert merged["fates"] == {"removed": 7, "kept": 4}

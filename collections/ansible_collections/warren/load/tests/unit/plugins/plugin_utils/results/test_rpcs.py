@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Erro
 from ansible_collections.warren.load.plugins.module_utils.timing.calling import describe
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
+from ansible_collections.warren.load.plugins.plugin_utils.results.replies import reply_totals
 
 
 def refused(text, **seen):
@@ -59,3 +60,14 @@ def test_unavailable_is_excused_by_a_fault_or_a_possible_proxy(seen):
 def test_counts_of_an_earlier_release_are_judged_by_their_messages():
     stored = {"Heartbeat": {"failed": {"Heartbeat: oops (INTERNAL)": 2, "Heartbeat: Socket closed (UNAVAILABLE)": 1}}}
     assert fold([], {}, {}, Observations(hollow={"rpcs": stored}))["measurements"]["rpcs"]["refused"]["value"] == 2
+
+
+def test_a_method_that_was_never_called_has_no_row():
+    counts = {"Heartbeat": {"failed": {"oops (INTERNAL)": 1}}, "ListServices": {}}
+    rows = fold([], {}, {}, Observations(hollow={"rpcs": counts}))["measurements"]["rpcs"]["rows"]
+    assert [row["method"] for row in rows] == ["Heartbeat"]
+
+
+def test_wrong_replies_to_polls_are_counted():
+    totals = reply_totals([{"rpcs": {"ListContainers": {"wrong": {"a record came twice": 3}}}}])
+    assert (totals["checked"], totals["wrong"]["value"], totals["examples"]) == (3, 3, ["a record came twice"])

@@ -14,6 +14,7 @@ import jsonschema
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.results import damage, loader, run_folders, size_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import series_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
@@ -31,6 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     truncate_to_fit,
     write,
 )
+from ansible_collections.warren.load.tests.support import stored_runs
 
 SCHEMA = json.loads((Path(__file__).parents[5] / "docs/results.schema.json").read_text())
 VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)
@@ -367,3 +369,43 @@ def test_a_copy_of_a_latest_link_does_not_hide_newer_results(tmp_path):
         (tmp_path / name).mkdir()
     assert find_run(str(tmp_path), "latest").parent.name == "20261130-000001-bbbb"
     assert series_folder(tmp_path, "latest-ab").name == "ab-20261130-000001-bbbb"
+
+
+def test_a_document_that_is_nested_too_deeply_is_refused(tmp_path):
+    (tmp_path / "results.json").write_text("".ljust(1_000_000, "["))
+    with pytest.raises(run_folders.ResultsError, match="nested too deeply"):
+        loader.load(tmp_path / "results.json")
+
+
+def test_a_file_that_cannot_be_read_is_not_called_damaged(tmp_path):
+    assert damage.find(tmp_path / "results.json") is None
+
+
+def test_a_value_that_fits_none_of_its_forms_is_damage(tmp_path):
+    document = stored_runs.run(0)
+    document["measurements"]["latency"]["calibration"] = "fast"
+    stored_runs.store(tmp_path, document)
+    assert damage.find(tmp_path)[1] == "measurements.latency.calibration has an unknown form"
+
+
+def test_a_run_with_an_id_of_the_user_is_dated_by_its_start(tmp_path):
+    stored_runs.store(tmp_path, stored_runs.run(0, id="nightly", started="2026-11-01T04:30:00+02:00"))
+    assert run_folders._time_and_id(tmp_path / "nightly") == ("20261101-023000", "nightly")
+
+
+def test_an_earlier_junit_file_that_cannot_be_removed_stops_the_run(tmp_path):
+    (tmp_path / "junit.xml").mkdir()
+    with pytest.raises(run_folders.ResultsError, match=r"junit\.xml of an earlier run cannot be removed"):
+        run_folders.unlink_previous_results(tmp_path, junit=True)
+
+
+def test_a_link_to_the_latest_run_that_cannot_be_made_is_no_error(tmp_path):
+    assert run_folders.point_latest(tmp_path / "removed/run-1") is False
+
+
+def test_a_long_mapping_keeps_its_first_entries():
+    placement = {f"worker-{number}": number for number in range(200)}
+    fitted = size_limit.truncate_to_fit({"measurements": {"placement": placement}, "findings": []}, 3000)
+    (cut,) = fitted["truncated"]
+    assert (cut["path"], cut["of"]) == ("measurements.placement", 200)
+    assert list(fitted["measurements"]["placement"]) == list(placement)[: cut["kept"]]

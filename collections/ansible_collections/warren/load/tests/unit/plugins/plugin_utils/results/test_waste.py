@@ -128,3 +128,16 @@ def test_writes_count_while_a_manager_answers_but_commits_nothing():
 def test_a_hybrid_manager_may_also_use_a_worker_s_cpu():
     assert "waste-cpu" in run(cpu=0.5)
     assert run(cpu=0.5, hybrid=True, containers={"count_peak": 150}) == {}
+
+
+@pytest.mark.parametrize(
+    ("commits", "usual", "fixed"), [(counter(0, 100), 6000, 202), (counter(0, 1), 60, 60), ("", 1200, 202)]
+)
+def test_commits_for_heartbeats_justify_nothing_once_that_defect_is_fixed(commits, usual, fixed, monkeypatch):
+    monkeypatch.setattr(waste, "COMMITS_PER_CONTAINER", 1)
+    manager = {"kind": "manager", "counters": {"commits": commits}}
+    measurements = {"await": {"expected": 100, "nodes_ready": 8}, "failing": {"ended": 6}}
+    assert [waste._work(manager, measurements, SECONDS, names).commits for names in ((), ["heartbeats"])] == [
+        usual,
+        fixed,
+    ]

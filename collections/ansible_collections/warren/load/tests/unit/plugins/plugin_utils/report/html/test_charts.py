@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
+from ansible_collections.warren.load.plugins.plugin_utils.report.html import charts_capacity
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import BUILDERS, charts
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.series import Run
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
@@ -250,3 +251,43 @@ def test_stored_runs_are_charted_and_damage_costs_only_some_charts(release, tmp_
             assert {chart.id for chart in charts(document, folder)} >= {"distribution", "placement"}
         path.write_bytes(content)
     assert charts({}, tmp_path / "missing") == []
+
+
+def test_rows_that_are_no_finite_numbers_are_skipped(run):
+    run.csv("latency-samples", CALLS, f"{ZERO},0,0,0.25,,List", f"{ZERO},1,1,soon,,List")
+    run.csv("metrics-node", METRICS, *(f"{ZERO + 1},m1,go_goroutines,{value}" for value in ("inf", "many", 7)))
+    stored = Run(run.document, run.folder)
+    assert [calls.answered for calls in stored.calls] == [[(0, 250)]]
+    assert list(stored.metrics.values()) == [{"go_goroutines": [(1, 7)]}]
+
+
+def test_a_fault_step_is_no_span_of_its_own(run):
+    run.journal((1, "phase-begins", {}), (2, "phase-begins", {"phase": "faults"}))
+    assert [span.name for span in Run(run.document, run.folder).spans] == ["create"]
+
+
+def test_lost_workers_are_drawn_from_the_polls_and_the_metrics(run):
+    changes = [{"node": "w1", "status": status, "time": ZERO + at} for at, status in ((5, "down"), (9, "ready"))]
+    run.document["measurements"]["recovery"] = {"ready_most": 3, "changes": changes}
+    run.csv("metrics-node", METRICS, f'{ZERO + 6},m1,"warren_nodes_total{{role=""worker"",status=""down""}}",1')
+    chart = run.charts()["workers"]
+    assert [level(chart, "ready", at) for at in (6, 10)] == [2, 3]
+    assert level(chart, "down, per m1's metrics", 7) == 1
+
+
+def test_the_goroutine_chart_names_the_fastest_growth(run):
+    run.journal((10, "phase-ended", {}))
+    run.document["measurements"]["resources"] = {"goroutines_growth": {"value": 4, "low": 3, "high": 5}}
+    run.csv("metrics-node", METRICS, f"{ZERO + 1},m1,go_goroutines,7", f"{ZERO + 9},m1,go_goroutines,9")
+    assert "the fastest sustained growth is 4 (3 to 5) per minute" in repr(run.charts()["goroutines"])
+
+
+def test_a_search_has_no_chart_of_what_no_size_measured(run, monkeypatch):
+    size = dict.fromkeys(("latency_p50", "scheduler_time", "memory", "cpu")) | {
+        "size": 9,
+        "recovery": False,
+        "failures": ["crash"],
+    }
+    run.document["measurements"]["capacity"] = {"dimension": "services", "sizes": [size]}
+    monkeypatch.setattr(charts_capacity, "fit_growth_curves", lambda _sizes: {})
+    assert not list(charts_capacity.against_size(Run(run.document, run.folder)))

@@ -1,0 +1,37 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import datetime
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import REAL_WORKERS, Finding
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import (
+    command,
+    offered,
+    qualify_command,
+    settings,
+)
+
+pytestmark = pytest.mark.usefixtures("plain_shell")
+RUN = {"scenario": "load", "scale": "small", "marks": []}
+
+
+def test_a_setting_that_json_cannot_hold_is_not_recorded():
+    assert settings({"warren_load_label": datetime.date(2026, 11, 1), "warren_load_hold": 5}) == {"warren_load_hold": 5}
+
+
+@pytest.mark.parametrize(("marks", "asks"), [([], True), (["simulator"], False)])
+def test_the_command_that_qualifies_an_unknown_build_asks_for_it(marks, asks):
+    assert ("binary=WARREN" in qualify_command(RUN | {"marks": marks}, {})) == asks
+
+
+def test_without_a_recorded_command_only_the_advice_is_left():
+    finding = offered(Finding("mine", "note", "Hollow", advice="Use real workers", offer=REAL_WORKERS), RUN)
+    assert (finding.advice, finding.command, finding.offer) == ("Use real workers.", "", "")
+
+
+def test_a_derived_command_keeps_the_level_at_which_the_run_fails():
+    assert "fail_at=critical" in command(RUN | {"fail_at": "critical"})
