@@ -44,7 +44,6 @@ DEFAULT_DELAYS = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
 STEADY_DELAY = 15.0  # default seconds from the start of a fault step under a steady load to the fault
 MARGIN = 20.0  # seconds for which creates continue after the fault
 MIN_MARGIN = 10.0  # the same for a load of so few services that the gap between two creates matters
-INJECTION_SECONDS = 1.0  # the least time from when a fault is due until it is in effect
 DEFAULT_OUTAGE = 90.0  # default seconds for which a worker is paused or isolated; enough to be marked down
 DETECTION_SECONDS = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
 # Seconds from the detection of a lost node until the replacement containers are running.
@@ -159,14 +158,14 @@ def restart_errors(fault: FaultPlan, fixed: t.Collection[str], managers: int, *,
 def pacing_error(fault: FaultPlan, services: int) -> str:
     """Return an error if the creates beside a fault would be over before the fault is, or else ""."""
     seconds = (services - 1) / fault["create_rate"]
-    if seconds > fault["last"] + INJECTION_SECONDS:
+    if seconds > fault["last"]:
         return ""
     fitting = decimal.Context(prec=2, rounding=decimal.ROUND_DOWN).create_decimal(
         str(_fitting_rate(services, fault["last"]))
     )
     return (
         f"warren_load_create_rate of {fault['create_rate']:g} creates {services} services within {seconds:.0f} "
-        f"s, but the fault ends only after {fault['last'] + INJECTION_SECONDS:.0f} s, so no write would follow the "
+        f"s, but the fault ends only after {fault['last']:.0f} s, so no write would follow the "
         f"fault: set a rate of at most {fitting:f}, or leave it out."
     )
 
