@@ -90,12 +90,12 @@ def run_steps(tmp_path, virtual_clock):
         virtual_clock.sleep(1)
         return loop.run(main)
 
-    def run(warren, steps=STEPS, before_cleanup=lambda: None):
+    def run(warren, steps=None, before_cleanup=lambda: None):
         kinds = json.dumps(list(map(vars, services_file.parse(Path(KINDS).read_text(), KINDS, IMAGE, 3))))
         step = functools.partial(run_step, warren)
         step("create", create, create.Options(RUN_ID, 10, 3, IMAGE, kinds=kinds))
         measured = {"await": step("await", await_containers, await_containers.Options(RUN_ID))}
-        measured |= {key: step(key, *definition) for key, definition in steps.items()}
+        measured |= {key: step(key, *definition) for key, definition in (steps or STEPS).items()}
         before_cleanup()
         return measured | {"cleanup": step("cleanup", cleanup, cleanup.Options(RUN_ID, claim_only=True))}
 
