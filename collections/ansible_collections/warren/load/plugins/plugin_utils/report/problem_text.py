@@ -218,7 +218,7 @@ def _timer_limits(rows: Sequence[Judgement]) -> Iterator[str]:
     if names := [name for name in dict.fromkeys(late) if name in causes.FROM_TIMERS]:
         subject = f"The limits of {all_of(names)} come" if names[1:] else f"The limit of {names[0]} comes"
         yield (
-            f"{subject} from the timers of v1.6.0. If your build's are longer on purpose, set `limits` in "
+            f"{subject} from Warren's usual timers. If your build's are longer on purpose, set `limits` in "
             "warren_load_objectives_file: see docs/objectives.md#your-own-objectives."
         )
 

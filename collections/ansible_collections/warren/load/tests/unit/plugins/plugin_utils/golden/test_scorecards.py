@@ -271,7 +271,7 @@ def test_a_problem_keeps_the_advice_of_its_part(green):
 def test_a_miss_of_a_limit_from_the_timers_names_its_objective(green):
     green.miss("worker-loss", "worker-detection", value=61)
     (problem,) = green.card().problems
-    assert "The limit of worker-detection comes from the timers of v1.6.0" in " ".join(problem.effects)
+    assert "The limit of worker-detection comes from Warren's usual timers" in " ".join(problem.effects)
 
 
 @pytest.mark.parametrize(("detection", "state"), [(31, "passed"), (61, "not tested")])
