@@ -64,7 +64,7 @@ LONG_INTEGRATION = {
     ),
 }
 NOT_AT_HAND = 77  # exit code of scripts/second-leg, scripts/with-python and a benchmark that cannot run here
-SUPPORTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14", "3.15")  # as in scripts/find-python
+SUPPORTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14", "3.15")  # as in scripts/find-python and .ci/run
 
 
 def pytest(session: nox.Session, *arguments: str, prefix: Sequence[str] = (), timeout: int = TIMEOUT) -> None:
