@@ -46,16 +46,17 @@ from ansible_collections.warren.load.plugins.plugin_utils.series import (
     launch,
     method,
     outcome,
+    part_namespaces,
     parts,
     request,
     scorecard,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.series.children import SCENARIO, Children
+from ansible_collections.warren.load.plugins.plugin_utils.series.children import SCENARIO, Children, planned_variables
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress, RunSpec
 from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import changed_inputs, inputs
 from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import ROUNDS, SIZES, LargeRounds
-from ansible_collections.warren.load.plugins.plugin_utils.series.launch import Launcher
+from ansible_collections.warren.load.plugins.plugin_utils.series.launch import Launcher, Supervisors
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
     DEFAULT_RUNS,
     MAX_ROUNDS,
@@ -116,7 +117,7 @@ class ActionModule(ControllerAction):
         if cluster["resume"]:
             defaults = DEFAULTS if series.method == SIDE_BY_SIDE else {}
             own = {PREFIX + name: value for name, value in defaults.items()} | task_vars | variables
-            self._check_unchanged(series, identity, [own | ({"load_scenario": ""} if playbook == SCENARIO else {})])
+            self._check_unchanged(series, identity, [planned_variables(playbook, own)])
         display = SeriesDisplay(kind)
         scenario = text_at(variables, "warren_load_scenario_file")
         public = public_variables(self._templar, self._loader, task_vars)
@@ -146,16 +147,15 @@ class ActionModule(ControllerAction):
         if self._task.check_mode:
             return {"changed": False, "green": True}
 
-        with _launcher(series, cluster, display, children, variables) as launcher:
+        with _launcher(playbook, series, cluster, display, children, variables) as launcher:
             if left_behind:
                 launcher.remove_left_nodes(programs["base"].variables() if programs else {})
             if series.method == SIDE_BY_SIDE:
                 with raise_on_signals(), contextlib.closing(host):
                     stopped = SideBySide(series, programs, Rounds(host, programs, seen), display, threshold).run()
             else:
-                play = functools.partial(launcher.play, playbook)
                 verify = _verifier(children, playbook, lambda _side: variables)
-                stopped = Driver(series, programs, play, display.say, verify=verify).run()
+                stopped = Driver(series, programs, launcher, display.say, verify=verify).run()
         with reporting_damaged_results(series.folder):
             report = _build_report(series, threshold, stopped, programs.get("new"))
             show(printed_lines(report, display_path(series.folder / PAGE)))
@@ -176,24 +176,35 @@ class ActionModule(ControllerAction):
         if cluster["resume"]:
             self._check_unchanged(series, identity, [children.plan(SCENARIO, variables) for variables in own.values()])
         display = SeriesDisplay(series.kind)
-        for line in parts.plan_lines(plan, len(series.attempts)):
+        overlapping = parts.can_overlap(series.pending())
+        why_in_turn = part_namespaces.obstacle(cluster, children) if overlapping else ""
+        for line in parts.plan_lines(plan, series.pending(), why_in_turn):
             display.say(line)
         if self._task.check_mode:
             return {"changed": False, "green": True}
 
-        with _launcher(series, cluster, display, children, {}) as launcher:
+        isolations = {
+            name: part_namespaces.isolation(cluster, series.folder, name) for name in overlapping if not why_in_turn
+        }
+        for name, isolation in isolations.items():
+            own[name] = {**own[name], "warren_load_cluster": isolation.cluster}
 
-            def play(starts: list[RunSpec], progress: Progress) -> int:
-                specs = [spec._replace(variables={**own[spec.side], **spec.variables}) for spec in starts]
-                return launcher.play(SCENARIO, specs, progress)
+        def judge(attempt: Attempt) -> str:
+            return outcome.outcome_text(outcome.read_part(series, attempt))
 
-            def judge(attempt: Attempt) -> str:
-                return outcome.outcome_text(outcome.read_part(series, attempt))
-
+        with _launcher(SCENARIO, series, cluster, display, children, {}) as launcher:
             if left_behind:
                 launcher.remove_left_nodes({})
+            part_namespaces.remove_folders(cluster, series.folder)
             Driver(
-                series, {}, play, display.say, judge=judge, verify=_verifier(children, SCENARIO, own.__getitem__)
+                series,
+                {},
+                dataclasses.replace(launcher, by_side=own, isolations=isolations),
+                display.say,
+                judge=judge,
+                verify=_verifier(children, SCENARIO, own.__getitem__),
+                limit=parts.MAX_AT_ONCE if isolations else 1,
+                alone=parts.ALONE,
             ).run()
         with reporting_damaged_results(series.folder):
             card = scorecard.report(series, plan)
@@ -285,7 +296,12 @@ def _verifier(
 
 @contextlib.contextmanager
 def _launcher(
-    series: Series, cluster: Settings, display: SeriesDisplay, children: Children | None, variables: dict[str, object]
+    playbook: str,
+    series: Series,
+    cluster: Settings,
+    display: SeriesDisplay,
+    children: Children | None,
+    variables: dict[str, object],
 ) -> Iterator[Launcher]:
     """Store and lock a series, and yield what starts its runs."""
     arguments, inherited = (children.arguments, children.variables) if children else ([], {})
@@ -293,9 +309,10 @@ def _launcher(
     if not cluster["resume"]:
         series.save()
     display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
-    with _lock_series(series, display) as lock, contextlib.closing(display):
+    with _lock_series(series, display) as lock, contextlib.closing(display), Supervisors[Progress]() as supervisors:
+        own_cluster = series.kind != "repeat" or disposable
         yield Launcher(
-            series.folder, arguments, inherited | variables, series.kind != "repeat" or disposable, display, lock
+            playbook, series.folder, arguments, inherited | variables, own_cluster, display, lock, supervisors
         )
 
 
@@ -312,7 +329,8 @@ def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
         except BlockingIOError:
             display.say(f"waiting: {display_path(series.folder)} is still running or cleaning up")
             fcntl.flock(lock, fcntl.LOCK_EX)
-        series.attempts = Series.find(series.folder.parent, series.kind, str(series.folder)).attempts
+        stored = Series.find(series.folder.parent, series.kind, str(series.folder))
+        series.attempts, series.overlap = stored.attempts, stored.overlap
         yield lock
     finally:
         os.close(lock)

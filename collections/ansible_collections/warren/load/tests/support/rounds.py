@@ -97,6 +97,9 @@ class Comparison:
     def on_output(self, progress, line):
         pass
 
+    def on_end(self, progress):
+        pass
+
     def play(self, load=None):
         """Run one round, and return the results of its sides."""
         (folder := self.series.folder).joinpath("logs").mkdir(exist_ok=True)

@@ -29,13 +29,13 @@ _NEW_RUN = f"""(cd /run && mount -t tmpfs -o mode=755 tmpfs /run && IFS=/ && for
     if [ -d "$name" ]; then mkdir "/run/$name"; else touch "/run/$name"; fi
     mount --no-canonicalize --rbind "./$name" "/run/$name" || exit
 done)"""
-ENTER = [
-    # Raise the priority to reduce noise from other programs. If that is not permitted, nice only prints a warning.
-    *("nice", "-n", str(NICE)),
+UNSHARE = [
     *("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
     # Keep the shell as pid 1, so that it reaps orphaned processes.
     *("sh", "-c", f'ip link set lo up && {_NEW_RUN} && "$@"; exit $?', "sh"),
 ]
+# Raise the priority to reduce noise from other programs. If that is not permitted, nice only prints a warning.
+ENTER = ["nice", "-n", str(NICE), *UNSHARE]
 _PRIVATE_RUN = ("sh", "-c", f'{_NEW_RUN} && exec "$@"', "sh")
 _IN_RUN = re.compile(r"(?:/var)?/run/([^/]+)")
 _TIMEOUT = 30.0
@@ -57,7 +57,7 @@ def obstacles() -> Iterator[tuple[str, str]]:
 
 
 def environment(paths: Iterable[str]) -> dict[str, str]:
-    """Return the environment for ENTER. Of the host's /run, a round sees only the entries that hold ``paths``."""
+    """Return the environment for UNSHARE. Of the host's /run, a round sees only the entries that hold ``paths``."""
     existing = [path for path in paths if os.path.exists(path)]
     found = (_IN_RUN.match(resolve(path)) for path in existing for resolve in (os.path.abspath, os.path.realpath))
     return {**os.environ, _KEPT: "/".join(sorted({one[1] for one in found if one}))}

@@ -339,7 +339,8 @@ async def _watch(
     while True:
         poll_started = time.monotonic()
         over.look(folder)
-        connected = connected or await cluster.reconnect(RECONNECT_PATIENCE)
+        all_lost = over.lost >= cluster.managers.keys()
+        connected = connected or (not all_lost and await cluster.reconnect(RECONNECT_PATIENCE))
         try:
             if connected:
                 if options.steady and not looks:
@@ -365,7 +366,7 @@ async def _watch(
         text += f", {len(sightings.ready)} of {len(sightings.status)} workers ready"
         if over.fault and restarts and not restarts.finished:
             text += ", waiting for the restarted manager"
-        elif over.load and not connected and over.lost >= cluster.managers.keys():
+        elif over.load and not connected and all_lost:
             why = "no manager is left"
         elif over.load and over.fault:
             now = time.time()

@@ -86,7 +86,7 @@ class Rollout(Phase):
         }
 
     def arguments(self, options: Options) -> Arguments:
-        return {"interval": max(MIN_POLL, POLL / timing.speed_up(options)), "stop_timeout": _stop_timeout(options)}
+        return {"interval": max(MIN_POLL, POLL / timing.speed_up(options)), "stop_timeout": max_stop_seconds(options)}
 
     def deadline(self, options: Options) -> float:
         """Return the step's deadline in seconds: ``await_deadline``, scaled up if resizing has added containers."""
@@ -103,11 +103,7 @@ class Rollout(Phase):
 
 
 def max_stop_seconds(options: Options) -> float:
-    """Return the maximum number of seconds that the old containers take to stop."""
-    return _stop_timeout(options) if options["real_workers"] else 0.0
-
-
-def _stop_timeout(options: Options) -> float:
+    """Return how long a step waits for the old containers to stop. A worker may never report that they did."""
     return stop_timeout(timing.speed_up(options))
 
 

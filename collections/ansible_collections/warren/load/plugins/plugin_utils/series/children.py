@@ -29,6 +29,11 @@ if t.TYPE_CHECKING:
 SCENARIO = "warren.load.scenario"
 
 
+def planned_variables(playbook: str, variables: Variables) -> dict[str, object]:
+    """Return the variables that a run of ``playbook`` sees, with those that the playbook sets itself."""
+    return {**variables, "load_scenario": ""} if playbook == SCENARIO else dict(variables)
+
+
 class Children:
     """The playbooks that a series starts. The constructor raises ResultsError if they cannot get its settings."""
 
@@ -50,7 +55,7 @@ class Children:
 
     def plan(self, playbook: str, variables: Variables) -> dict[str, object]:
         """Return the variables of a run of ``playbook`` to which the series gives ``variables``."""
-        return {**self._parent, **variables, **({"load_scenario": ""} if playbook == SCENARIO else {})}
+        return planned_variables(playbook, {**self._parent, **variables})
 
     def mismatch(self, playbook: str, variables: Variables, results: Results) -> str:
         """Return an error if a run's recorded settings are not the planned ones, or else ""."""

@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
+import dataclasses
 import time
-import typing as t
 
 from ansible.utils.display import Display
 
@@ -17,27 +17,34 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME_WIDTH, Board, Row
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
 
-if t.TYPE_CHECKING:
-    from .driver import Progress
+from .driver import PART, Progress
 
 PROGRESS_INTERVAL = 120  # seconds without output before a progress line is printed, when the output is not a terminal
+PART_WIDTH = 12  # columns for the name of a part
 _STEPS = (*PHASES, "cleanup")  # a run's progress lines have one of these in their first column
+
+
+@dataclasses.dataclass
+class _Run:
+    """What is known and what was shown of a run in flight."""
+
+    last_output: float
+    step: str = ""
+    printed_step: str = ""
 
 
 class SeriesDisplay:
     """Displays the progress of a series of runs.
 
-    On a terminal it updates a live progress row. Otherwise it prints a line after each run, and every two minutes
-    during a run.
+    On a terminal it updates a live progress row for each run in flight. Otherwise it prints a line after each run, and
+    every two minutes during a run.
     """
 
     def __init__(self, name: str) -> None:
         self._name, self._display = name, Display()
-        self._last_output = time.monotonic()
-        self._step = self._printed_step = ""
+        self._runs: dict[Progress, _Run] = {}
 
     def say(self, text: str) -> None:
-        self._last_output, self._step, self._printed_step = time.monotonic(), "", ""
         self._display.display(f"{self._name:<{NAME_WIDTH}} {clean(text)}")
 
     def on_output(self, progress: Progress, line: str) -> None:
@@ -46,22 +53,33 @@ class SeriesDisplay:
         Raises playbook_process.Ended if the parent playbook was killed.
         """
         playbook_pid()
+        run, now = self._runs.setdefault(progress, _Run(progress.begun)), time.monotonic()
         if line.startswith(_STEPS):
-            self._step = " ".join(clean(line).split())
+            run.step = " ".join(clean(line).split())
         if line and self._display.verbosity:
-            self._display.display(clean(line))
-        now = time.monotonic()
+            self._display.display(f"{progress.side}: {clean(line)}" if progress.unit == PART else clean(line))
         if Board.active:
-            text = f"{progress.name()}: {self._step or 'starting'}"
-            percent = 100 * (progress.number - 1) // progress.total
-            left = progress.format_time_left() or f"{clock(now - progress.begun)} so far"
-            self._display.display(Row(self._name, text, percent, left).encode(), screen_only=True)
-        elif now - self._last_output > PROGRESS_INTERVAL:
-            news = self._step if self._step != self._printed_step else "still running"
-            self._last_output, self._printed_step = now, self._step
-            when = f"{progress.name()}, after {clock(now - progress.begun)}"
-            self._display.display(f"{self._name:<{NAME_WIDTH}} {when}: {news}")
+            self._display.display(self._row(progress, run.step or "starting", now).encode(), screen_only=True)
+        elif now - run.last_output > PROGRESS_INTERVAL:
+            news = run.step if run.step != run.printed_step else "still running"
+            run.last_output, run.printed_step = now, run.step
+            self.say(f"{progress.name()}, after {clock(now - progress.begun)}: {news}")
+
+    def on_end(self, progress: Progress) -> None:
+        if self._runs.pop(progress, None) and Board.active:
+            self._display.display(Row(self._row_name(progress)).encode(), screen_only=True)
 
     def close(self) -> None:
-        if Board.active:
-            self._display.display(Row(self._name).encode(), screen_only=True)
+        for progress in list(self._runs):
+            self.on_end(progress)
+
+    def _row_name(self, progress: Progress) -> str:
+        """Parts can run side by side, so each has a row of its own."""
+        return f"{self._name:<{NAME_WIDTH}} {progress.side:<{PART_WIDTH}}" if progress.unit == PART else self._name
+
+    def _row(self, progress: Progress, step: str, now: float) -> Row:
+        so_far = f"{clock(now - progress.begun)} so far"
+        if progress.unit == PART:
+            return Row(self._row_name(progress), step, None, so_far)
+        percent = 100 * (progress.number - 1) // progress.total
+        return Row(self._name, f"{progress.name()}: {step}", percent, progress.format_time_left() or so_far)

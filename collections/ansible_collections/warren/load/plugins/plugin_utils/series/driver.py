@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from .record import SIDE_BY_SIDE, Attempt, Series
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Collection, Mapping
     from pathlib import Path
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
@@ -32,6 +32,7 @@ if t.TYPE_CHECKING:
 # If that side has had no successful run yet, the series stops one error earlier.
 MAX_CONSECUTIVE_ERRORS = 3
 STOPPED = "The series stopped after {} errors in a row."
+PART = "part"  # the unit of qualify.yml's progress
 
 
 class StoppedError(Exception):
@@ -74,75 +75,131 @@ class RunSpec(t.NamedTuple):
     log: Path
 
 
+class Runner(t.Protocol):
+    """Executes the runs or rounds of a series. Each is identified by its Progress."""
+
+    def start(self, starts: list[RunSpec], progress: Progress) -> None:
+        """Start a run, or a round with a run for each side."""
+
+    def wait(self) -> tuple[Progress, int]:
+        """Wait for one of those that were started to end, and return it with its exit code."""
+
+
+class InProcess:
+    """A runner for one run or round at a time. ``play`` executes it in this process, and returns its exit code."""
+
+    def __init__(self, play: Callable[[list[RunSpec], Progress], int]) -> None:
+        self._play = play
+        self._queue: list[tuple[list[RunSpec], Progress]] = []
+
+    def start(self, starts: list[RunSpec], progress: Progress) -> None:
+        self._queue.append((starts, progress))
+
+    def wait(self) -> tuple[Progress, int]:
+        starts, progress = self._queue.pop(0)
+        return progress, self._play(starts, progress)
+
+
+class _InFlight(t.NamedTuple):
+    starts: list[RunSpec]
+    earlier_runs: dict[str, list[str]]
+    """The ids that each side's folder held before the start."""
+
+
 @dataclasses.dataclass
 class Driver:
-    """Executes a series of runs. The ``play`` callback executes a run or a round, and returns its exit code.
+    """Executes a series of runs.
 
     ``label`` tells these rounds from others in the output. The series ends early once ``is_decided`` returns true.
     ``judge`` returns the outcome to announce for a run, if that is not the run's own verdict.
     ``verify`` returns an error if a run is not the one that was planned. Its results are then not used.
+    Up to ``limit`` parts are in flight at a time, but those in ``alone`` never beside another.
     """
 
     series: Series
     programs: Mapping[str, Program]
-    play: Callable[[list[RunSpec], Progress], int]
+    runner: Runner
     say: Callable[[str], None]
     label: str = ""
     is_decided: Callable[[], bool] = lambda: False
     judge: Callable[[Attempt], str] | None = None
     verify: Callable[[RunSpec, Results], str] | None = None
+    limit: int = 1
+    alone: Collection[str] = ()
+    _in_flight: dict[Progress, _InFlight] = dataclasses.field(default_factory=dict, init=False)
 
     def run(self) -> str:
         """Execute the runs. Return the reason if the series stopped early, else ""."""
         series = self.series
         failed = dict.fromkeys(series.order(), 0)
-        while progress := self._progress():
-            starts = self._next_starts()
-            for program in (self.programs[one.side] for one in starts if one.side in self.programs):
-                if program.identity() != series.identity[program.option]:
+        last_end = 0.0
+        while True:
+            while sides := self._next_sides():
+                if option := self._changed_program(sides):
                     return (
-                        f"{program.option} changed during the comparison: restore the build that the comparison "
+                        f"{option} changed during the comparison: restore the build that the comparison "
                         "started with, and resume."
                     )
+                self._start(sides)
+            if not self._in_flight:
+                return ""
             try:
-                ended = self._execute(starts, progress)
+                progress, code = self.runner.wait()
             except StoppedError as error:
                 return f"{error} To continue, add -e resume={series.id.partition('/')[0]}."
+            # The time up to the previous end has been counted already.
+            series.overlap += round(max(0.0, last_end - progress.begun), 1)
+            last_end = time.monotonic()
+            ended = self._read_outcomes(self._in_flight.pop(progress), code, last_end - progress.begun)
             series.attempts += [attempt for attempt, _text in ended]
             series.save()
             self._announce(progress, ended)
-            for attempt in (one for one, _text in ended if one.run or one.error):
+            for attempt in (attempt for attempt, _text in ended if attempt.run or attempt.error):
                 side = attempt.side
                 failed[side] = failed[side] + 1 if attempt.error else 0
-                worked = any(one.side == side and one.run and not one.error for one in series.attempts)
+                worked = any(earlier.side == side and earlier.run and not earlier.error for earlier in series.attempts)
                 if failed[side] >= MAX_CONSECUTIVE_ERRORS - (not worked) and not self.is_decided():
                     return STOPPED.format(failed[side])
+
+    def _next_sides(self) -> list[str]:
+        """Return the sides of the run or round that can start now, if there is one."""
+        running, pending = {progress.side for progress in self._in_flight}, self.series.pending()
+        if len(running) >= self.limit or not running.isdisjoint(self.alone) or not pending or self.is_decided():
+            return []
+        if running:
+            pending = [side for side in pending if side not in running and side not in self.alone]
+        return pending[: self.series.at_once]
+
+    def _changed_program(self, sides: list[str]) -> str:
+        """Return the option of a program that is no longer the one with which the series began, or ""."""
+        for program in (self.programs[side] for side in sides if side in self.programs):
+            if program.identity() != self.series.identity[program.option]:
+                return program.option
         return ""
 
-    def _next_starts(self) -> list[RunSpec]:
+    def _start(self, sides: list[str]) -> None:
         series, starts = self.series, []
-        for side in series.pending()[: series.at_once]:
+        for side in sides:
             variables: dict[str, object] = {
                 "warren_load_results_dir": str(series.folder / side),
-                "warren_load_seed": series.next_seed(),
+                "warren_load_seed": series.next_seed(side),
                 "load_series": True,
             }
             variables |= self.programs[side].variables() if side in self.programs else {}
             starts.append(RunSpec(side, variables, series.log(len(series.attempts), side)))
-        return starts
+        prepare(series.folder / "logs")
+        progress = self._progress(sides[0])
+        self._in_flight[progress] = _InFlight(starts, {side: runs_in(series.folder / side) for side in sides})
+        self.runner.start(starts, progress)
 
-    def _execute(self, starts: list[RunSpec], progress: Progress) -> list[tuple[Attempt, str]]:
-        """Execute the given runs concurrently. Return an (Attempt, verdict or error message) pair for each."""
-        prepare(self.series.folder / "logs")
-        before = {one.side: runs_in(self.series.folder / one.side) for one in starts}
-        code = self.play(starts, progress)
-        seconds = round((time.monotonic() - progress.begun) / len(starts), 1)
+    def _read_outcomes(self, flight: _InFlight, code: int, seconds: float) -> list[tuple[Attempt, str]]:
+        """Return an (Attempt, verdict or error message) pair for each side of a run or round that has ended."""
         runs = {
             side: next((name for name in runs_in(self.series.folder / side) if name not in earlier), "")
-            for side, earlier in before.items()
+            for side, earlier in flight.earlier_runs.items()
         }
         ended = []
-        for spec in starts:
+        for spec in flight.starts:
             side, log = spec.side, spec.log
             verdict, error = "stopped", ""
             # If a round exits with 0, a side has no results only because the other side broke off.
@@ -152,31 +209,31 @@ class Driver:
                 error = self.verify(spec, load(self.series.folder / side / runs[side] / "results.json"))
                 runs[side] = "" if error else runs[side]
             text = f"error: {shell.split_error(error)[0]}" if error else verdict
-            if error and (earlier := sum(one.error == error for one in self.series.attempts)):
-                text = f"error, as before ({earlier + 1} times now)"
-            ended.append((Attempt(side, runs[side], error, seconds), text))
+            if error and (repeats := sum(attempt.error == error for attempt in self.series.attempts)):
+                text = f"error, as before ({repeats + 1} times now)"
+            ended.append((Attempt(side, runs[side], error, round(seconds / len(runs), 1)), text))
         return ended
 
     def _announce(self, progress: Progress, ended: list[tuple[Attempt, str]]) -> None:
         name = progress._replace(total=len(self.series.order()) // len(ended)).name()
         ended = [(attempt, self.judge(attempt) if self.judge else text) for attempt, text in ended]
         texts = sorted(f"{attempt.side} {text}" if len(ended) > 1 else text for attempt, text in ended)
-        coming = self._progress()
-        self.say(
-            ", ".join(filter(None, (f"{name}: {', '.join(texts).rstrip('.')}", coming and coming.format_time_left())))
-        )
+        line = f"{name}: {', '.join(texts).rstrip('.')}"
+        if self._in_flight:
+            line += f"; {len(self._in_flight)} still running"
+        elif (sides := self._next_sides()) and (time_left := self._progress(sides[0]).format_time_left()):
+            line += f", {time_left}"
+        self.say(line)
 
-    def _progress(self) -> Progress | None:
-        """Return the progress at the start of the next run or round, or None if the series is complete."""
+    def _progress(self, side: str) -> Progress:
+        """Return the progress at the start of a side's next run or round."""
         series, now = self.series, time.monotonic()
-        total, pending, each = len(series.order()), series.pending(), series.mean_run_seconds
-        if not pending or self.is_decided():
-            return None
+        total, position, mean = len(series.order()), series.position(side), series.mean_run_seconds
         if series.method == SIDE_BY_SIDE:
-            return Progress((total - len(pending)) // 2 + 1, total // 2, self.label, now, each and 2 * each, "round")
+            return Progress(position // 2 + 1, total // 2, self.label, now, mean and 2 * mean, "round")
         if series.kind == "qualify":  # the time of one part says nothing about the next
-            return Progress(total - len(pending) + 1, total, pending[0], now, None, "part")
-        return Progress(total - len(pending) + 1, total, pending[0], now, each)
+            return Progress(position + 1, total, side, now, None, PART)
+        return Progress(position + 1, total, side, now, mean)
 
 
 def _outcome(folder: Path, run: str, code: int, log: Path) -> tuple[str, str]:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import functools
 import json
 import os
 import select
@@ -19,6 +18,7 @@ from pathlib import Path
 
 from ansible import constants
 
+from ansible_collections.warren.load.plugins.module_utils.paired import namespaces
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import (
     FROM_PARENT,
     TAG_OPTIONS,
@@ -37,6 +37,8 @@ if t.TYPE_CHECKING:
 
     from .display import SeriesDisplay
     from .driver import Progress, RunSpec
+
+Key = t.TypeVar("Key")
 
 _PROMPTS = {
     "ask_vault_pass": "--vault-password-file",
@@ -87,73 +89,124 @@ def ignored_tags(options: Mapping[str, object], own_tags: Collection[str]) -> li
     ]
 
 
+class Isolation(t.NamedTuple):
+    """Runs a job in its own namespaces. ``folder`` is the state folder of its sandbox, which ends with the job."""
+
+    environment: Mapping[str, str]
+    folder: Path
+
+    @property
+    def cluster(self) -> str:
+        """The name that gives a sandbox this folder."""
+        return self.folder.name
+
+
+class _Supervisor(t.NamedTuple):
+    process: subprocess.Popen[bytes]
+    unfinished_line: bytearray
+
+
+class Supervisors(contextlib.ExitStack, t.Generic[Key]):
+    """The supervisors of the jobs in flight. When the ``with`` block ends, they stop and clean up in the background."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._running: dict[Key, _Supervisor] = {}
+
+    def start(
+        self, key: Key, job: supervisor.Job, keep_open_fds: Sequence[int] = (), isolation: Isolation | None = None
+    ) -> None:
+        """Start a job. Its supervisor keeps the file descriptors in ``keep_open_fds`` open until it exits."""
+        collections = dict.fromkeys([str(Path(COLLECTION).parents[2]), *job["collections"]])
+        prefix, environment = (namespaces.UNSHARE, isolation.environment) if isolation else ([], os.environ)
+        if isolation:
+            job = job | {"disposable_folder": str(isolation.folder)}
+        process = subprocess.Popen(  # pylint: disable=consider-using-with
+            [*prefix, sys.executable, "-P", supervisor.__file__],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            env={**environment, **for_child(), "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(collections)},
+            pass_fds=keep_open_fds,
+            start_new_session=True,
+        )
+        self._running[key] = _Supervisor(process, bytearray())
+        self.enter_context(t.cast("t.IO[bytes]", process.stdout))
+        lease = self.enter_context(t.cast("t.IO[bytes]", process.stdin))
+        lease.write(json.dumps(job).encode() + b"\n")
+        lease.flush()
+
+    def wait(self, on_output: Callable[[Key, str], None]) -> tuple[Key, int]:
+        """Wait for a job to end, and return its key and exit code.
+
+        ``on_output`` is called with each line of a job's output, and at least once a second with "".
+        """
+        outputs = {t.cast("t.IO[bytes]", running.process.stdout): key for key, running in self._running.items()}
+        while True:
+            readable = select.select(list(outputs), [], [], 1)[0]
+            for output, key in outputs.items():
+                process, unfinished_line = self._running[key]
+                if output not in readable:
+                    on_output(key, "")
+                elif chunk := os.read(output.fileno(), 65536):
+                    *lines, unfinished_line[:] = (unfinished_line + chunk).split(b"\n")
+                    for line in lines:
+                        on_output(key, line.decode("utf-8", "replace"))
+                else:
+                    del self._running[key]
+                    output.close()
+                    t.cast("t.IO[bytes]", process.stdin).close()
+                    return key, process.wait()
+
+
+def new_job(
+    playbook: str, arguments: list[str], variables: dict[str, object], log: Path, *, own_cluster: bool = False
+) -> supervisor.Job:
+    return supervisor.Job(
+        playbook=playbook,
+        arguments=arguments,
+        variables=to_yaml(variables | {FROM_PARENT: list(variables)}),
+        log=str(log),
+        own_cluster=own_cluster,
+        collections=constants.COLLECTIONS_PATHS,
+    )
+
+
 @dataclasses.dataclass(frozen=True)
 class Launcher:
-    """Starts the playbooks of the series in ``folder``. Each holds its ``lock`` until it has cleaned up."""
+    """Runs ``playbook`` for each run of the series in ``folder``. Each holds the ``lock`` until it has cleaned up.
 
+    ``by_side`` has more variables for the runs of a side or part, and ``isolations`` their namespaces, if any.
+    """
+
+    playbook: str
     folder: Path
     arguments: list[str]
     variables: dict[str, object]
     own_cluster: bool
     display: SeriesDisplay
     lock: int
+    supervisors: Supervisors[Progress]
+    by_side: Mapping[str, Mapping[str, object]] = dataclasses.field(default_factory=dict)
+    isolations: Mapping[str, Isolation] = dataclasses.field(default_factory=dict)
 
-    def play(self, playbook: str, starts: list[RunSpec], progress: Progress) -> int:
-        _side, own, log = starts[0]
-        return run(self._job(playbook, own, log), functools.partial(self.display.on_output, progress), [self.lock])
+    def start(self, starts: list[RunSpec], progress: Progress) -> None:
+        side, variables, log = starts[0]
+        job = self._job(self.playbook, {**self.by_side.get(side, {}), **variables}, log)
+        self.supervisors.start(progress, job, [self.lock], self.isolations.get(side))
+
+    def wait(self) -> tuple[Progress, int]:
+        progress, code = self.supervisors.wait(self.display.on_output)
+        self.display.on_end(progress)
+        return progress, code
 
     def remove_left_nodes(self, variables: dict[str, object]) -> None:
         """Remove the nodes of a killed run, because the next run would otherwise reuse them."""
         self.display.say("removing the nodes that a killed run left")
-        run(self._job(supervisor.CLEANUP, variables, self.folder / "cleanup.log"), lambda _line: None, [self.lock])
+        with Supervisors[str]() as supervisors:
+            job = self._job(supervisor.CLEANUP, variables, self.folder / "cleanup.log")
+            supervisors.start("cleanup", job, [self.lock])
+            supervisors.wait(lambda _key, _line: None)
 
-    def _job(self, playbook: str, own: dict[str, object], log: Path) -> supervisor.Job:
-        variables = self.variables | own
-        return supervisor.Job(
-            playbook=playbook,
-            arguments=self.arguments,
-            variables=to_yaml(variables | {FROM_PARENT: list(variables)}),
-            log=str(log),
-            own_cluster=self.own_cluster,
-            collections=constants.COLLECTIONS_PATHS,
-        )
-
-
-def run(job: supervisor.Job, on_output: Callable[[str], None], keep_open_fds: Sequence[int] = ()) -> int:
-    """Run a job under the supervisor and return its exit code.
-
-    ``on_output`` is called with each line of output, and with "" after each idle second. If it raises, the supervisor
-    stops the run and cleans up in the background.
-    The supervisor keeps the file descriptors in ``keep_open_fds`` open until it exits.
-    """
-    with contextlib.ExitStack() as stack:
-        process, unfinished = _start(job, keep_open_fds, stack), b""
-        output = t.cast("t.IO[bytes]", process.stdout).fileno()
-        while True:
-            if not select.select([output], [], [], 1)[0]:
-                on_output("")
-            elif chunk := os.read(output, 65536):
-                *lines, unfinished = (unfinished + chunk).split(b"\n")
-                for line in lines:
-                    on_output(line.decode("utf-8", "replace"))
-            else:
-                return process.wait()
-
-
-def _start(job: supervisor.Job, held: Sequence[int], stack: contextlib.ExitStack) -> subprocess.Popen[bytes]:
-    """Start a supervisor, which stops its job when ``stack`` is closed."""
-    collections = [str(Path(COLLECTION).parents[2]), *job["collections"]]
-    process = subprocess.Popen(  # pylint: disable=consider-using-with
-        [sys.executable, "-P", supervisor.__file__],
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        env={**os.environ, **for_child(), "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(dict.fromkeys(collections))},
-        pass_fds=held,
-        start_new_session=True,
-    )
-    lease = stack.enter_context(t.cast("t.IO[bytes]", process.stdin))
-    stack.enter_context(t.cast("t.IO[bytes]", process.stdout))
-    lease.write(json.dumps(job).encode() + b"\n")
-    lease.flush()
-    return process
+    def _job(self, playbook: str, variables: dict[str, object], log: Path) -> supervisor.Job:
+        return new_job(playbook, self.arguments, self.variables | variables, log, own_cluster=self.own_cluster)

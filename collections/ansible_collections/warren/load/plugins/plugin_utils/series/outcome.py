@@ -53,7 +53,8 @@ class Outcome(t.NamedTuple):
 
 
 def judge(series: Series, plan: Qualification) -> Outcome:
-    parts = [read_part(series, attempt) for attempt in series.attempts]
+    in_plan_order = sorted(series.attempts, key=lambda attempt: series.position(attempt.side))
+    parts = [read_part(series, attempt) for attempt in in_plan_order]
     rows = scores(plan, parts)
     problems = [of_part(problem, part.name) for part in parts for problem in part.problems]
     problems += _gaps(plan, parts, rows)

@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import truncated_text
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator, Mapping, Sequence
 
     from ansible.template import Templar
 
@@ -48,7 +48,11 @@ SMALL_LOAD: dict[str, object] = {"scale": "small", "services": 10, "replicas": 3
 SANDBOX_WORKERS = 2
 SPREAD_WORKERS = 10  # with fewer, a scheduler that uses only some of them can look even
 QUORUM_MANAGERS = 3
-SET_UP_SECONDS = (10.0, 30.0)  # to start and remove a cluster
+SET_UP_SECONDS = (15.0, 50.0)  # to start a cluster, write the reports and remove it
+MAX_AT_ONCE = 4  # parts side by side. They mostly wait for Warren's timers, so two CPUs are enough
+# The parts that get the machine to themselves: the load is timed, an election is sensitive to a busy CPU, and the
+# writes before the restart use all of it.
+ALONE = (LOAD, LEADER_LOSS, RESTART)
 # The defects that each part can find absent.
 _TESTS = {
     LOAD: (known.PLACEMENT, known.HEARTBEATS, known.RECORDS, known.ORPHANS),
@@ -235,11 +239,35 @@ def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> st
     }[name]
 
 
-def plan_lines(plan: Qualification, done: int) -> Iterator[str]:
-    total = [sum(ends) for ends in zip(*(part.seconds for part in plan.parts), strict=True)]
-    yield f"{many(len(plan.parts), 'part')}, each on a new cluster: {span_text(total)}" + f", {done} done" * bool(done)
+def can_overlap(pending: Sequence[str]) -> list[str]:
+    """Return the parts that may run side by side, if there are several."""
+    names = [name for name in pending if name not in ALONE]
+    return names if len(names) > 1 else []
+
+
+def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "") -> Iterator[str]:
+    """Yield the plan, with the time that the ``pending`` parts take."""
+    overlapping = [] if why_in_turn else can_overlap(pending)
+    # Parts that start together share the CPUs while they start and stop their clusters.
+    delay = [seconds * max(0, len(overlapping) / 2 - 1) for seconds in SET_UP_SECONDS]
+    spans = {part.name: part.seconds for part in plan.parts}
+    spans |= {name: (spans[name][0] + delay[0], spans[name][1] + delay[1]) for name in overlapping}
+    total = [
+        sum(spans[name][end] for name in pending if name not in overlapping)
+        + max((spans[name][end] for name in overlapping), default=0.0)
+        for end in (0, 1)
+    ]
+    heading, done = f"{many(len(plan.parts), 'part')}, each on a new cluster", len(plan.parts) - len(pending)
+    if not done:
+        yield f"{heading}: {span_text(total)}"
+    else:
+        yield f"{heading}: {done} done, {span_text(total)} left" if pending else f"{heading}: all done"
     for part in plan.parts:
-        yield f"  {part.name:<12} {span_text(part.seconds):>12}  {part.does}"
+        yield f"  {part.name:<12} {span_text(spans[part.name]):>12}  {part.does}"
+    if overlapping:
+        yield f"{all_of(overlapping)} run side by side"
+    elif why_in_turn:
+        yield f"the parts run in turn, because {why_in_turn}"
     if plan.only:
         return
     for name, reason in plan.obstacles.items():

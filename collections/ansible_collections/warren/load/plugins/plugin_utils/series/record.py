@@ -66,6 +66,7 @@ class Series:
     ``method`` is "side by side" or "sequential" for an A/B comparison, and ``reason`` explains that choice. Both are
     empty if an earlier release recorded the series, in which case it is sequential.
     ``sizes`` names the large rounds that follow the small ones. A series of an earlier release has none.
+    ``overlap`` is the number of seconds that were saved because parts ran at the same time.
     """
 
     folder: Path
@@ -78,6 +79,7 @@ class Series:
     reason: str = ""
     sizes: list[str] = dataclasses.field(default_factory=list)
     min_rounds: int = _EARLIER_MIN_ROUNDS
+    overlap: float = 0.0
 
     @classmethod
     def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, object]) -> Series:
@@ -109,8 +111,17 @@ class Series:
             numbers = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
             method = str(saved.get("method", "")), str(saved.get("reason", ""))
             sizes = list(map(str, saved.get("sizes", ())))
-            least = int(saved.get("min_rounds", _EARLIER_MIN_ROUNDS))
-            return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts, *method, sizes, least)
+            return cls(
+                path.parent.resolve(),
+                kind,
+                *numbers,
+                dict(saved["identity"]),
+                attempts,
+                *method,
+                sizes,
+                min_rounds=int(saved.get("min_rounds", _EARLIER_MIN_ROUNDS)),
+                overlap=float(saved.get("overlap", 0.0)),
+            )
 
     def part(self, name: str, rounds: int) -> Series:
         """Return the series of large rounds that has this name, with the rounds that it has made so far."""
@@ -155,6 +166,11 @@ class Series:
         return order
 
     @property
+    def seconds(self) -> float:
+        """The time that the finished runs took together."""
+        return sum(attempt.seconds for attempt in self.attempts) - self.overlap
+
+    @property
     def mean_run_seconds(self) -> float | None:
         """The mean seconds per run, or None until a run has ended with a verdict."""
         times = [one.seconds for one in self.counted() if not one.error]
@@ -189,13 +205,18 @@ class Series:
             order += [*pair, *reversed(pair)]
         return order[: self.runs * len(sides)]
 
-    def next_seed(self) -> int:
+    def position(self, side: str) -> int:
+        """Return the index in order() of a side's next run. A part keeps its place in the plan, whenever it runs."""
+        return self.order().index(side) if self.kind == "qualify" else len(self.counted())
+
+    def next_seed(self, side: str = "") -> int:
         """Return the next run's random seed. Both runs of an A/B pair share a seed, so their call schedules match."""
-        return (self.seed + len(self.counted()) // (len(SIDES[self.kind]) or 1)) % SEED_LIMIT
+        return (self.seed + self.position(side) // (len(SIDES[self.kind]) or 1)) % SEED_LIMIT
 
     def log(self, index: int, side: str) -> Path:
-        """Return the file for the output of the attempt that has this index."""
-        name = f"{index // self.at_once + 1:02d}-{'round' if self.method == SIDE_BY_SIDE else side}"
+        """Return the file for the output of the attempt that has this index. A part has only one attempt."""
+        number = self.position(side) if self.kind == "qualify" else index // self.at_once
+        name = f"{number + 1:02d}-{'round' if self.method == SIDE_BY_SIDE else side}"
         return self.folder / "logs" / f"{name.rstrip('-')}.log"
 
     def results(self, side: str) -> RunSet:

@@ -67,12 +67,10 @@ def report(series: Series, plan: Qualification) -> Scorecard:
     ]
     state = ("skipped" if plan.only else "passed") if green else "failure" if verdict == "fail" else "error"
     texts = [warning.sentence for warning in warnings]
-    gate = Case(
-        GATE, "The build is sound", state, sum(part.seconds for part in parts), verdict, output="\n".join(texts)
-    )
+    gate = Case(GATE, "The build is sound", state, series.seconds, verdict, output="\n".join(texts))
     return Scorecard(
         title="Warren Scorecard",
-        subject=_subject(parts),
+        subject=_subject(parts, series.seconds),
         verdict=verdict,
         green=green,
         style=verdict if green or verdict != "inconclusive" else "fail",
@@ -99,12 +97,12 @@ def report(series: Series, plan: Qualification) -> Scorecard:
     )
 
 
-def _subject(parts: Sequence[PartResult]) -> str:
+def _subject(parts: Sequence[PartResult], seconds: float) -> str:
     documents = [part.run.document for part in parts if part.run]
     program = next(
         (wording.program_text(run["environment"]) for run in documents if run["environment"].get("program")), ""
     )
-    took = f"{many(len(parts), 'part')} in {clock(sum(part.seconds for part in parts))}"
+    took = f"{many(len(parts), 'part')} in {clock(seconds)}"
     loads = (part.run.document["run"] for part in parts if part.run and part.name == LOAD)
     size = next((f"{run.get('services')} services of {run.get('replicas')}" for run in loads), "")
     return "; ".join(filter(None, (program, size, took)))

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.call_traces 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import SLOWER
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import reporting_damaged_results
 
-from .driver import Driver, Progress, RunSpec
+from .driver import Driver, InProcess, Progress, RunSpec
 from .large_rounds import LargeRounds
 from .rounds import TRACES, Batch, Rounds
 
@@ -65,11 +65,12 @@ class SideBySide:
     def _drive(self, batch: Batch, label: str = "", is_decided: Callable[[], bool] = lambda: False) -> str:
         def play(starts: list[RunSpec], progress: Progress) -> int:
             self.rounds.play(batch, starts[0].log, functools.partial(self.display.on_output, progress))
+            self.display.on_end(progress)
             return 0
 
         if batch.series.pending():
             self.rounds.prepare()  # or it would count towards the first round's time
-        return Driver(batch.series, self.programs, play, self.display.say, label, is_decided).run()
+        return Driver(batch.series, self.programs, InProcess(play), self.display.say, label, is_decided).run()
 
     def _trace(self, batch: Batch, changes: Sequence[Change]) -> None:
         methods = sorted({one.measure.rpc for one in worth_tracing(changes)})

@@ -16,6 +16,7 @@ import contextlib
 import json
 import os
 import select
+import shutil
 import signal
 import subprocess
 import sys
@@ -40,6 +41,7 @@ class Job(t.TypedDict):
     log: str
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
+    disposable_folder: t.NotRequired[str]  # the state folder of a sandbox that exists only for this job
 
 
 def main() -> int:
@@ -62,6 +64,8 @@ def main() -> int:
         if code not in _NORMAL_EXIT_CODES and (run_id or job["own_cluster"]):
             job["arguments"] = [*job["arguments"], f"-eload_only_run={run_id}"]
             _play(CLEANUP, job, relay, lambda: False)
+    if "disposable_folder" in job:
+        shutil.rmtree(job["disposable_folder"], ignore_errors=True)
     return code
 
 

@@ -47,6 +47,7 @@ MIN_MARGIN = 10.0  # the same for a load of so few services that the gap between
 DEFAULT_OUTAGE = 90.0  # default seconds for which a worker is paused or isolated; enough to be marked down
 DETECTION_SECONDS = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
 # Seconds from the detection of a lost node until the replacement containers are running.
+GIVE_UP_SECONDS = 15.0  # for the steps that poll a manager to notice that it stays down
 REPLACEMENT_SECONDS = RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
 MIN_SIMULATED_MANAGERS = 3  # a restarted one joins as a new member, which a majority without it must accept
 HOST_WIDE_FAULTS = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults that affect the whole host
@@ -197,7 +198,7 @@ def count_error(fault: FaultPlan) -> str:
 def estimate_recovery(fault: FaultPlan, factor: float, scheduling: float) -> tuple[float, float]:
     """Estimate the (minimum, maximum) seconds from the last create until the recovery succeeds or fails."""
     if fault.get("final"):
-        return 0.0, 0.0
+        return 0.0, GIVE_UP_SECONDS
     silent = fault["kind"] in UNRESPONSIVE_KINDS
     hit = fault["after"] + (fault["count"] - 1) * fault["seconds"]  # when the last fault starts
     known = hit + (DETECTION_SECONDS / factor if silent else 0.0) - fault["span"]

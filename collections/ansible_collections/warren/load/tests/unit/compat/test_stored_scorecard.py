@@ -29,7 +29,7 @@ def series(tmp_path, monkeypatch):
     """A copy of the series without its reports, for a stand-in of its program."""
     monkeypatch.setattr(power_loss, "machine_obstacle", lambda: None)
     monkeypatch.setattr(parts, "_cut_obstacle", lambda: "")
-    monkeypatch.setattr(launch, "run", Mock(side_effect=AssertionError("a part was started")))
+    monkeypatch.setattr(launch.Supervisors, "start", Mock(side_effect=AssertionError("a part was started")))
     folder = shutil.copytree(STORED, tmp_path / "results" / STORED.name, ignore=shutil.ignore_patterns(*REPORTS))
     (tmp_path / "warren").write_bytes(PROGRAM)
     record = folder / "series.json"

@@ -71,21 +71,24 @@ def test_its_history_has_every_run_in_the_same_group(tmp_path):
 
 
 def test_resuming_the_finished_series_starts_no_run_and_reports_the_same(series, monkeypatch):
-    monkeypatch.setattr(launch, "run", Mock(side_effect=AssertionError("a run was started")))
+    monkeypatch.setattr(launch.Supervisors, "start", Mock(side_effect=AssertionError("a run was started")))
     assert resume(series)["verdict"] == "slower"
     assert_same_comparison(series, STORED)
 
 
 def test_resuming_with_more_runs_keeps_the_stored_ones(series, monkeypatch):
-    def play(job, *_unused):
+    started = []
+
+    def start(_self, key, job, *_unused):
+        started.append(key)
         side = job["log"].removesuffix(".log").rpartition("-")[2]
         document = read_json(min((STORED / side).iterdir()) / "results.json")
         document["run"]["id"] = f"20261227-100000-{len(side):04x}"
         document["run"]["settings"]["binary"] = yaml.safe_load(job["variables"])["warren_load_binary"]
         store(series / side, document)
-        return 0
 
-    monkeypatch.setattr(launch, "run", play)
+    monkeypatch.setattr(launch.Supervisors, "start", start)
+    monkeypatch.setattr(launch.Supervisors, "wait", lambda *_unused: (started.pop(), 0))
     assert resume(series, runs=3)["verdict"] == "slower"
     assert read_json(series / "series.json")["attempts"][:4] == read_json(STORED / "series.json")["attempts"]
     runs = read_json(series / "summary.json")["runs"]

@@ -32,7 +32,7 @@ def series(tmp_path, monkeypatch):
     """Starts repeat.yml with inventory variables. Returns the refusal, or "started" when it gets to a run."""
     for module in (_series, cluster_lookup, public_variables):
         monkeypatch.setattr(module, "load_extra_vars", lambda _loader: {})
-    monkeypatch.setattr(_series.launch, "run", Mock(side_effect=KeyboardInterrupt))
+    monkeypatch.setattr(_series.Supervisors, "start", Mock(side_effect=KeyboardInterrupt))
     for name, text in FILES.items():
         (tmp_path / name).write_text(text)
     paths = {"scenario_file": "mine.yml", "objectives_file": "objectives.yml", "binary": "warren"}

@@ -116,7 +116,7 @@ class Series:
         except KeyboardInterrupt:
             return "started"
 
-    def launch(self, job, *_unused):
+    def launch(self, _key, job, *_unused):
         self.job = job
         raise KeyboardInterrupt
 
@@ -134,7 +134,7 @@ def series(tmp_path, monkeypatch):
     monkeypatch.setattr(parts, "_cut_obstacle", lambda: "")
     monkeypatch.setattr(_series.RoundHost, "obstacles", lambda _self: [method.Obstacle("it is a test", "")])
     started = Series(tmp_path, monkeypatch)
-    monkeypatch.setattr(launch, "run", started.launch)
+    monkeypatch.setattr(launch.Supervisors, "start", started.launch)
     return started
 
 
@@ -214,9 +214,9 @@ def test_a_run_that_lost_a_setting_is_an_error(series, monkeypatch, kind, lost):
     errors = []
 
     def run(self):
-        spec = self._next_starts()[0]
         with pytest.raises(KeyboardInterrupt):
-            self.play([spec], None)
+            self._start(self._next_sides())
+        (((spec,), _earlier_runs),) = self._in_flight.values()
         with pytest.MonkeyPatch.context() as series.monkeypatch:
             results = {"run": series.child(without=lost).recorded()}
         errors.append(self.verify(spec, results))

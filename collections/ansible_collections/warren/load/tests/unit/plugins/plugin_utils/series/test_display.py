@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.series import display
-from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Progress
+from ansible_collections.warren.load.plugins.plugin_utils.series.driver import PART, Progress
 
 PROGRESS = Progress(2, 4, "new", 0.0, None)
 
@@ -49,3 +49,31 @@ def test_verbose_output_has_each_line_without_escapes(screen):
     screen.verbosity = 1
     display.SeriesDisplay("ab").on_output(PROGRESS, "\x1b[31mTASK [other]")
     assert screen.lines == ["TASK [other]"]
+
+
+def test_parts_in_flight_each_keep_their_own_step_in_a_log(screen):
+    series = display.SeriesDisplay("qualify")
+    outage, services = Progress(4, 5, "outage", 0.0, None, PART), Progress(2, 5, "services", 0.0, None, PART)
+    series.on_output(outage, "probe 9 polls")
+    series.on_output(services, "create 3 of 10")
+    screen.now = 121
+    series.say("part 5 of 5 (power-cut): pass")
+    for progress in (outage, services):
+        series.on_output(progress, "")
+    assert [line.split(maxsplit=1)[1] for line in screen.lines[1:]] == [
+        "part 4 of 5 (outage), after 2:01: probe 9 polls",
+        "part 2 of 5 (services), after 2:01: create 3 of 10",
+    ]
+
+
+def test_parts_in_flight_each_have_a_row_until_they_end(screen, monkeypatch):
+    monkeypatch.setattr(display.Board, "active", True)
+    series, screen.now = display.SeriesDisplay("qualify"), 5
+    outage, services = Progress(4, 5, "outage", 0.0, None, PART), Progress(2, 5, "services", 0.0, None, PART)
+    series.on_output(outage, "probe 9 polls")
+    series.on_output(services, "")
+    series.on_end(outage)
+    series.close()
+    first, second = "qualify    outage      ", "qualify    services    "
+    rows = [(first, "probe 9 polls", None, "0:05 so far"), (second, "starting", None, "0:05 so far"), [first], [second]]
+    assert screen.lines == [display.Row(*row).encode() for row in rows]

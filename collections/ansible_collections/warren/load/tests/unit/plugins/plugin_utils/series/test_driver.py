@@ -53,7 +53,7 @@ class Bench:
         return 0
 
     def run(self):
-        return Driver(self.series, self.programs, self.play, self.said.append).run()
+        return Driver(self.series, self.programs, driver.InProcess(self.play), self.said.append).run()
 
 
 def test_the_order_is_balanced_random_and_only_grows(tmp_path):

@@ -94,7 +94,7 @@ def test_the_simulator_without_root(plan, monkeypatch):
     monkeypatch.setattr(parts, "_cut_obstacle", lambda: "it needs root")
     found = plan("", fixed="manager-restart")
     assert names(found) == ["load", "services", "worker-loss", "leader-loss"]
-    assert list(parts.plan_lines(found, 0))[-4:] == [
+    assert list(parts.plan_lines(found, names(found)))[-4:] == [
         "not tested: outage, because it needs root",
         "not tested: restart, because the simulator stores nothing",
         "not tested: power-cut, because the simulator stores nothing",

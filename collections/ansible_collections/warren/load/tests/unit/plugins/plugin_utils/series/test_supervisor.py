@@ -45,7 +45,7 @@ def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, temporary, monk
     (tmp_path / "play.yml").write_text(PLAYBOOK)
     lines, leaks = [], set()
 
-    def heard(line):
+    def heard(_key, line):
         lines.append(line)
         if "received" in line:  # the run is in progress
             paths = [*tmp_path.rglob("*"), *temporary.rglob("*")]
@@ -54,7 +54,9 @@ def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, temporary, monk
     arguments = ["--inventory=localhost,", "--connection=local", "--extra-vars=api_password=overridden"]
     job = {"playbook": str(tmp_path / "play.yml"), "arguments": arguments, "log": str(log)}
     job["variables"] = "api_password: s3cret-given"
-    assert launch.run(job | {"own_cluster": False, "collections": []}, heard) == 2
+    with launch.Supervisors() as supervisors:
+        supervisors.start("run", job | {"own_cluster": False, "collections": []})
+        assert supervisors.wait(heard) == ("run", 2)
     assert (leaks, list(temporary.glob("warren-load-*"))) == (set(), [])
     for output in ("\n".join(lines), log.read_text()):
         assert "received 19 and 12 characters" in output

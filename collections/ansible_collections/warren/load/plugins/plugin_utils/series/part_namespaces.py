@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keep the parts of qualify.yml apart while they run side by side. PRIVATE to the collection.
+
+A part's supervisor runs in new network, mount and pid namespaces, so the kernel removes all that the part started. Its
+/run is empty, which keeps its nodes and watchdogs from becoming systemd units outside the namespaces.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import sys
+import tempfile
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.node import host, state_folder
+from ansible_collections.warren.load.plugins.module_utils.paired import namespaces
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
+
+from . import launch, parts
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+    from .children import Children
+
+MIN_FREE_MB = 2000  # for four playbooks with their clusters
+
+
+def obstacle(cluster: Settings, children: Children) -> str:
+    """Return why the parts cannot run side by side, or ""."""
+    if cluster["_network"]["workers"]:
+        return "the workers are real"
+    if not (cluster["sandbox"] and cluster["local"]):
+        return "the cluster is not a sandbox on this machine"
+    if reason := next((reason for reason, _remedy in namespaces.obstacles()), ""):
+        return f"this machine {reason}"
+    if (free := host.memory()[1] or MIN_FREE_MB) < MIN_FREE_MB:
+        return f"this machine has only {free} MB of free memory"
+    if not _can_read_settings(cluster, children):
+        return "a playbook without a network cannot read these settings"
+    return ""
+
+
+def _can_read_settings(cluster: Settings, children: Children) -> bool:
+    """Try it, because a vault's password, an inventory or a lookup may come from the network."""
+    with tempfile.TemporaryDirectory(prefix="warren-load-") as folder:
+        variables = children.variables | {"warren_load_results_dir": folder, "settings_playbook": "qualify"}
+        job = launch.new_job("warren.load.settings", children.arguments, variables, Path(folder, "log"))
+        with launch.Supervisors[str]() as supervisors:
+            supervisors.start("trial", job, isolation=launch.Isolation(_environment(cluster), Path(folder)))
+            return supervisors.wait(lambda _key, _line: None)[1] == 0
+
+
+def isolation(cluster: Settings, series_folder: Path, part: str) -> launch.Isolation:
+    """Return the namespaces' environment, and the state folder of the part's own sandbox."""
+    return launch.Isolation(_environment(cluster), _folder(cluster, series_folder, part))
+
+
+def remove_folders(cluster: Settings, series_folder: Path) -> None:
+    """Remove the state folders of the parts whose supervisors were killed. Raises ResultsError."""
+    try:
+        for part in parts.NAMES:
+            state_folder.remove(str(_folder(cluster, series_folder, part)))
+    except (state_folder.StateFolderError, OSError) as error:
+        raise ResultsError(f"The state of an interrupted part cannot be removed: {error}") from error
+
+
+def _folder(cluster: Settings, series_folder: Path, part: str) -> Path:
+    digest = hashlib.sha256(os.fsencode(series_folder.name)).hexdigest()[:8]
+    return Path(cluster["controller_dir"]).with_name(f"{part}-{digest}")
+
+
+def _environment(cluster: Settings) -> dict[str, str]:
+    paths = (cluster["state_dir"], cluster["results_dir"], cluster["binary"], tempfile.gettempdir())
+    return namespaces.environment([sys.executable, os.__file__, *sys.path, COLLECTION, *paths])
