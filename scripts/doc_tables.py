@@ -67,8 +67,8 @@ def settings() -> str:
     sections: dict[str, list[list[str]]] = {}
     for name, option in specs["argument_specs"]["main"]["options"].items():
         section = SETTINGS[name.removeprefix(PREFIX)].section
-        said = option["description"]
-        sentences = said if isinstance(said, list) else [said]
+        description = option["description"]
+        sentences = description if isinstance(description, list) else [description]
         sections.setdefault(section, []).append(
             [f"`{name}`", default(option), meaning(" ".join(map(plain, sentences)))]
         )
@@ -212,7 +212,7 @@ def written(text: str, tables: dict[str, t.Callable[[], str]]) -> str:
         if not place.search(text):
             raise ValueError(f"There is no place for the table {name!r}: <!-- begin {name} --> … <!-- end -->")
         content = make()
-        text = place.sub(lambda found, content=content: f"{found[1]}{content}\n{found[2]}", text)  # type: ignore[misc]
+        text = place.sub(lambda match, content=content: f"{match[1]}{content}\n{match[2]}", text)  # type: ignore[misc]
     return text
 
 

@@ -70,12 +70,12 @@ NAMES = {
 def pip_settings(listed: str) -> dict[str, str]:
     """What `pip config list` printed, by name without section; variables (`:env:`) win, as in pip itself."""
     lines = [line for line in listed.splitlines() if re.match(r"[\w:-]+\.[\w-]+=", line)]
-    found = {}
+    settings = {}
     for line in sorted(lines, key=lambda text: text.startswith(":env:")):
         place, _, quoted = line.partition("=")
         value = str(ast.literal_eval(quoted)) if quoted[:1] in "'\"" else quoted
-        found[place.rpartition(".")[2]] = " ".join(value.split())
-    return found
+        settings[place.rpartition(".")[2]] = " ".join(value.split())
+    return settings
 
 
 def uv_variables(settings: dict[str, str]) -> dict[str, str]:
@@ -134,8 +134,8 @@ def update(uv: list[str], env: dict[str, str]) -> int:
 def pin_host_libraries(command: list[str], env: dict[str, str]) -> int:
     """Writes libraries.txt: the tested versions of what hosts need, and dependencies that suit every host's Python."""
     # The others of its requirements are a controller's.
-    own = (ROOT / COLLECTION / "requirements.txt").read_text(encoding="utf-8")
-    names = "|".join(re.findall(r"^(?!ansible|junit|plotly)[\w-]+", own, re.MULTILINE))
+    requirements = (ROOT / COLLECTION / "requirements.txt").read_text(encoding="utf-8")
+    names = "|".join(re.findall(r"^(?!ansible|junit|plotly)[\w-]+", requirements, re.MULTILINE))
     pin = rf"^(?!.*== 'darwin')(?:{names})==\S+"  # not the older ones for Intel Macs
     copied = "\n".join(re.findall(pin, CONSTRAINTS.read_text(encoding="utf-8"), re.MULTILINE))
     file = f"{COLLECTION}/roles/generator/files/libraries.txt"

@@ -96,10 +96,10 @@ def read_tests(file: Path, outcome: Outcome) -> None:
         group = place.removeprefix(path.removesuffix(".py").replace("/", ".")).strip(".")  # a class, if any
         name = "::".join(filter(None, (path, group, case.get("name"))))  # as pytest takes it
         skipped = case.find("skipped")
-        broken = [each for each in case if each.tag in ("failure", "error")]
+        broken = [child for child in case if child.tag in ("failure", "error")]
         if broken:
             printed = [case.findtext("system-out") or ""]
-            text = "\n".join(printed + [each.text or each.get("message") or "" for each in broken])
+            text = "\n".join(printed + [problem.text or problem.get("message") or "" for problem in broken])
             outcome.failures[name] = text.strip()
         elif skipped is not None and skipped.get("type") != "pytest.xfail":
             outcome.skips.append((name, skipped.get("message", "")))
@@ -132,13 +132,13 @@ def details(outcome: Outcome) -> list[str]:
 
 def failed_commands(output: Iterable[str]) -> list[str]:
     """Return each failed command with the lines around it. This includes the commands of nested nox runs."""
-    found = []
+    excerpts = []
     for text in output:
         lines = text.splitlines()
         for index, line in enumerate(lines):
             if FAILED_COMMAND.match(line):  # the output precedes this line, or follows it if the command was silent
-                found += lines[max(0, index - COMMAND_LINES) : index + 1 + COMMAND_LINES]
-    return found[:NAMES]
+                excerpts += lines[max(0, index - COMMAND_LINES) : index + 1 + COMMAND_LINES]
+    return excerpts[:NAMES]
 
 
 def summary(outcomes: list[Outcome], seconds: float, commands: Iterable[str] = ()) -> str:

@@ -108,8 +108,8 @@ class Inputs:
             settings.insert(0, _extra_vars(scale=scale))  # the VMs are sized for the load
         # With load_series, a playbook ignores the options of a series, also those in a file of settings.
         variables |= {"load_series": "ab" if self.base_binary else ""}
-        own = _extra_vars(**variables, warren_load_binary="" if playbook == "hosts-down" else self.binary)
-        return [str(ROOT / f"playbooks/{playbook}.yml"), self.inventory_option(), *settings, own]
+        extra_vars = _extra_vars(**variables, warren_load_binary="" if playbook == "hosts-down" else self.binary)
+        return [str(ROOT / f"playbooks/{playbook}.yml"), self.inventory_option(), *settings, extra_vars]
 
     def inventory_option(self) -> str:
         if self.inventory in ("sandbox", *PROVIDERS):
@@ -157,8 +157,11 @@ class Inputs:
                 options.append(_extra_vars(**{name: value}))
         if self.worker_kind not in ("", "real", "hollow"):
             raise ActionError(f"The input worker-kind is {self.worker_kind!r}: give real or hollow.")
-        own = {WORKER_KIND: self.worker_kind, "warren_load_fixed": ",".join(self.fixed.replace(",", " ").split())}
-        return options + [_extra_vars(**{name: value}) for name, value in own.items() if value]
+        from_inputs = {
+            WORKER_KIND: self.worker_kind,
+            "warren_load_fixed": ",".join(self.fixed.replace(",", " ").split()),
+        }
+        return options + [_extra_vars(**{name: value}) for name, value in from_inputs.items() if value]
 
 
 def _extra_vars(**variables: str) -> str:

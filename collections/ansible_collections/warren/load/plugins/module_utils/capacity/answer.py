@@ -72,18 +72,18 @@ def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
 
     If a manager was starved of CPU, failures that starvation can cause are attributed to the host instead of Warren.
     """
-    failures: list[Failure] = sorted(row["failures"], key=lambda one: CAUSES.index(one["cause"]))
+    failures: list[Failure] = sorted(row["failures"], key=lambda failure: CAUSES.index(failure["cause"]))
     # The CPU wait is summed over all threads, so divide it by the number of cores that the manager used.
     waited = (row.get("cpu_wait") or 0.0) / max(1.0, (row.get("cpu") or 0.0) / 100)
     if is_starved(waited / 100):
         excuse = f", while a manager waited {waited:.0f} % of the time for a CPU that other programs used"
         failures = [
-            Failure(cause=one["cause"], of=CPU, evidence=one["evidence"] + excuse)
-            if one["of"] == WARREN and _is_lateness(one)
-            else one
-            for one in failures
+            Failure(cause=failure["cause"], of=CPU, evidence=failure["evidence"] + excuse)
+            if failure["of"] == WARREN and _is_lateness(failure)
+            else failure
+            for failure in failures
         ]
-    return sorted(failures, key=lambda one: one["of"] != WARREN)
+    return sorted(failures, key=lambda failure: failure["of"] != WARREN)
 
 
 def bracketing_rows(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
@@ -106,19 +106,19 @@ def add_conclusions(search: Mapping[str, t.Any]) -> Data:
     failures = rank_failures(failed) if failed else []
     root: Mapping[str, t.Any] = failures[0] if failures else {}
     warren_at_fault = root.get("of") == WARREN
-    found = {
+    conclusions = {
         **search,
         "holds": held["size"] if held else 0 if warren_at_fault else None,
         "rate": held.get("rate") if held else None,
         "fails_at": failed["size"] if failed and warren_at_fault else None,
         "gave_out": root.get("of"),
         "cause": root.get("cause"),
-        "evidence": [one["evidence"] for one in failures],
+        "evidence": [failure["evidence"] for failure in failures],
         "summary": _summary(search, held, failed, root),
     }
     return (
-        found
-        | {name: _capacity_measurement(name, found, held, failed) for name in TARGETS}
+        conclusions
+        | {name: _capacity_measurement(name, conclusions, held, failed) for name in TARGETS}
         | _growth_and_prediction(search)
     )
 
@@ -148,7 +148,7 @@ def searched_target(dimension: str, *, has_global: bool) -> str | None:
     """
     if dimension == "services" and has_global:
         return "containers"
-    return next((name for name, (own, _setting) in TARGETS.items() if own == dimension), None)
+    return next((name for name, (target_dimension, _setting) in TARGETS.items() if target_dimension == dimension), None)
 
 
 def _capacity_measurement(name: str, conclusions: Data, held: Data | None, failed: Data | None) -> Data:
@@ -177,14 +177,14 @@ def fit_growth_curves(rows: Sequence[Data]) -> dict[str, Growth]:
     Load sizes that failed are left out, because measurements of an overloaded cluster would distort the curve.
     """
     first_failure = next((place for place, row in enumerate(rows) if row["failures"]), len(rows))
-    found = {}
+    curves = {}
     for name in FITTED:
         # Memory stays high for a while after an overload, so ignore memory readings after the first failure.
         usable = rows[:first_failure] if name == "memory" else rows
         points = [row for row in usable if not (row["failures"] or row["recovery"]) and (row[name] or 0) > 0]
         if len({row["size"] for row in points}) >= MIN_SIZES:
-            found[name] = Growth([row["size"] for row in points], [row[name] for row in points])
-    return found
+            curves[name] = Growth([row["size"] for row in points], [row[name] for row in points])
+    return curves
 
 
 def _growth_and_prediction(search: Mapping[str, t.Any]) -> Data:

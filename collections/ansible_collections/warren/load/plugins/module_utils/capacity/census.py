@@ -52,24 +52,24 @@ class Census:
 
     def problems(self, when: str) -> dict[str, str]:
         """Describe each difference from the load, keyed by its failure cause. ``when`` says when it was seen."""
-        found = {}
+        problems = {}
         if self.not_ready:
-            found["nodes"] = f"{self.not_ready} of {self.nodes} nodes were not ready{when}"
+            problems["nodes"] = f"{self.not_ready} of {self.nodes} nodes were not ready{when}"
         if self.doubled:
             service, node = self.doubled[0]
-            found["duplicates"] = (
+            problems["duplicates"] = (
                 f"global services had {many(len(self.doubled), 'container')} too many{when}: "
                 f"{node} had more than one of {service}"
             )
         if self.waiting:
-            found["containers"] = f"{self.waiting} of {self.total} containers were placed but not running{when}"
+            problems["containers"] = f"{self.waiting} of {self.total} containers were placed but not running{when}"
         if self.unplaced:
-            found["scheduler"] = f"{self.unplaced} of {self.total} containers were not placed{when}"
+            problems["scheduler"] = f"{self.unplaced} of {self.total} containers were not placed{when}"
             for node, count in self.lacking.most_common(1):
                 others = len(self.lacking) - 1
-                found["scheduler"] += f": {node} lacked {count}"
-                found["scheduler"] += f", and {many(others, 'other node')} lacked some" if others else ""
-        return found
+                problems["scheduler"] += f": {node} lacked {count}"
+                problems["scheduler"] += f", and {many(others, 'other node')} lacked some" if others else ""
+        return problems
 
 
 def take_census(
@@ -81,10 +81,10 @@ def take_census(
     """
     sizes = {name: None if kind.mode == GLOBAL else kind.replicas for name, kind in services.items()}
     wanted = Counter(slots(sizes, ready))
-    kept = [one for one in records if one.desired_state == "running"]
+    kept = [record for record in records if record.desired_state == "running"]
     placed, active, running = (
-        Counter(slot_of(one, sizes) for one in some)
-        for some in (kept, filter(is_active, kept), filter(is_running, kept))
+        Counter(slot_of(record, sizes) for record in subset)
+        for subset in (kept, filter(is_active, kept), filter(is_running, kept))
     )
     unplaced = wanted - placed
     return Census(

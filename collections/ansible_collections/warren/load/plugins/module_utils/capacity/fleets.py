@@ -68,11 +68,11 @@ class WorkerProcesses:
 
     @property
     def added(self) -> int:
-        return sum(one.count for one in self._added)
+        return sum(fleet.count for fleet in self._added)
 
     def is_running(self, node_id: str) -> bool:
         """Return whether the capacity search started a simulated worker with this node id and has not stopped it."""
-        return any(node_id in one.node_ids for one in self._added)
+        return any(node_id in fleet.node_ids for fleet in self._added)
 
     async def resize(self, count: int, manager: str) -> None:
         """Start or stop extra hollow workers until ``count`` of them run. New workers register with ``manager``.
@@ -90,15 +90,15 @@ class WorkerProcesses:
 
     @property
     def _starting(self) -> bool:
-        return any(one.process.poll() is None and not one.stats_file.exists() for one in self._added)
+        return any(fleet.process.poll() is None and not fleet.stats_file.exists() for fleet in self._added)
 
     def _start(self, count: int, manager: str) -> None:
         stats_file = self._folder / f"hollow-workers-{self._next_number}.json"
         flags = {"manager": manager, "count": count, "first": self._next_number, "prefix": self._prefix}
-        words = [word for name, value in flags.items() for word in (f"--{name}", str(value))]
+        arguments = [word for name, value in flags.items() for word in (f"--{name}", str(value))]
         with (self._folder / "hollow-workers.log").open("ab") as log:
             # The workers stop when their stdin pipe closes, which happens even if this process is killed.
-            argv = [*self._command, *words, "--stats-file", str(stats_file), "--until-eof"]
+            argv = [*self._command, *arguments, "--stats-file", str(stats_file), "--until-eof"]
             process = subprocess.Popen(  # pylint: disable=ansible-bad-function
                 argv, stdin=subprocess.PIPE, stdout=log, stderr=log
             )
@@ -109,29 +109,29 @@ class WorkerProcesses:
         self._next_number += count
 
     @staticmethod
-    async def _stop(one: _WorkerProcess) -> None:
+    async def _stop(fleet: _WorkerProcess) -> None:
         try:
-            await asyncio.to_thread(one.process.communicate, timeout=STOP_TIMEOUT)
+            await asyncio.to_thread(fleet.process.communicate, timeout=STOP_TIMEOUT)
         except subprocess.TimeoutExpired:
-            one.process.kill()
-            one.process.wait()
-        one.stats_file.unlink(missing_ok=True)
+            fleet.process.kill()
+            fleet.process.wait()
+        fleet.stats_file.unlink(missing_ok=True)
 
     def snapshot(self) -> Snapshot:
-        found = {}
-        for path in filter(None, (self._stats_file, *(one.stats_file for one in self._added))):
+        snapshot = {}
+        for path in filter(None, (self._stats_file, *(fleet.stats_file for fleet in self._added))):
             try:
-                found[str(path)] = json.loads(path.read_text(encoding="utf-8"))
+                snapshot[str(path)] = json.loads(path.read_text(encoding="utf-8"))
             except (OSError, ValueError):
                 continue  # the process has not written its statistics yet
-        return found
+        return snapshot
 
     def health_problem(self, before: Snapshot, after: Snapshot) -> str:
         """Return an error message if a hollow worker process exited, hung or was overloaded between two snapshots.
 
         Return "" if all processes were healthy.
         """
-        if any(one.process.poll() is not None for one in self._added):
+        if any(fleet.process.poll() is not None for fleet in self._added):
             return f"a process that runs hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
         if self._starting:
             return f"a process that runs hollow workers has not started (see {self._folder / 'hollow-workers.log'})"

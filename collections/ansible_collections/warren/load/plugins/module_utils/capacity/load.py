@@ -105,9 +105,9 @@ class Load:
         Both happen when an overload takes nodes down. The records can stay for ever, and each slows Warren's scans.
         """
         return any(
-            one.desired_state != "running" or run_id_of_node(one.node_id)
-            for one in await Observer(self._cluster).containers()
-            if one.service_name in self.services
+            container.desired_state != "running" or run_id_of_node(container.node_id)
+            for container in await Observer(self._cluster).containers()
+            if container.service_name in self.services
         )
 
     async def _clear(self, reporter: Reporter) -> None:

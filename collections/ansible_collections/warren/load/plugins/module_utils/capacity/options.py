@@ -24,8 +24,8 @@ FIRST_SIZES = {"nodes": 25, "rate": 200}
 def size_that_fits(containers: int | None, dimension: str, kinds: str, services: int, replicas: int) -> int | None:
     """Return the largest size with at most ``containers``, or None if that does not limit the search."""
     heaviest = max(kind.replicas for kind in workload(kinds, "", replicas).kinds)
-    each = {"services": heaviest, "replicas": services}.get(dimension)
-    return max(1, containers // each) if each and containers else None
+    per_unit = {"services": heaviest, "replicas": services}.get(dimension)
+    return max(1, containers // per_unit) if per_unit and containers else None
 
 
 @dataclasses.dataclass(frozen=True)

@@ -68,7 +68,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     services = await retries(observer.services)
     others = [name for name in foreign_service_names(services) if not run_id_of_claim(name)]
     others += [
-        one.name for one in services if one.mode == GLOBAL and owning_run(one.name) not in (None, options.run_id)
+        service.name
+        for service in services
+        if service.mode == GLOBAL and owning_run(service.name) not in (None, options.run_id)
     ]
     if options.dimension == "nodes" and others:
         raise ValueError(
@@ -94,10 +96,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
             await load.resize_fleets(0)
     if reporter.stopped():
         reporter.end_early()
-    found = {name: getattr(options, name) for name in ("dimension", "budget", "predict", "seconds")}
-    found |= {"max_size": search.most, "sizes": search.rows, "ended": ended, "memory_limit": trials.memory_limit}
-    found |= {"capped_by": options.capped_by, "replies": trials.replies}
-    answer = add_conclusions(found | {"duration": time.monotonic() - started})
+    record = {name: getattr(options, name) for name in ("dimension", "budget", "predict", "seconds")}
+    record |= {"max_size": search.most, "sizes": search.rows, "ended": ended, "memory_limit": trials.memory_limit}
+    record |= {"capped_by": options.capped_by, "replies": trials.replies}
+    answer = add_conclusions(record | {"duration": time.monotonic() - started})
     reporter.progress(1, 1, "", answer["summary"], now=True)
     return answer
 
@@ -128,7 +130,7 @@ class _Search:
                     return f"after the failure it went back to {at}, which no longer held. This time, {why}"
             if (row := await self._try_size(size, recovery=False)) is None:
                 return self._reporter.stopped() or spent
-            if any(one["cause"] == "crash" for one in row["failures"]):
+            if any(failure["cause"] == "crash" for failure in row["failures"]):
                 return rank_failures(row)[0]["evidence"]
             held, failed = bracketing_rows(self.rows)
             if not held and len(self.rows) > 1 and rank_failures(row)[0]["of"] != WARREN:
@@ -159,8 +161,8 @@ class _Search:
         self.rows.append(row)
         row["rate"], row["next_step"] = shape.rate, self._next_step(size)
         row["signs"] = [
-            {"name": one.name, "used": one.used and round(one.used, 3), "allowed": one.allowed}
-            for one in self._trials.signs
+            {"name": sign.name, "used": sign.used and round(sign.used, 3), "allowed": sign.allowed}
+            for sign in self._trials.signs
         ]
         self._reporter.event("size", **row)
         return row

@@ -79,8 +79,8 @@ def worker_signs(calls: WorkerCalls | None, clock_factor: float, *, any_failed: 
 
 def next_step(signs: Sequence[Sign]) -> NextStep:
     """Return the step that the signs allow. Of several without room, a measured one is named first."""
-    tight = [one for one in signs if one.near or one.used is None or one.used > one.allowed]
+    tight = [sign for sign in signs if sign.near or sign.used is None or sign.used > sign.allowed]
     if not tight:
         return NextStep(factor=DOUBLE, limited_by=None)
-    worst = max(tight, key=lambda one: (one.near, (one.used or 0.0) / one.allowed))
+    worst = max(tight, key=lambda sign: (sign.near, (sign.used or 0.0) / sign.allowed))
     return NextStep(factor=PRECISION if worst.near else GROWTH, limited_by=worst.name)

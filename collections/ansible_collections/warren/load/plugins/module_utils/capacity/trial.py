@@ -100,7 +100,11 @@ class TrialRunner:
         if removes_nodes:
             reporter.event(EXCUSED, since=since, until=None, services=None)
         row = await self._try(shape, reporter, recovery)
-        if removes_nodes or reporter.stopped() or any(one["cause"] in OVERLOAD_CAUSES for one in row["failures"]):
+        if (
+            removes_nodes
+            or reporter.stopped()
+            or any(failure["cause"] in OVERLOAD_CAUSES for failure in row["failures"])
+        ):
             self._disturbed_at = time.time()
             reporter.event(EXCUSED, since=since, until=None, services=None)
         elif (
@@ -167,7 +171,11 @@ class TrialRunner:
                 or self._vitals.exited_managers()
             ):
                 if state.doubled:  # this also breaks an invariant, and those are checked from the journal
-                    ours = [one for one in await self._observer.containers() if one.service_name in self._load.services]
+                    ours = [
+                        record
+                        for record in await self._observer.containers()
+                        if record.service_name in self._load.services
+                    ]
                     Changes(reporter).take(ours, time.time())
                 waited = f" after {now - progress_at:.0f} s without progress"
                 return self._worker_failures(state, before, snapshot, waited)
@@ -185,10 +193,10 @@ class TrialRunner:
         """
         texts = {"heartbeats": describe_failed_calls(before, after), **state.problems(when)}
         failures = [_failure(cause, text) for cause, text in texts.items() if text]
-        if own := self._fleets.health_problem(before, after):
+        if hollow_problem := self._fleets.health_problem(before, after):
             return [
-                _failure("heartbeats", own, HOLLOW),
-                *(_failure(one["cause"], one["evidence"], HOLLOW) for one in failures),
+                _failure("heartbeats", hollow_problem, HOLLOW),
+                *(_failure(failure["cause"], failure["evidence"], HOLLOW) for failure in failures),
             ]
         return failures
 
@@ -226,7 +234,7 @@ class TrialRunner:
         ]
         missed, certain = self._check_objectives(timed, part.audit, row["memory"])
         row["failures"] += missed
-        return row, certain and not workers and all(one["of"] == WARREN for one in rank_failures(row)[:1])
+        return row, certain and not workers and all(failure["of"] == WARREN for failure in rank_failures(row)[:1])
 
     def _check_objectives(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
         """Check the objectives and add their signs. Return (failures, whether any failure is statistically certain)."""
@@ -246,15 +254,21 @@ class TrialRunner:
             cause = next(cause for key, cause in CAUSE_BY_MEASUREMENT.items() if row.reads(key))
             idle = convert(period if cause == "scheduler" else 0.0, "s", row.unit) or 0.0
             judged = judge(measured, audit, [row], scale=options.scale, scenario=SCENARIO, fail_at=options.fail_at)
-            for one in judged["judgements"]:
-                if row.path == "resources.manager_rss_max" and one["limit"] is not None and not row.advisory:
-                    self.memory_limit = convert(one["limit"], row.unit, "MB")
-                if one["direction"] == "below" and one["value"] is not None and one["limit"] is not None:
-                    sign = objective_sign(one["id"], one["value"], one["limit"], idle=idle, linear=cause == "memory")
+            for judgement in judged["judgements"]:
+                if row.path == "resources.manager_rss_max" and judgement["limit"] is not None and not row.advisory:
+                    self.memory_limit = convert(judgement["limit"], row.unit, "MB")
+                if (
+                    judgement["direction"] == "below"
+                    and judgement["value"] is not None
+                    and judgement["limit"] is not None
+                ):
+                    sign = objective_sign(
+                        judgement["id"], judgement["value"], judgement["limit"], idle=idle, linear=cause == "memory"
+                    )
                     self.signs.append(sign)
-                if one["failing"] or one["verdict"] == "invalid":
-                    failures.append(_objective_failure(cause, dict(one), generator, timed["errors"]))
-                    certain |= one["verdict"] == "fail"
+                if judgement["failing"] or judgement["verdict"] == "invalid":
+                    failures.append(_objective_failure(cause, dict(judgement), generator, timed["errors"]))
+                    certain |= judgement["verdict"] == "fail"
         if probes["failed"]:
             failures.append(failed_creates(probes["failed"], probes["sent"], probes["errors"]))
         return failures, certain

@@ -61,11 +61,12 @@ class ResourceMonitor:
     """
 
     def __init__(self, managers: Sequence[Mapping[str, t.Any]], interval: float) -> None:
-        found = {
-            one["name"]: one.get("pid") or identity.find(**{key: one.get(key) for key in identity.SELECTORS})[0]
-            for one in managers
+        pids = {
+            manager["name"]: manager.get("pid")
+            or identity.find(**{key: manager.get(key) for key in identity.SELECTORS})[0]
+            for manager in managers
         }
-        self._pids = {name: pid for name, pid in found.items() if pid} | {OWN: os.getpid()}
+        self._pids = {name: pid for name, pid in pids.items() if pid} | {OWN: os.getpid()}
         self._starts = {name: process_table.start_time(pid) for name, pid in self._pids.items()}
         self._interval = interval if process_table.has_proc() else 5 * interval  # without /proc, each reading runs ps
         self._readings: dict[str, list[_Reading]] = {}
@@ -115,7 +116,7 @@ class ResourceMonitor:
 
     def _use(self, name: str, start: float, end: float) -> ResourceUsage | None:
         readings = self._readings.get(name, [])
-        inside = [one for one in readings if start <= one.time <= end]
+        inside = [reading for reading in readings if start <= reading.time <= end]
         inside = inside if len(inside) > 1 else readings
         if len(inside) < 2 or inside[-1].time <= inside[0].time:
             return None
@@ -126,5 +127,7 @@ class ResourceMonitor:
             1.0, spent.cpu / spent.time
         )
         return ResourceUsage(
-            max(one.memory for one in inside), 100 * spent.cpu / spent.time, min(100.0, 100 * waited / spent.time)
+            max(reading.memory for reading in inside),
+            100 * spent.cpu / spent.time,
+            min(100.0, 100 * waited / spent.time),
         )

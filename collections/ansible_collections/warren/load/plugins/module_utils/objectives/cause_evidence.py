@@ -62,14 +62,14 @@ def _at(tree: object, path: str) -> object:
 
 
 def _number(tree: object, path: str) -> float | None:
-    found = _at(tree, path)
-    value = as_dict(found).get("value", found)
+    measurement = _at(tree, path)
+    value = as_dict(measurement).get("value", measurement)
     return value if isinstance(value, (int, float)) else None
 
 
 def _list(tree: object, path: str) -> list[object]:
-    found = _at(tree, path)
-    return list(found) if isinstance(found, (list, tuple)) else []
+    value = _at(tree, path)
+    return list(value) if isinstance(value, (list, tuple)) else []
 
 
 def _rows(tree: object, path: str) -> list[Tree]:
@@ -311,6 +311,8 @@ def share_of_time(case: Case) -> float:
 
 def share_of_largest_heap(case: Case) -> float:
     """Return a site's size as a fraction of its process's largest heap. A profile after the peak says little."""
-    own = (site for site in _rows(case.measurements, "sites") if site.get("process") == case.seen.get("process"))
-    largest = max((_number(site, "total") or 0.0 for site in own if site.get("kind") == "heap"), default=0.0)
+    process_sites = (
+        site for site in _rows(case.measurements, "sites") if site.get("process") == case.seen.get("process")
+    )
+    largest = max((_number(site, "total") or 0.0 for site in process_sites if site.get("kind") == "heap"), default=0.0)
     return share(case) * _total(case) / largest if largest else share(case)

@@ -115,8 +115,8 @@ def _applies(row: cause_table.Cause, case: Case) -> bool:
     miss = case.miss
     if row.same_node and not (miss.nodes and miss.nodes <= cause_evidence.names(case.seen, "nodes")):
         return False
-    own = {miss.name, miss.family, *miss.traits}
-    listed = any(name in own or ("." in name and name in miss.path) for name in row.explains)
+    terms = {miss.name, miss.family, *miss.traits}
+    listed = any(name in terms or ("." in name and name in miss.path) for name in row.explains)
     return listed and all(need(case) for need in row.needs)
 
 
@@ -163,10 +163,14 @@ def group_by_cause(
     before = ({"containers-running": "calls"} if table.is_overloaded() else {}) | {leading: "replies"}
 
     def rank(entry: Judgement) -> tuple[int, ...]:
-        name, own = objective(entry), family(entry)
+        name, family_name = objective(entry), family(entry)
         if name in before:
             return (FAMILIES.index(before[name]),)
-        return (*FAMILIES, own).index(own), (*_DEEPEST, name).index(name), entry.get("direction") != "equal"
+        return (
+            (*FAMILIES, family_name).index(family_name),
+            (*_DEEPEST, name).index(name),
+            entry.get("direction") != "equal",
+        )
 
     groups: list[list[Judgement]] = []
     for entry in sorted(missed, key=rank):

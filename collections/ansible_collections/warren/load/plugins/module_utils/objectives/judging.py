@@ -198,11 +198,13 @@ def _judge_row(
         judgement["required"] = True
     limits: dict[str, float] = {}
     for level, limit in row.limits_at(scale).items():
-        found = parse_measurement(search(limit, measurements), row) if isinstance(limit, str) else Measured(limit)
-        if isinstance(found, str):
-            judgement["note"] = f"its limit, {limit}, {found}"
+        parsed_limit = (
+            parse_measurement(search(limit, measurements), row) if isinstance(limit, str) else Measured(limit)
+        )
+        if isinstance(parsed_limit, str):
+            judgement["note"] = f"its limit, {limit}, {parsed_limit}"
             return judgement
-        limits[level] = found.value
+        limits[level] = parsed_limit.value
     judgement["limits"] = {"target": limits["target"]} if row.direction == "equal" else limits
     judgement["limit"] = limits[
         "target" if row.direction == "equal" else DECIDING_LIMIT[failing_level(limits, fail_at)]
@@ -280,8 +282,8 @@ def _is_required(row: Row, measurements: Tree, marks: t.Sequence[str]) -> bool:
         return False
     if row.required:
         return True
-    found = search(row.path, measurements)
-    exempt = isinstance(found, dict) and found.get("unjudged")
+    figure = search(row.path, measurements)
+    exempt = isinstance(figure, dict) and figure.get("unjudged")
     return bool(row.promised and not exempt and search(row.promised, measurements))
 
 

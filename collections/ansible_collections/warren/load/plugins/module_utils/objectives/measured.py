@@ -54,9 +54,9 @@ class Measured:
     """The value if every unanswered call had been slower than all answered ones; None if that value is unknown."""
 
 
-def parse_measurement(found: object, row: Row) -> Measured | str:
+def parse_measurement(figure: object, row: Row) -> Measured | str:
     """Convert a measurement to the objective's unit, or return a message that says why it cannot be judged."""
-    given = found if isinstance(found, dict) else {"value": found}
+    given = figure if isinstance(figure, dict) else {"value": figure}
     value = given.get("value")
     if value is None:
         return "no call was answered" if given.get("missing") else "was not measured"

@@ -99,7 +99,7 @@ def _convert_unit(row: Tree, change: Tree) -> Tree:
 
 def _scaled(value: object, factor: float) -> object:
     if isinstance(value, dict):
-        return {key: _scaled(one, factor) for key, one in value.items()}
+        return {key: _scaled(nested, factor) for key, nested in value.items()}
     if isinstance(value, bool) or not isinstance(value, (int, float, str)):
         return value
     try:

@@ -38,8 +38,8 @@ def applicable_objectives(
     ``absent`` lists the measurement keys that no step produces. Raise ObjectiveError if a required objective needs
     one of them. ``added`` lists the ids of the objectives that the user added.
     """
-    found = []
-    for row in (one for one in rows if not one.scenarios or scenario in one.scenarios):
+    applicable = []
+    for row in (candidate for candidate in rows if not candidate.scenarios or scenario in candidate.scenarios):
         missing = next((key for key in absent if row.reads(key)), None)
         if missing and row.required:
             raise ObjectiveError(
@@ -49,22 +49,22 @@ def applicable_objectives(
         # A user's file may serve several scenarios, and a capacity search judges calls within its own phase.
         meant_for_it = not missing or (row.scenarios and scenario != "capacity")
         if row.id in added and meant_for_it:
-            found.append(dataclasses.replace(row, required=True))
+            applicable.append(dataclasses.replace(row, required=True))
         elif not (missing and row.scenarios):
-            found.append(row)
-    return found
+            applicable.append(row)
+    return applicable
 
 
 def cases(rows: Sequence[Row], measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]) -> list[Case]:
     """Split the objectives by step and by RPC, and give each part a unique id."""
-    found: list[Case] = []
+    all_cases: list[Case] = []
     for row in rows:
         parts = [part for case in _split_by_step(row, measurements, audit, steps) for part in _split_by_method(case)]
         if not parts and row.required:
             reason = f"no {row.each} was timed: add one to warren_load_latency_methods"
             parts = [Case(dataclasses.replace(row, if_missing=reason), measurements | {"latency": {}}, audit)]
-        found += parts
-    return _with_unique_ids(found)
+        all_cases += parts
+    return _with_unique_ids(all_cases)
 
 
 def unused_id(wanted: str, taken: Collection[str]) -> str:
@@ -73,14 +73,14 @@ def unused_id(wanted: str, taken: Collection[str]) -> str:
     return next(name for name in itertools.chain([wanted], numbered) if name not in taken)
 
 
-def _with_unique_ids(found: list[Case]) -> list[Case]:
+def _with_unique_ids(all_cases: list[Case]) -> list[Case]:
     """Rename the cases whose ids collide, as those of the steps `latency-2` and `latency_2` do.
 
     An objective that declares the id keeps it. Otherwise the last case does, whose value stored runs have under it.
     """
-    owners = {case.row.id: case for case in sorted(found, key=lambda case: not case.row.objective)}
+    owners = {case.row.id: case for case in sorted(all_cases, key=lambda case: not case.row.objective)}
     unique = []
-    for case in found:
+    for case in all_cases:
         if owners[case.row.id] is not case:
             case = case._replace(row=dataclasses.replace(case.row, id=unused_id(case.row.id, owners)))
             owners[case.row.id] = case
@@ -112,21 +112,24 @@ def _split_by_step(row: Row, measurements: Tree, audit: Tree, steps: Sequence[Ma
     outlines = t.cast("Sequence[_Step]", steps)
     named = next((step["id"] for step in outlines if row.reads(f"steps.{step['id']}")), None)
     if named:
-        own = [step for step in outlines if step["id"] == named]
+        matching_steps = [step for step in outlines if step["id"] == named]
     else:
-        own = [step for step in outlines if any(map(row.reads, step["stands_for"]))]
-    if not own:
+        matching_steps = [step for step in outlines if any(map(row.reads, step["stands_for"]))]
+    if not matching_steps:
         yield Case(row, measurements, audit)
         return
     measured, audits = as_dict(measurements.get("steps")), as_dict(audit.get("steps"))
-    for step in own:
-        found = measured.get(step["key"])
+    for step in matching_steps:
+        step_result = measured.get(step["key"])
         # A throughput step keeps its latency measurements under the key "planned", and a fault step its own by name.
-        view = {key: as_dict(found).get("planned" if key == "latency" else key, found) for key in step["stands_for"]}
-        seen: Tree = {"steps": {**measured, named: found}} if named else view
+        view = {
+            key: as_dict(step_result).get("planned" if key == "latency" else key, step_result)
+            for key in step["stands_for"]
+        }
+        seen: Tree = {"steps": {**measured, named: step_result}} if named else view
         shared = {name: part for name, part in audit.items() if name != "steps"}
         yield Case(
-            row.of_step(step["key"]) if len(own) > 1 else row,
+            row.of_step(step["key"]) if len(matching_steps) > 1 else row,
             measurements | seen,
             shared | as_dict(audits.get(step["key"])),
             step["key"],

@@ -205,8 +205,8 @@ def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> li
         row = _parse_row(entry, position, shape)
         if any(row.id == other.id for other in rows):
             raise ObjectiveError(f"Objective '{row.id}' appears twice: give each a unique id.")
-        own = any(row.reads(f"steps.{name}") for name, known in step_shapes.items() if known is None)
-        rows.append(dataclasses.replace(row, signed=own))
+        reads_user_step = any(row.reads(f"steps.{name}") for name, known in step_shapes.items() if known is None)
+        rows.append(dataclasses.replace(row, signed=reads_user_step))
     if all(row.disabled for row in rows):
         raise ObjectiveError("Every objective is switched off: a run that judges nothing cannot pass.")
     return rows

@@ -68,7 +68,9 @@ _ROUTINE = (
 
 def family(name: str) -> str:
     """Return the family of the objective with this id. One that has no known prefix is its own family."""
-    return next((found for found, (own, _findings) in _PREFIXES.items() if re.match(own, name)), name)
+    return next(
+        (family_name for family_name, (pattern, _findings) in _PREFIXES.items() if re.match(pattern, name)), name
+    )
 
 
 def is_folded(entry: t.Mapping[str, object]) -> bool:
@@ -80,8 +82,8 @@ def basis(entry: t.Mapping[str, t.Any]) -> dict[str, str]:
     if "basis" in entry:
         return dict(entry["basis"])
     text = str(entry.get("shown") or "").partition("(")[2].removesuffix(")")
-    found = re.match(r"(?P<interval>\S+ to [^ ,]+)?(?P<samples>of [^,]+)?(, )?(?P<rest>.*)", text)
-    return {name: part for name, part in found.groupdict().items() if part} if found else {}
+    match = re.match(r"(?P<interval>\S+ to [^ ,]+)?(?P<samples>of [^,]+)?(, )?(?P<rest>.*)", text)
+    return {name: part for name, part in match.groupdict().items() if part} if match else {}
 
 
 def reason(judgement: t.Mapping[str, object]) -> str:
@@ -90,8 +92,8 @@ def reason(judgement: t.Mapping[str, object]) -> str:
 
 
 def advice_and_command(text: str) -> tuple[str, str]:
-    found = re.fullmatch(r"(.*?): ((?:ansible-playbook|sudo) .*)", text)
-    return (found[1], found[2]) if found else (text, "")
+    match = re.fullmatch(r"(.*?): ((?:ansible-playbook|sudo) .*)", text)
+    return (match[1], match[2]) if match else (text, "")
 
 
 def _offer(command: str) -> dict[str, object]:
@@ -115,8 +117,8 @@ def finding(row: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     if "families" in row:
         return dict(row) if "offer" in row else {**row, **_offer(row.get("command", ""))}
     name = str(row.get("id"))
-    families = [found for found, (_objectives, own) in _PREFIXES.items() if re.match(own, name)]
-    role = next((found for found, pattern in _ROLES.items() if re.match(pattern, name)), "")
+    families = [family_name for family_name, (_objectives, pattern) in _PREFIXES.items() if re.match(pattern, name)]
+    role = next((role_name for role_name, pattern in _ROLES.items() if re.match(pattern, name)), "")
     advice, command = advice_and_command(row["because"])
     return {
         **_offer(command),
@@ -125,7 +127,7 @@ def finding(row: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
         "families": name.split("-")[1].split("+") if name.startswith("cause-") else families,
         "role": role,
         "phase": name.partition("phase-failed-")[2],
-        "objective": next((found for found, pattern in _STATED.items() if re.match(pattern, name)), ""),
+        "objective": next((objective for objective, pattern in _STATED.items() if re.match(pattern, name)), ""),
         "advice": advice if command or role in ("cause", "hardware") else "",
         "command": command,
     }

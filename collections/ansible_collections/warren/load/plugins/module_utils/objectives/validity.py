@@ -32,17 +32,17 @@ def shortfalls(audit: object) -> list[str]:
 
 def _collect_reasons(audit: object, flag: str, reasons: str, default: str) -> list[str]:
     """Recursively collect the reasons from every audit section in which the key ``flag`` is false. Omit duplicates."""
-    found: list[str] = []
+    collected: list[str] = []
     if isinstance(audit, dict):
         if audit.get(flag) is False:
             given = audit.get(reasons) or default
-            found += [str(reason) for reason in (given if isinstance(given, list) else [given])]
+            collected += [str(reason) for reason in (given if isinstance(given, list) else [given])]
         for part in audit.values():
-            found += _collect_reasons(part, flag, reasons, default)
+            collected += _collect_reasons(part, flag, reasons, default)
     elif isinstance(audit, list):
         for part in audit:
-            found += _collect_reasons(part, flag, reasons, default)
-    return list(dict.fromkeys(found))
+            collected += _collect_reasons(part, flag, reasons, default)
+    return list(dict.fromkeys(collected))
 
 
 def why_invalid(

@@ -193,7 +193,7 @@ def _sequence(parts: list[Part]) -> Part:
 
 
 def _alternation(alternatives: list[list[Part]]) -> Part:
-    parts = [_sequence(each) for each in alternatives]
+    parts = [_sequence(alternative) for alternative in alternatives]
     return lambda search, then: search.add(_always, *[part(search, then) for part in parts])
 
 
@@ -223,25 +223,25 @@ def _parsed(text: str) -> Part:
     names: set[str] = set()
     after_repeat = False  # whether the previous token was a repetition operator
     for token in _TOKEN.finditer(text):
-        one, parts = token.group(), groups[-1].alternatives[-1]
+        lexeme, parts = token.group(), groups[-1].alternatives[-1]
         if token["wrong"] or (token["times"] and (after_repeat or not parts)) or token["group"] in names:
-            raise re.error(f"{one} is not valid in Go", text, token.start())
+            raise re.error(f"{lexeme} is not valid in Go", text, token.start())
         after_repeat = bool(token["times"])
         if after_repeat:
             parts.append(_repeated(parts.pop(), *_repeat_bounds(token)))
         elif token["quoted"] is not None:
-            parts += [_single_character(re.escape(each), "i" in flags) for each in token["quoted"]]
+            parts += [_single_character(re.escape(character), "i" in flags) for character in token["quoted"]]
         elif token["place"]:
-            parts.append(functools.partial(_assertion, _ASSERTIONS["m" * ("m" in flags and one in "^$") + one]))
+            parts.append(functools.partial(_assertion, _ASSERTIONS["m" * ("m" in flags and lexeme in "^$") + lexeme]))
         elif token["scope"] == ")":
             flags = _apply_flags(flags, token["flags"])
-        elif one[0] == "(":
+        elif lexeme[0] == "(":
             groups.append(_Group([[]], flags))
             flags = _apply_flags(flags, token["flags"] or "")
             names.update([token["group"]] if token["group"] else [])
-        elif one == "|":
+        elif lexeme == "|":
             groups[-1].alternatives.append([])
-        elif one == ")":
+        elif lexeme == ")":
             if len(groups) == 1:
                 raise re.error("unmatched closing parenthesis", text, token.start())
             ended = groups.pop()
@@ -277,19 +277,19 @@ def _apply_flags(flags: frozenset[str], change: str) -> frozenset[str]:
 
 def _python_syntax(token: re.Match[str], dot_is_all: bool) -> str:
     """Translate a character or character set token to Python's regex syntax."""
-    one = token.group()
+    lexeme = token.group()
     if token["set"]:
-        return "[" + _IN_SET.sub(_set_item, one[1:])
+        return "[" + _IN_SET.sub(_set_item, lexeme[1:])
     if token["one"]:
         return f"[{_set_item(token)}]"
-    if one == ".":
+    if lexeme == ".":
         return "." if dot_is_all else r"[^\n]"
-    return one if len(one) > 1 else re.escape(one)
+    return lexeme if len(lexeme) > 1 else re.escape(lexeme)
 
 
-def _set_item(found: re.Match[str]) -> str:
+def _set_item(match: re.Match[str]) -> str:
     """Translate one item of a character set to Python's regex syntax."""
-    parts = found.groupdict()
+    parts = match.groupdict()
     if parts.get("posix"):
         return _ranges(parts["posix"])
     if parts["perl"]:
@@ -300,9 +300,9 @@ def _set_item(found: re.Match[str]) -> str:
     if parts["code"]:
         code = int(parts["code"], 16)
         if code > sys.maxunicode:
-            raise re.error(f"{found.group()} is not a valid character")
+            raise re.error(f"{match.group()} is not a valid character")
         return f"\\U{code:08x}"
-    return found.group()
+    return match.group()
 
 
 @functools.lru_cache(maxsize=64)

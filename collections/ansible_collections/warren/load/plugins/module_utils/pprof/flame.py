@@ -101,11 +101,11 @@ def diff_flame_graph(before: Profile, after: Profile, sample_type: str = "", tit
         raise ProfileError("Profiles of two kinds cannot be compared: give two of the same kind.")
     kind = after.types[column]
     root = Node("all")
-    if any(each.type == "inuse_space" for each in after.types):
+    if any(value_type.type == "inuse_space" for value_type in after.types):
         for change in changes(before, after, kind.type):
             root.add(change.sample, max(change.after, change.before), change.after, change.before, change.variance)
         return _page(root, kind, title, compared=True)
-    sampled = any(each.type == "cpu" for each in after.types)
+    sampled = any(value_type.type == "cpu" for value_type in after.types)
     stacks: dict[t.Any, list[t.Any]] = {}
     for side, profile in enumerate((before, after)):
         for sample in profile.samples:
@@ -142,8 +142,8 @@ def runs_flame_graph(before: Sequence[Run], after: Sequence[Run], kind: ValueTyp
         if freedom
         else 0.0
     )
-    for node, each in reversed(values.items()):  # callees before their callers
-        sides = (each[: len(before)], each[len(before) :])
+    for node, per_run in reversed(values.items()):  # callees before their callers
+        sides = (per_run[: len(before)], per_run[len(before) :])
         means = [sum(side) / len(side) for side in sides]
         node.before, node.value = map(round, means)
         squares = sum((value - mean) ** 2 for side, mean in zip(sides, means) for value in side)
@@ -184,7 +184,7 @@ def _layout(root: Node) -> Iterable[tuple[Node, int, float]]:
     while waiting:
         node, depth, left = waiting.pop()
         yield node, depth, left
-        for called in sorted(node.called.values(), key=lambda each: each.name):
+        for called in sorted(node.called.values(), key=lambda callee: callee.name):
             share = called.width / root.width
             if share >= NARROWEST:
                 waiting.append((called, depth + 1, left))

@@ -108,16 +108,16 @@ class Profile(t.NamedTuple):
         An empty name selects the profile's default type, or else its last type. A number is a zero-based index.
         """
         if not name:
-            names = [each.type for each in self.types]
+            names = [kind.type for kind in self.types]
             return names.index(self.default) if self.default in names else len(names) - 1
         if name.isdecimal() and int(name) < len(self.types):
             return int(name)
         wanted = (name, name.removeprefix("inuse_"))
-        for index, each in enumerate(self.types):
-            if each.type in wanted:
+        for index, kind in enumerate(self.types):
+            if kind.type in wanted:
                 return index
         raise ProfileError(
-            f"The profile holds no {name}: it has {', '.join(each.type for each in self.types) or 'no values at all'}."
+            f"The profile holds no {name}: it has {', '.join(kind.type for kind in self.types) or 'no values at all'}."
         )
 
 
@@ -188,12 +188,12 @@ def drop_matching_samples(profile: Profile, ignore: str) -> Profile:
     Percentages stay relative to the unfiltered total. Raises ProfileError for an invalid expression.
     """
     names = {
-        each: {each.file, *(name for frame in each.frames for name in (frame.function, frame.file))}
-        for each in _locations(profile)
+        location: {location.file, *(name for frame in location.frames for name in (frame.function, frame.file))}
+        for location in _locations(profile)
     }
-    found = matching(ignore, set().union(*names.values()))
-    unwanted = {each for each in names if not found.isdisjoint(names[each])}
-    return profile._replace(samples=tuple(each for each in profile.samples if unwanted.isdisjoint(each.stack)))
+    ignored_names = matching(ignore, set().union(*names.values()))
+    unwanted = {location for location in names if not ignored_names.isdisjoint(names[location])}
+    return profile._replace(samples=tuple(sample for sample in profile.samples if unwanted.isdisjoint(sample.stack)))
 
 
 def difference(profile: Profile, base: Profile, of_base: bool = False) -> Profile:
@@ -203,7 +203,7 @@ def difference(profile: Profile, base: Profile, of_base: bool = False) -> Profil
     relative to the base, as with `-diff_base`. Sample types that only one profile has are dropped.
     """
     common = [kind for kind in profile.types if kind in base.types]
-    profile, base = (_select_types(each, common) for each in (profile, base))
+    profile, base = (_select_types(operand, common) for operand in (profile, base))
     if not common or profile.period_type != base.period_type:
         raise ProfileError(
             f"A profile of {_kinds(base)} cannot be the base for a profile of {_kinds(profile)}: give two of the same "
@@ -232,13 +232,13 @@ def _select_types(profile: Profile, types: list[ValueType]) -> Profile:
     if not types or profile.types == tuple(types):
         return profile
     columns = [profile.types.index(kind) for kind in types]
-    samples = tuple(each._replace(values=tuple(each.values[at] for at in columns)) for each in profile.samples)
+    samples = tuple(sample._replace(values=tuple(sample.values[at] for at in columns)) for sample in profile.samples)
     default = profile.default if profile.default in [kind.type for kind in types] else types[0].type
     return profile._replace(types=tuple(types), samples=samples, default=default)
 
 
 def _kinds(profile: Profile) -> str:
-    return ", ".join(each.type for each in profile.types)
+    return ", ".join(kind.type for kind in profile.types)
 
 
 def matching(text: str, names: Iterable[str]) -> set[str]:
@@ -256,9 +256,9 @@ def _locations(profile: Profile) -> set[Location]:
 def _without_arguments(function: str) -> str:
     """Strip the argument list from a C++ function name, as pprof does before matching."""
     name = function.removeprefix(".")
-    for found in re.finditer(r"\(anonymous namespace\)|operator\(\)|\(", name):
-        if found.group() == "(":
-            return name[: found.start()]
+    for match in re.finditer(r"\(anonymous namespace\)|operator\(\)|\(", name):
+        if match.group() == "(":
+            return name[: match.start()]
     return name
 
 

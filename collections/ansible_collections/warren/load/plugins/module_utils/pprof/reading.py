@@ -271,25 +271,25 @@ def _decode_location(raw: bytes) -> tuple[int, int, int, list[tuple[int, int]]]:
     """Decode a Location message into its id, mapping id, address, and a ``(function id, line)`` pair per frame."""
     plain = _varints(raw)
     # Fast path for Go's field order: 1 id, 2 mapping, 3 address, then for each line: 4 {1 function, 2 line}.
-    found = []
+    lines = []
     if plain[:6:2] == [8, 16, 24]:
         at, begin = len(plain), len(raw)
         while at > 6 and plain[at - 2] == 16 and plain[at - 4] == 8 and plain[at - 6] == 34:
-            found.append((plain[at - 3], plain[at - 1]))
+            lines.append((plain[at - 3], plain[at - 1]))
             begin -= plain[at - 5] + 2
             at -= 6
         if at == 6 and raw[begin : begin + 1] == b"\x22":
-            found.reverse()
-            return plain[1], plain[3], plain[5], found
-        found.clear()
+            lines.reverse()
+            return plain[1], plain[3], plain[5], lines
+        lines.clear()
     single: dict[int, int] = {}
     for number, kind, value in _fields(raw):
         if kind == VARINT:
             single[number] = value
         elif number == 4:
             line = _decode_varint_fields(value)
-            found.append((line[1], line.get(2, 0)))
-    return single[1], single.get(2, 0), single.get(3, 0), found
+            lines.append((line[1], line.get(2, 0)))
+    return single[1], single.get(2, 0), single.get(3, 0), lines
 
 
 def _display_name(name: str, system_name: str) -> str:
@@ -359,11 +359,11 @@ def _samples(
 
 def _decode_repeated(raw: bytes, field_number: int) -> list[int]:
     """Return the values of the repeated integer field ``field_number`` in a protobuf message, packed or not."""
-    found: list[int] = []
+    values: list[int] = []
     for number, kind, value in _fields(raw):
         if number == field_number:
-            found += _varints(value) if kind == BYTES else (value,)
-    return found
+            values += _varints(value) if kind == BYTES else (value,)
+    return values
 
 
 def _labels(rest: bytes, texts: list[str]) -> tuple[Label, ...]:

@@ -99,17 +99,17 @@ def cpu_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Known
     for process, profile in profiles.items():
         if not _busy(profile):
             continue
-        own = _samples_by_function(profile, ours, helpers)
-        total = sum(own.values())
-        for where, count in own.items():
+        by_function = _samples_by_function(profile, ours, helpers)
+        total = sum(by_function.values())
+        for where, count in by_function.items():
             low, high = wilson_interval(count, total)
             if low >= MIN_SHARE:
                 parts.setdefault(where, []).append(Part(process, count / total, low, high))
                 counts[where] = counts.get(where, 0) + count
-    for where, found in sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))[
+    for where, shares in sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))[
         :MAX_REMARKS
     ]:
-        sentence = f"{strip_import_path(where)} holds {_format_shares(found, 'CPU')}"
+        sentence = f"{strip_import_path(where)} holds {_format_shares(shares, 'CPU')}"
         helper, part = max(helpers.get(where, {"": 0}).items(), key=lambda item: item[1])
         # Skip a callee with the same method name: it is only a delegate, so naming it adds nothing.
         if part >= DOMINANT_CALLEE_SHARE * counts[where] and helper.rpartition(".")[2] != where.rpartition(".")[2]:
@@ -141,12 +141,12 @@ def _samples_by_function(profile: Profile, ours: str, callees: dict[str, dict[st
     return counts
 
 
-def _format_shares(found: list[Part], what: str) -> str:
+def _format_shares(parts: list[Part], what: str) -> str:
     """Format a function's share per process: ``26 % of the CPU of manager-2 (19 to 35 %) and 12 % of ...``.
 
     If there are many processes, give only the highest share.
     """
-    ordered = sorted(found, key=lambda part: -part.share)
+    ordered = sorted(parts, key=lambda part: -part.share)
     if len(ordered) > MAX_NAMED_PROCESSES:
         most = ordered[0]
         return (
@@ -165,22 +165,22 @@ def heap_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Know
     """Yield remarks on the functions that hold a large share of a process's heap, allowing for sampling error."""
     parts: dict[str, list[tuple[str, Estimate, float]]] = {}
     for process, profile in profiles.items():
-        found = estimate_heap_use(profile, places=places(ours))
-        total = sum(each.value for each in found.values())
-        for where, each in found.items():
-            if each.low >= max(MIN_HEAP_BYTES, MIN_SHARE * total):
-                parts.setdefault(where, []).append((process, each, total))
+        estimates = estimate_heap_use(profile, places=places(ours))
+        total = sum(estimate.value for estimate in estimates.values())
+        for where, estimate in estimates.items():
+            if estimate.low >= max(MIN_HEAP_BYTES, MIN_SHARE * total):
+                parts.setdefault(where, []).append((process, estimate, total))
 
     def most(item: tuple[str, list[tuple[str, Estimate, float]]]) -> tuple[float, str]:
-        return -max(each.value for _process, each, _total in item[1]), item[0]
+        return -max(estimate.value for _process, estimate, _total in item[1]), item[0]
 
     text = ValueType("inuse_space", "bytes").text
     for where, holders in sorted(parts.items(), key=most)[:MAX_REMARKS]:
         ordered = sorted(holders, key=lambda holder: -holder[1].value)
         texts = [
-            f"{text(each.value)}{'' if number else ' of the heap'} of {process} "
-            f"({text(each.low)} to {text(each.high)} of {text(total)})"
-            for number, (process, each, total) in enumerate(ordered[:MAX_NAMED_PROCESSES])
+            f"{text(estimate.value)}{'' if number else ' of the heap'} of {process} "
+            f"({text(estimate.low)} to {text(estimate.high)} of {text(total)})"
+            for number, (process, estimate, total) in enumerate(ordered[:MAX_NAMED_PROCESSES])
         ]
         more = (
             f", and some in {many(len(ordered) - MAX_NAMED_PROCESSES, 'process', 'processes')} more"
@@ -208,20 +208,20 @@ def growth_remarks(
     ``hours`` are given, the growth is reported per hour instead.
     """
     kind = captures[-1].types[captures[-1].column("inuse_space")]
-    found = leaks(captures, places=places(ours))
-    for each in found[:MAX_REMARKS]:
+    leaking = leaks(captures, places=places(ours))
+    for leak in leaking[:MAX_REMARKS]:
         sentence = (
-            f"{strip_import_path(each.place)}{f' of {process}' if process else ''} holds {kind.text(each.value)} more "
+            f"{strip_import_path(leak.place)}{f' of {process}' if process else ''} holds {kind.text(leak.value)} more "
         )
-        sentence += f"than before ({_range(each, kind.text)})"
+        sentence += f"than before ({_range(leak, kind.text)})"
         if services or hours:
-            share_of = each.per(services or hours)
+            share_of = leak.per(services or hours)
             of = f"for each of {many(services, 'service')}" if services else "an hour"
             sentence += f", {kind.text(share_of.value)} ({_range(share_of, kind.text)}) {of}"
         sentence += ", and was still growing at the end" if len(captures) > 2 else ""
-        sentence += _moved_caveat(captures, each, ours, kind) + "."
-        yield Remark("profile-growth", sentence, _reason(known, each.place))
-    if not found:
+        sentence += _moved_caveat(captures, leak, ours, kind) + "."
+        yield Remark("profile-growth", sentence, _reason(known, leak.place))
+    if not leaking:
         yield nothing_grew({process: captures}, ours=ours)
 
 
@@ -230,7 +230,7 @@ def _moved_caveat(captures: Sequence[Profile], grown: Growth, ours: str, kind: V
 
     Return "" unless another function's memory shrank enough to explain it.
     """
-    least = min(growth(captures[0], captures[-1], places=places(ours), alarm=0), key=lambda each: each.value)
+    least = min(growth(captures[0], captures[-1], places=places(ours), alarm=0), key=lambda change: change.value)
     if least.high >= 0 or -least.value < MOVED_FRACTION * grown.value:
         return ""
     return (
@@ -247,7 +247,9 @@ def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", 
     """
     least, period = 0.0, 0
     for captures in processes.values():
-        changed = [each for each in growth(captures[0], captures[-1], places=places(ours)) if each.born + each.died]
+        changed = [
+            change for change in growth(captures[0], captures[-1], places=places(ours)) if change.born + change.died
+        ]
         least = max(least, smallest_detectable_leak(captures[-1].period, max(1, len(changed))))
         period = max(period, captures[-1].period)
         kind = captures[-1].types[captures[-1].column("inuse_space")]
@@ -312,8 +314,10 @@ def stacks(captures: Sequence[Profile], ours: str = "") -> list[Stack]:
             if group.stack:
                 key = (attributed_function(group.stack, ours), group.stack[-1].function)
                 counts.setdefault(key, [0] * len(captures))[at] += group.value
-    found = [Stack(*key, tuple(each)) for key, each in counts.items()]
-    return sorted((each for each in found if each.more > 0), key=lambda each: (-each.more, each.place, each.begun))
+    groups = [Stack(*key, tuple(series)) for key, series in counts.items()]
+    return sorted(
+        (stack for stack in groups if stack.more > 0), key=lambda stack: (-stack.more, stack.place, stack.begun)
+    )
 
 
 def goroutine_remarks(
@@ -331,16 +335,18 @@ def goroutine_remarks(
     the number of services created and deleted in that time.
     """
     whose = f" of {process}" if process else ""
-    reported = (each for each in stacks(captures, ours) if each.more >= least or each.leaks(services))
-    for each in itertools.islice(reported, MAX_REMARKS):
-        begun = f"; started as {strip_import_path(each.begun)}" if each.begun != each.place else ""
-        more = f"{many(each.more, 'goroutine')}{whose} more than before {'is' if each.more == 1 else 'are'}"
-        sentence = f"{more} in {strip_import_path(each.place)} ({each.counts[-1]} now, {each.counts[0]} before{begun})"
+    reported = (stack for stack in stacks(captures, ours) if stack.more >= least or stack.leaks(services))
+    for stack in itertools.islice(reported, MAX_REMARKS):
+        begun = f"; started as {strip_import_path(stack.begun)}" if stack.begun != stack.place else ""
+        more = f"{many(stack.more, 'goroutine')}{whose} more than before {'is' if stack.more == 1 else 'are'}"
+        sentence = (
+            f"{more} in {strip_import_path(stack.place)} ({stack.counts[-1]} now, {stack.counts[0]} before{begun})"
+        )
         if services:
-            value, low, high = each.per(services)
+            value, low, high = stack.per(services)
             span = "" if low is None or high is None else f" ({number(low)} to {number(high)})"
             sentence += f", {number(value)}{span} for each of {many(services, 'service')}"
-        yield Remark("profile-goroutines", sentence + ".", _reason(known, each.place, each.begun))
+        yield Remark("profile-goroutines", sentence + ".", _reason(known, stack.place, stack.begun))
 
 
 def wilson_interval(count: float, total: float, confidence: float = 0.95) -> tuple[float, float]:
@@ -363,8 +369,8 @@ def _percent(part: float) -> str:
     return number(round(100 * part))
 
 
-def _range(each: Estimate | Growth, text: t.Callable[[float], str]) -> str:
-    return f"{text(each.low)} to {text(each.high)}"
+def _range(estimate: Estimate | Growth, text: t.Callable[[float], str]) -> str:
+    return f"{text(estimate.low)} to {text(estimate.high)}"
 
 
 def _reason(known: Known, *functions: str) -> str:

@@ -140,17 +140,17 @@ def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -
             for index, value in enumerate(sample.values):
                 sides[side][index] += value
     for sample, (old, new) in both.values():
-        one = _size_class(sample, period, sample_type)
-        born = _sampled_count(new[allocated], one) - _sampled_count(old[allocated], one)
+        size_class = _size_class(sample, period, sample_type)
+        born = _sampled_count(new[allocated], size_class) - _sampled_count(old[allocated], size_class)
         if column == allocated:
-            one = one._replace(born=max(born, 0.0), died=max(-born, 0.0))
+            size_class = size_class._replace(born=max(born, 0.0), died=max(-born, 0.0))
         else:
-            lived, lives = _sampled_count(old[in_use], one), _sampled_count(new[in_use], one)
+            lived, lives = _sampled_count(old[in_use], size_class), _sampled_count(new[in_use], size_class)
             freed = born - (lives - lived)
             died = max(0.0, lived - lives, min(lived, freed) if freed >= 0 else lived)
-            one = one._replace(born=died + lives - lived, died=died)
-        variance = one.weight**2 * (one.born + one.died) * (1 - one.probability)
-        yield Change(sample, old[column], new[column], variance, one)
+            size_class = size_class._replace(born=died + lives - lived, died=died)
+        variance = size_class.weight**2 * (size_class.born + size_class.died) * (1 - size_class.probability)
+        yield Change(sample, old[column], new[column], variance, size_class)
 
 
 def estimate(value: float, count: float, confidence: float = 0.95, step: float = 0.0, seen: float = 0.0) -> Estimate:
@@ -184,14 +184,14 @@ def estimate_heap_use(
     values: dict[t.Any, int] = {}
     for sample in profile.samples:
         if sample.values[column]:
-            one = _size_class(sample, period, sample_type)
-            count = _sampled_count(sample.values[column], one)
+            size_class = _size_class(sample, period, sample_type)
+            count = _sampled_count(sample.values[column], size_class)
             for place in places(sample):
                 values[place] = values.get(place, 0) + sample.values[column]
-                classes.setdefault(place, []).append(one._replace(born=count))
+                classes.setdefault(place, []).append(size_class._replace(born=count))
     return {
-        place: _estimate_sum(values[place], found, period, sample_type)
-        for place, found in sorted(classes.items(), key=lambda item: -values[item[0]])
+        place: _estimate_sum(values[place], place_classes, period, sample_type)
+        for place, place_classes in sorted(classes.items(), key=lambda item: -values[item[0]])
     }
 
 
@@ -215,19 +215,27 @@ def growth(
         for place in places(change.sample):
             values[place] = values.get(place, 0) + change.after - change.before
             classes.setdefault(place, []).append(change.objects)
-    found = [_growth(place, values[place], classes[place], period, sample_type) for place in classes]
+    growths = [_growth(place, values[place], classes[place], period, sample_type) for place in classes]
     if alarm:
-        found = _with_significance(found, classes, alarm)
-    return sorted(found, key=lambda each: (-each.value, str(each.place)))
+        growths = _with_significance(growths, classes, alarm)
+    return sorted(growths, key=lambda grown: (-grown.value, str(grown.place)))
 
 
-def _with_significance(found: list[Growth], classes: dict[t.Any, list[_SizeClass]], alarm: float) -> list[Growth]:
-    found = [each._replace(chance=_growth_p_value(classes[each.place])) for each in found]
+def _with_significance(growths: list[Growth], classes: dict[t.Any, list[_SizeClass]], alarm: float) -> list[Growth]:
+    growths = [grown._replace(chance=_growth_p_value(classes[grown.place])) for grown in growths]
     limit = _tarone_level(
-        [_growth_p_value([one._replace(born=one.born + one.died, died=0) for one in classes[g.place]]) for g in found],
+        [
+            _growth_p_value(
+                [
+                    size_class._replace(born=size_class.born + size_class.died, died=0)
+                    for size_class in classes[grown.place]
+                ]
+            )
+            for grown in growths
+        ],
         alarm,
     )
-    return [each._replace(significant=each.value > 0 and each.chance <= limit) for each in found]
+    return [grown._replace(significant=grown.value > 0 and grown.chance <= limit) for grown in growths]
 
 
 def leaks(
@@ -244,12 +252,16 @@ def leaks(
     """
     if len(captures) < 2:
         raise ProfileError("Measuring growth needs at least two heap profiles.")
-    grown = [each for each in growth(captures[0], captures[-1], sample_type, places, alarm) if each.significant]
+    grown = [
+        candidate
+        for candidate in growth(captures[0], captures[-1], sample_type, places, alarm)
+        if candidate.significant
+    ]
     if len(captures) == 2 or not grown:
         return grown
     late = growth(captures[(len(captures) - 1) // 2], captures[-1], sample_type, places, alarm)
-    still = {each.place for each in late if each.value > 0 and each.chance <= LATE_GROWTH_ALPHA}
-    return [each for each in grown if each.place in still]
+    still = {candidate.place for candidate in late if candidate.value > 0 and candidate.chance <= LATE_GROWTH_ALPHA}
+    return [candidate for candidate in grown if candidate.place in still]
 
 
 def smallest_detectable_leak(period: float, places: int = 20, alarm: float = ALARM, power: float = 0.95) -> float:
@@ -276,9 +288,9 @@ class DeltaError(ProfileError):
 
 
 def _period(profile: Profile) -> int:
-    if tuple(each.type for each in profile.types[:4]) != HEAP:
+    if tuple(kind.type for kind in profile.types[:4]) != HEAP:
         raise ProfileError(
-            f"Error bars are for heap profiles; this one holds {', '.join(each.type for each in profile.types)}."
+            f"Error bars are for heap profiles; this one holds {', '.join(kind.type for kind in profile.types)}."
         )
     if any(value < 0 for sample in profile.samples for value in sample.values):
         raise DeltaError(
@@ -298,9 +310,9 @@ def _size_class(sample: Sample, period: int, sample_type: str) -> _SizeClass:
     return _SizeClass(unit / probability, probability, 0.0, 0.0, float(unit))
 
 
-def _sampled_count(value: int, one: _SizeClass) -> float:
+def _sampled_count(value: int, size_class: _SizeClass) -> float:
     """Convert a scaled profile value back to a count of sampled objects. Rounding undoes Go's truncation."""
-    return float(round(value / one.weight))
+    return float(round(value / size_class.weight))
 
 
 def _growth(place: t.Any, value: int, classes: list[_SizeClass], period: int, sample_type: str) -> Growth:
@@ -308,52 +320,56 @@ def _growth(place: t.Any, value: int, classes: list[_SizeClass], period: int, sa
 
     The intervals of the two terms are combined by the MOVER method (Zou and Donner 2008).
     """
-    born = _estimate_sum(sum(one.weight * one.born for one in classes), classes, period, sample_type)
-    reverse = [one._replace(born=one.died) for one in classes]
-    died = _estimate_sum(sum(one.weight * one.died for one in classes), reverse, period, sample_type)
+    born = _estimate_sum(
+        sum(size_class.weight * size_class.born for size_class in classes), classes, period, sample_type
+    )
+    reverse = [size_class._replace(born=size_class.died) for size_class in classes]
+    died = _estimate_sum(
+        sum(size_class.weight * size_class.died for size_class in classes), reverse, period, sample_type
+    )
     low = value - math.hypot(born.value - born.low, died.high - died.value)
     high = value + math.hypot(born.high - born.value, died.value - died.low)
-    counts = (sum(one.born for one in classes), sum(one.died for one in classes))
+    counts = (sum(size_class.born for size_class in classes), sum(size_class.died for size_class in classes))
     return Growth(place, value, low, high, *counts, 1.0, False)
 
 
 def _estimate_sum(value: float, classes: list[_SizeClass], period: int, sample_type: str) -> Estimate:
     """Return ``value``, a total over the allocations in several size classes, with its confidence interval."""
-    counts = sum(one.born for one in classes)
-    variance = sum(one.weight**2 * one.born * (1 - one.probability) for one in classes)
-    seen = min(value, sum(one.seen * one.born for one in classes))
+    counts = sum(size_class.born for size_class in classes)
+    variance = sum(size_class.weight**2 * size_class.born * (1 - size_class.probability) for size_class in classes)
+    seen = min(value, sum(size_class.seen * size_class.born for size_class in classes))
     if period == 1:
         return Estimate(value, value, value, counts)
     step = float(period)
     if not sample_type.endswith("_space"):
-        step = max((one.weight for one in classes if one.born), default=period / SMALLEST_OBJECT)
+        step = max((size_class.weight for size_class in classes if size_class.born), default=period / SMALLEST_OBJECT)
     effective = value * value / variance if variance else 0.0
     return estimate(value, effective, step=step, seen=value if not variance else seen)._replace(noted=counts)
 
 
 def _growth_p_value(classes: list[_SizeClass]) -> float:
     """Return an upper bound on the probability that constant memory use appears to grow at least this much."""
-    changed = [one for one in classes if one.born + one.died]
-    grown = sum(one.weight * (one.born - one.died) for one in changed)
+    changed = [size_class for size_class in classes if size_class.born + size_class.died]
+    grown = sum(size_class.weight * (size_class.born - size_class.died) for size_class in changed)
     if grown <= 0:
         return 1.0
-    if all(one.probability == 1.0 for one in changed):
+    if all(size_class.probability == 1.0 for size_class in changed):
         return 0.0
-    pairs = {one: _max_pairs(one) for one in changed if one.probability > LARGE}
+    pairs = {size_class: _max_pairs(size_class) for size_class in changed if size_class.probability > LARGE}
 
     def exponent(scale: float) -> float:
         """Return the exponent of the Chernoff bound. Every ``scale`` gives a valid bound."""
         total = -scale * grown
-        for one in changed:
-            reach = scale * one.weight
-            if one in pairs:
-                missed = one.probability * (1 - one.probability)
-                total += pairs[one] * math.log1p(4 * missed * math.sinh(reach / 2) ** 2)
+        for size_class in changed:
+            reach = scale * size_class.weight
+            if size_class in pairs:
+                missed = size_class.probability * (1 - size_class.probability)
+                total += pairs[size_class] * math.log1p(4 * missed * math.sinh(reach / 2) ** 2)
             else:
-                total += (one.born + one.died) * (reach + math.log1p(math.exp(-2 * reach)) - math.log(2))
+                total += (size_class.born + size_class.died) * (reach + math.log1p(math.exp(-2 * reach)) - math.log(2))
         return total
 
-    heaviest = max(one.weight for one in changed)
+    heaviest = max(size_class.weight for size_class in changed)
     best = _argmin(exponent, [1.3**power / heaviest for power in range(-40, 25)])
     nearest = _argmin(exponent, [best * 1.3 ** (step / 8) for step in range(-8, 9)])
     return min(1.0, math.exp(min(0.0, exponent(nearest))) + (RARE if pairs else 0.0))
@@ -371,13 +387,13 @@ def _argmin(function: Callable[[float], float], points: list[float]) -> float:
     return points[low]
 
 
-def _max_pairs(one: _SizeClass) -> float:
+def _max_pairs(size_class: _SizeClass) -> float:
     """Return an upper bound on the number of allocate/free pairs in a size class, including unsampled ones.
 
     The true number exceeds the bound with a probability of one in a million.
     """
-    noted = one.born + one.died
-    mean = noted * (1 - one.probability) / one.probability**2
+    noted = size_class.born + size_class.died
+    mean = noted * (1 - size_class.probability) / size_class.probability**2
     missed = math.ceil(mean + 5 * math.sqrt(mean) + 5)
     if mean < 100:
         missed, term, rest = 0, math.exp(-mean), 1 - math.exp(-mean)
@@ -385,7 +401,7 @@ def _max_pairs(one: _SizeClass) -> float:
             missed += 1
             term *= mean / missed
             rest -= term
-    return max(one.born, one.died, (noted + missed) / 2)
+    return max(size_class.born, size_class.died, (noted + missed) / 2)
 
 
 def _tarone_level(min_p_values: list[float], alarm: float) -> float:
@@ -394,7 +410,7 @@ def _tarone_level(min_p_values: list[float], alarm: float) -> float:
     ``min_p_values`` holds the smallest p-value that each test could reach.
     """
     for count in range(1, len(min_p_values) + 1):
-        if sum(each <= alarm / count for each in min_p_values) <= count:
+        if sum(p_value <= alarm / count for p_value in min_p_values) <= count:
             return alarm / count
     return alarm
 

@@ -109,8 +109,8 @@ class _Graph(t.Generic[Key]):
             for location in reversed(sample.stack):
                 steps = known.get(id(location))
                 if steps is None:
-                    found = keys(location)
-                    steps = [(key, number > 0) for number, key in enumerate(reversed(found))]
+                    frame_keys = keys(location)
+                    steps = [(key, number > 0) for number, key in enumerate(reversed(frame_keys))]
                     known[id(location)] = steps
                 for key, inlined in steps:
                     if key not in seen:
@@ -192,9 +192,9 @@ def by_package(profile: Profile, sample_type: str = "", by_cum: bool = False) ->
 def package(function: str) -> str:
     """Return a function's package, or its own name if it has none: example.org/db.(*DB).Get → example.org/db."""
     # Ignore a generic function's type arguments in brackets, which may contain other package paths.
-    found = PACKAGE.fullmatch(function.partition("[")[0])
+    match = PACKAGE.fullmatch(function.partition("[")[0])
     # The Go linker escapes a dot in the last element of an import path as %2e.
-    return found.group(1).replace("%2e", ".") if found else function
+    return match.group(1).replace("%2e", ".") if match else function
 
 
 def origin(function: str) -> str:
@@ -215,7 +215,7 @@ def peek(profile: Profile, function: str, sample_type: str = "") -> list[Neighbo
     graph = _Graph(profile, profile.column(sample_type), functions)
     rows = top(profile, sample_type)
     wanted = matching(function, [row.name for row in rows])
-    found = []
+    neighbours = []
     for row in rows:
         if row.name in wanted:
             callers, callees = [], []
@@ -224,8 +224,8 @@ def peek(profile: Profile, function: str, sample_type: str = "") -> list[Neighbo
                     callers.append(Edge(caller, value, graph.called_as[caller, callee]))
                 if caller == row.name:
                     callees.append(Edge(callee, value, graph.called_as[caller, callee]))
-            found.append(Neighbours(row, _largest(callers), _largest(callees)))
-    return found
+            neighbours.append(Neighbours(row, _largest(callers), _largest(callees)))
+    return neighbours
 
 
 def by_line(profile: Profile, function: str, sample_type: str = "") -> list[Routine]:
@@ -236,18 +236,18 @@ def by_line(profile: Profile, function: str, sample_type: str = "") -> list[Rout
     for key in graph.nonzero_nodes():
         name, file, line = key
         if name in wanted:
-            found = routines.setdefault((name, file), {})
-            flat, cum = found.get(line, (0, 0))
-            found[line] = (flat + graph.flat.get(key, 0), cum + graph.cum[key])
+            line_costs = routines.setdefault((name, file), {})
+            flat, cum = line_costs.get(line, (0, 0))
+            line_costs[line] = (flat + graph.flat.get(key, 0), cum + graph.cum[key])
     return [
         Routine(
             name,
             file,
-            sum(flat for flat, _cum in found.values()),
-            sum(cum for _flat, cum in found.values()),
-            tuple(Line(line, flat, cum) for line, (flat, cum) in sorted(found.items())),
+            sum(flat for flat, _cum in line_costs.values()),
+            sum(cum for _flat, cum in line_costs.values()),
+            tuple(Line(line, flat, cum) for line, (flat, cum) in sorted(line_costs.items())),
         )
-        for (name, file), found in sorted(routines.items())
+        for (name, file), line_costs in sorted(routines.items())
     ]
 
 
@@ -258,8 +258,8 @@ def by_stack(profile: Profile, sample_type: str = "") -> list[Group]:
     for sample in profile.samples:
         for key in stack_key(sample):
             groups[key] = groups.get(key, 0) + sample.values[index]
-    found = [Group(value, stack, labels) for (stack, labels), value in groups.items() if value]
-    return sorted(found, key=lambda group: (-abs(group.value), group.stack, tuple(map(str, group.labels))))
+    nonzero = [Group(value, stack, labels) for (stack, labels), value in groups.items() if value]
+    return sorted(nonzero, key=lambda group: (-abs(group.value), group.stack, tuple(map(str, group.labels))))
 
 
 def frames(sample: Sample) -> tuple[Frame, ...]:

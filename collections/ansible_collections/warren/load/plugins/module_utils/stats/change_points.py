@@ -64,9 +64,9 @@ def change_points(
     edges, parts = [0, len(logs)], [(0, len(logs))]
     while parts:
         start, end = parts.pop()
-        if (found := _strongest_split(logs[start:end], fresh[start:end], alpha)) is not None:
-            edges.append(start + found)
-            parts += [(start, start + found), (start + found, end)]
+        if (split := _strongest_split(logs[start:end], fresh[start:end], alpha)) is not None:
+            edges.append(start + split)
+            parts += [(start, start + split), (start + split, end)]
     edges = _retest_change_points(logs, sorted(edges), alpha)
     ranges, logs = [], _clip_outliers(raw)
     for index in range(1, len(edges) - 1):
@@ -93,9 +93,9 @@ def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> fl
         return None
     ordered = sorted(rests)  # correlate ranks instead of values, so that outliers do not weaken the estimate
     ranks = [bisect.bisect_left(ordered, rest) + bisect.bisect_right(ordered, rest) - len(rests) for rest in rests]
-    found = sum(a * b for a, b in itertools.pairwise(ranks)) / sum(rank * rank for rank in ranks)
+    estimate = sum(a * b for a, b in itertools.pairwise(ranks)) / sum(rank * rank for rank in ranks)
     # Correct the downward bias of the estimate r. Fitting a mean causes (1 + 4r) / n, and each change point adds more.
-    return found + (1 + 4 * max(found, 0) + _BIAS_PER_CHANGE * len(changes)) / len(logs)
+    return estimate + (1 + 4 * max(estimate, 0) + _BIAS_PER_CHANGE * len(changes)) / len(logs)
 
 
 def min_series_length(alpha: float) -> int:
@@ -177,7 +177,7 @@ def _clip_outliers(values: Sequence[float]) -> list[float]:
     medians = [sorted(values[start : start + size])[size // 2] for start in range(len(values) - size + 1)]
     medians = [medians[0]] * (size // 2) + medians + [medians[-1]] * (size // 2)
     clipped = list(values)
-    for _each in range(3):  # iterate, because outliers inflate the first noise estimates
+    for _round in range(3):  # iterate, because outliers inflate the first noise estimates
         reach = CLIP * _noise(clipped)
         clipped = [min(max(value, mid - reach), mid + reach) for value, mid in zip(values, medians, strict=True)]
     return clipped

@@ -85,20 +85,20 @@ def effective_size_beyond(
     total = sum(beyond)
     for position in regular:
         beyond[position] = False
-    bits = int("".join("1" if one else "0" for one in beyond) or "0", 2)
-    ones = _popcount(bits)
-    mean = ones / n if n else 0.0
-    variance = ones * (1.0 - mean)
+    bits = int("".join("1" if exceeds else "0" for exceeds in beyond) or "0", 2)
+    set_bits = _popcount(bits)
+    mean = set_bits / n if n else 0.0
+    variance = set_bits * (1.0 - mean)
     if variance <= 0.0:
-        return float(n) if ones < total else min(float(n), most)
+        return float(n) if set_bits < total else min(float(n), most)
 
     def correlation(lag: int) -> float:
         shifted = bits >> lag
-        both, ends = _popcount(bits & shifted), _popcount(shifted) + ones - _popcount(bits >> (n - lag))
+        both, ends = _popcount(bits & shifted), _popcount(shifted) + set_bits - _popcount(bits >> (n - lag))
         return (both - mean * ends + (n - lag) * mean * mean) / variance
 
     time = max(_autocorrelation_time(correlation, n), n / most)
-    return max(1.0, n / (1.0 + (time - 1.0) * ones / total))
+    return max(1.0, n / (1.0 + (time - 1.0) * set_bits / total))
 
 
 # Deprecated aliases

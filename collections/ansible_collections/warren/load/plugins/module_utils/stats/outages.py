@@ -42,10 +42,10 @@ def outages(answers: Iterable[float], begin: float, until: float, least: float) 
     ``answers`` are the times of the replies. A gap between replies is an outage if it exceeds ``least`` seconds.
     """
     known = [begin, *sorted(answers)]
-    found = [Outage(before, after) for before, after in pairwise(known) if after - before > least]
+    gaps = [Outage(before, after) for before, after in pairwise(known) if after - before > least]
     if until - known[-1] > least:
-        found.append(Outage(known[-1], None))
-    return found
+        gaps.append(Outage(known[-1], None))
+    return gaps
 
 
 def timing_uncertainty(sent: Sequence[float], outage: Outage, until: float) -> float:
@@ -63,13 +63,13 @@ def resolution(sent: Sequence[float]) -> float | None:
 
 def terms(answers: Iterable[tuple[float, str]]) -> list[Term]:
     """Group ``(time, manager)`` replies into the periods in which one manager answered. These are not Raft terms."""
-    found: list[Term] = []
+    periods: list[Term] = []
     for moment, who in sorted(answers):
-        if found and found[-1].who == who:
-            found[-1] = found[-1]._replace(end=moment)
+        if periods and periods[-1].who == who:
+            periods[-1] = periods[-1]._replace(end=moment)
         else:
-            found.append(Term(who, moment, moment))
-    return found
+            periods.append(Term(who, moment, moment))
+    return periods
 
 
 def first_new_leader(views: Iterable[tuple[float, str, str]], was: str, since: float) -> tuple[float, str] | None:

@@ -51,7 +51,7 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
         return sum(cmath.rect(1.0, math.tau * frequency * time) for time in times) / count
 
     candidates = (lowest + step / (STEPS * span) for step in range(math.ceil(STEPS * cycles) + 1))
-    frequency = max(candidates, key=lambda each: abs(phasor(each)))
+    frequency = max(candidates, key=lambda candidate: abs(phasor(candidate)))
     coherence, phase = cmath.polar(phasor(frequency))
     if coherence < MIN_COHERENCE or count * coherence**2 < math.log1p(cycles) + FALSE_ALARM_EXPONENT:
         return unknown

@@ -200,8 +200,8 @@ def _in_phase(ordered: Sequence[Stall], period: float, width: float) -> list[Sta
 def _binomial_tail(count: int, trials: int, probability: float) -> float:
     """Return the binomial probability of at least ``count`` successes in ``trials`` trials."""
     return math.fsum(
-        math.comb(trials, each) * probability**each * (1 - probability) ** (trials - each)
-        for each in range(count, trials + 1)
+        math.comb(trials, successes) * probability**successes * (1 - probability) ** (trials - successes)
+        for successes in range(count, trials + 1)
     )
 
 

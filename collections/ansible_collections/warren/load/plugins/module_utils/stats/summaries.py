@@ -108,14 +108,14 @@ def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
         return number(None, unit, len(ordered))
     rate = len(ordered) / (ordered[-1] - since)
     # Clamp the gaps at 0, because rounded times can make one negative.
-    gaps = [max(later - before, 0.0) for before, later in pairwise([since, *ordered])]
+    gaps = [max(current - previous, 0.0) for previous, current in pairwise([since, *ordered])]
     _gap, shortest, longest = mean_interval(gaps)
     if not shortest or not longest:
         return number(rate, unit, len(ordered))
     low, high = 1 / longest, 1 / shortest
     digits = 1 - math.floor(math.log10(high - low)) if high > low else 6
     # Keep at least two significant digits in the rate and its bounds, however wide the interval is.
-    rate, low, high = (round(one, max(digits, 1 - math.floor(math.log10(one)))) for one in (rate, low, high))
+    rate, low, high = (round(figure, max(digits, 1 - math.floor(math.log10(figure)))) for figure in (rate, low, high))
     return number(rate, unit, len(ordered), low, high)
 
 
@@ -146,10 +146,10 @@ def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Coll
     spread = summary(times, "ms", regular=periodic_indexes)
     if missing:
         ordered = sorted(times)
-        for name, one in spread.items():
+        for name, statistic in spread.items():
             rank = 1 if name == "min" else nearest_rank(len(ordered) + missing, PERCENTILES.get(name, 1.0))
-            one["missing"] = missing
-            one["worst"] = _rounded(ordered[rank - 1]) if rank <= len(ordered) else None
+            statistic["missing"] = missing
+            statistic["worst"] = _rounded(ordered[rank - 1]) if rank <= len(ordered) else None
     return spread
 
 
@@ -161,13 +161,13 @@ def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number
     least = _rounded(least)  # the summary's values are rounded, so round the threshold in the same way
     if least is None:
         return spread
-    for name, one in spread.items():
-        ends = (one["value"], one["high"], one.get("largest"))
+    for name, statistic in spread.items():
+        ends = (statistic["value"], statistic["high"], statistic.get("largest"))
         if name == "mean" or any(end is not None and end >= least for end in ends):
-            one["high"] = None
-            one.pop("largest", None)
-        if (one.get("max") or 0.0) >= least and (one["value"] or 0.0) < least:
-            del one["max"]  # the maximum is only a lower bound here, so it cannot replace the percentile
-        if one["value"] is not None and (name == "mean" or one["value"] >= least):
-            one["at_least"] = True
+            statistic["high"] = None
+            statistic.pop("largest", None)
+        if (statistic.get("max") or 0.0) >= least and (statistic["value"] or 0.0) < least:
+            del statistic["max"]  # the maximum is only a lower bound here, so it cannot replace the percentile
+        if statistic["value"] is not None and (name == "mean" or statistic["value"] >= least):
+            statistic["at_least"] = True
     return spread

@@ -62,7 +62,9 @@ def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, objec
     places = {run.id: x for x, run in enumerate(runs)}
     changes = [change for change in reversed(group.changes) if change.measure == measure]
     edges = [-0.5, *(places[change.run.id] - 0.5 for change in changes), len(runs) - 0.5]
-    levels = [changes[0].before, *(one.after for one in changes)] if changes else [statistics.median(values.values())]
+    levels = (
+        [changes[0].before, *(change.after for change in changes)] if changes else [statistics.median(values.values())]
+    )
     programs = sorted(program_change_indexes(runs))
     shapes = [_vertical_line(x - 0.5, GRAY, 1, "dot") for x in programs] if len(programs) <= _MAX_MARKED_BUILDS else []
     for change, x in zip(changes, edges[1:], strict=False):

@@ -85,7 +85,10 @@ def _introduction(group: Group, differences: str) -> list[Note]:
 
 def _short_section(group: Group, groups: Sequence[Group]) -> Section:
     facts = []
-    points = [list(same) for _key, same in itertools.groupby(group.changes, lambda one: (one.run.id, one.previous.id))]
+    points = [
+        list(same)
+        for _key, same in itertools.groupby(group.changes, lambda change: (change.run.id, change.previous.id))
+    ]
     for changes in points[:MAX_SHORT_REPORT_ITEMS]:
         facts += [Fact(f"From run {changes[0].run.id} on", ""), Fact("  Program", wording.describe_builds(changes[0]))]
         for change in changes:
@@ -135,7 +138,10 @@ def _runs_section(group: Group, runs: Runs) -> Section:
             Note(run.id, link=runs.folders[run.id]),
             str(run.program),
             run.verdict,
-            *(quantity(run.readings[one], one.unit) if one in run.readings else "–" for one in measures),
+            *(
+                quantity(run.readings[measure], measure.unit) if measure in run.readings else "–"
+                for measure in measures
+            ),
         )
         for run in group.runs[::-1][:MAX_LISTED_RUNS]
     ]

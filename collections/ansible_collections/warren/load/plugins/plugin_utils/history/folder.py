@@ -57,7 +57,7 @@ class Runs:
 
     def accept(self, name: str) -> Path:
         """Accept the level of the run ``name``, and return the file that would record that. Raises ResultsError."""
-        run = self.records[-1] if name == "latest" else next((one for one in self.records if one.id == name), None)
+        run = self.records[-1] if name == "latest" else next((run for run in self.records if run.id == name), None)
         if run is None:
             raise ResultsError(f"accept is {name!r}: give latest, or the id of a run such as {self.records[-1].id}.")
         self.accepted = max(run.started, self.accepted or run.started)
@@ -66,9 +66,9 @@ class Runs:
 
 def read_runs(home: Path) -> Runs:
     """Read the runs in ``home``. Raises ResultsError if the folder cannot be listed."""
-    found = Runs()
+    runs = Runs()
     try:
-        folders = list(_run_folders(home, found))
+        folders = list(_run_folders(home, runs))
     except OSError as error:
         raise ResultsError(
             f"The results folder {home} cannot be read ({error.strerror}): run a load test first, or set "
@@ -76,22 +76,20 @@ def read_runs(home: Path) -> Runs:
         ) from error
     for folder in folders:
         try:
-            _read(folder, found)
+            _read(folder, runs)
         except ResultsError as error:
-            found.skipped.append(error.problem.rstrip("."))  # its remedy is for single runs
+            runs.skipped.append(error.problem.rstrip("."))  # its remedy is for single runs
         except RecursionError:
-            found.skipped.append(f"{folder / 'results.json'} is nested too deeply")
-    found.records = list(merge_equivalent_hosts(sorted(found.records, key=lambda one: (one.started, one.id))))
-    marked = (one.started for one in found.records if (found.folders[one.id] / ACCEPTED).exists())
-    found.accepted = max(marked, default=None)
-    found.unfinished = [name for name in dict.fromkeys(found.unfinished) if name not in found.folders]
-    known = {*found.folders, *(one.name for one in found.folders.values()), *(one.id for one in found.broken)}
-    found.lost = sorted({one.name for one in folders if RUN_ID.fullmatch(one.name)} - known)
+            runs.skipped.append(f"{folder / 'results.json'} is nested too deeply")
+    runs.records = list(merge_equivalent_hosts(sorted(runs.records, key=lambda run: (run.started, run.id))))
+    marked = (run.started for run in runs.records if (runs.folders[run.id] / ACCEPTED).exists())
+    runs.accepted = max(marked, default=None)
+    runs.unfinished = [name for name in dict.fromkeys(runs.unfinished) if name not in runs.folders]
+    known = {*runs.folders, *(folder.name for folder in runs.folders.values()), *(run.id for run in runs.broken)}
+    runs.lost = sorted({folder.name for folder in folders if RUN_ID.fullmatch(folder.name)} - known)
     masked = Secrets().out_of
-    found.skipped = [
-        masked(untrusted.sanitise_line(text.replace(f"{home}{os.sep}", ""))) + "." for text in found.skipped
-    ]
-    return found
+    runs.skipped = [masked(untrusted.sanitise_line(text.replace(f"{home}{os.sep}", ""))) + "." for text in runs.skipped]
+    return runs
 
 
 def _folders(home: Path) -> list[Path]:
@@ -99,7 +97,7 @@ def _folders(home: Path) -> list[Path]:
         return sorted(home / entry.name for entry in entries if entry.is_dir(follow_symlinks=False))
 
 
-def _run_folders(home: Path, found: Runs) -> Iterator[Path]:
+def _run_folders(home: Path, runs: Runs) -> Iterator[Path]:
     """Yield the run folders in the results folder ``home``, including the runs that repeat.yml made.
 
     A/B tests run unreleased code, so their runs are included only if ``home`` is the A/B test's own folder.
@@ -116,25 +114,25 @@ def _run_folders(home: Path, found: Runs) -> Iterator[Path]:
         try:
             yield from _folders(folder)
         except OSError as error:
-            found.skipped.append(f"{folder} cannot be read ({error.strerror})")
+            runs.skipped.append(f"{folder} cannot be read ({error.strerror})")
 
 
-def _read(folder: Path, found: Runs) -> None:
+def _read(folder: Path, runs: Runs) -> None:
     path = folder / "results.json"
     if not os.path.lexists(path) and os.access(folder, os.X_OK):
         if RUN_ID.fullmatch(folder.name):
-            found.unfinished.append(folder.name)
+            runs.unfinished.append(folder.name)
         return
     if os.path.lexists(path) and not os.path.isfile(path):  # reading a named pipe would block forever
         raise ResultsError(f"{path} is not a file")
     document = load(path, masked=False)
     with reporting_damaged_results(path):
-        one = record(document)
+        run = record(document)
         if was_aborted(document):
-            found.broken += [one] * (one.id not in found.unfinished)
-            found.unfinished.append(one.id)
-        elif one.id in found.folders:
-            found.skipped.append(f"{path} is the same run as {found.folders[one.id]}")
+            runs.broken += [run] * (run.id not in runs.unfinished)
+            runs.unfinished.append(run.id)
+        elif run.id in runs.folders:
+            runs.skipped.append(f"{path} is the same run as {runs.folders[run.id]}")
         else:
-            found.records.append(one)
-            found.folders[one.id] = folder
+            runs.records.append(run)
+            runs.folders[run.id] = folder

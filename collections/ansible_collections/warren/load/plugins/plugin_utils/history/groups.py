@@ -86,14 +86,14 @@ class Group:
 def group_runs(records: Iterable[Record]) -> list[Group]:
     """Group the records, which must be sorted oldest first. The group with the newest run comes first."""
     alike = collections.defaultdict(list)
-    for one in records:
-        alike[one.group].append(one)
+    for run in records:
+        alike[run.group].append(run)
     return sorted(map(_group, alike.values()), key=lambda group: group.runs[-1].started, reverse=True)
 
 
-def sort_groups(found: Iterable[Group]) -> list[Group]:
+def sort_groups(groups: Iterable[Group]) -> list[Group]:
     """Sort groups: first those with change points, then those with enough runs to find one."""
-    return sorted(found, key=lambda group: (not group.changes, not group.searched))
+    return sorted(groups, key=lambda group: (not group.changes, not group.searched))
 
 
 def _group(runs: list[Record]) -> Group:
@@ -123,24 +123,31 @@ def _find_change_points(series: dict[Measure, list[Record]], alpha: float) -> t.
 
     A first search assumes independent runs. Its residuals give the correlation, which a second search then uses.
     """
-    offsets = {one: positive_offset(one, [run.readings[one] for run in runs]) for one, runs in series.items()}
-    values = {one: [run.readings[one] + offsets[one] for run in runs] for one, runs in series.items()}
-    candidates = {one: change_points(values[one], alpha) for one in series}
+    offsets = {
+        measure: positive_offset(measure, [run.readings[measure] for run in runs]) for measure, runs in series.items()
+    }
+    values = {measure: [run.readings[measure] + offsets[measure] for run in runs] for measure, runs in series.items()}
+    candidates = {measure: change_points(values[measure], alpha) for measure in series}
     if not any(candidates.values()):
         return
     estimates = {
-        one: found for one in series if (found := serial_correlation(values[one], candidates[one])) is not None
+        measure: estimate
+        for measure in series
+        if (estimate := serial_correlation(values[measure], candidates[measure])) is not None
     }
     # One measure has too few values to estimate the correlation between runs, so average over all measures.
     # All measures were taken on the same hosts, so they can share one estimate of the correlation between runs.
     # A measure uses its own estimate of the correlation only if that is clearly higher than the pooled mean.
-    weighted = sum(found * len(values[one]) for one, found in estimates.items()) + _PRIOR_CORRELATION * _PRIOR_WEIGHT
-    shared = weighted / (sum(len(values[one]) for one in estimates) + _PRIOR_WEIGHT)
+    weighted = (
+        sum(estimate * len(values[measure]) for measure, estimate in estimates.items())
+        + _PRIOR_CORRELATION * _PRIOR_WEIGHT
+    )
+    shared = weighted / (sum(len(values[measure]) for measure in estimates) + _PRIOR_WEIGHT)
     for measure, runs in series.items():
         if not candidates[measure]:
             continue
-        own = estimates.get(measure, 0.0) - 1.5 / math.sqrt(len(runs))
-        correlation = min(max(shared, own, 0.0), _MAX_CORRELATION)
-        for one in change_points(values[measure], alpha, program_change_indexes(runs), correlation):
-            levels = one.before - offsets[measure], one.after - offsets[measure]
-            yield Change(measure, runs[one.at - 1], runs[one.at], runs[one.earliest : one.latest + 1], *levels)
+        lower_bound = estimates.get(measure, 0.0) - 1.5 / math.sqrt(len(runs))
+        correlation = min(max(shared, lower_bound, 0.0), _MAX_CORRELATION)
+        for point in change_points(values[measure], alpha, program_change_indexes(runs), correlation):
+            levels = point.before - offsets[measure], point.after - offsets[measure]
+            yield Change(measure, runs[point.at - 1], runs[point.at], runs[point.earliest : point.latest + 1], *levels)

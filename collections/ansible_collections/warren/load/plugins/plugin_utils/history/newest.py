@@ -58,25 +58,25 @@ class State:
 
 def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
     """Judge whether the newest runs failed or regressed. There must be at least one finished run."""
-    newest = max((*runs.records, *runs.broken), key=lambda one: (one.started, one.id))
+    newest = max((*runs.records, *runs.broken), key=lambda run: (run.started, run.id))
     current = [group for group in groups if newest.started - group.runs[-1].started < CURRENT_WINDOW]
     problems, unjudged = list(_unfinished_runs(runs, newest)), []
     for group in current:
         load = f"{group.runs[-1].scenario} (group {group.id}): " if len(current) > 1 else ""
-        own = _compared_runs(group, runs)
-        regressions = [block for _first, block in _regressions(own, load)]
+        compared = _compared_runs(group, runs)
+        regressions = [block for _first, block in _regressions(compared, load)]
         problems += [*_failed(group.runs, runs, load), *regressions]
-        others = [one for one in groups if one not in current and _load(one) == _load(group)]
-        for earlier in (one for one in others if newest.started - one.runs[-1].started < OTHER_HOSTS_WINDOW):
+        others = [other for other in groups if other not in current and _load(other) == _load(group)]
+        for earlier in (other for other in others if newest.started - other.runs[-1].started < OTHER_HOSTS_WINDOW):
             unlike = f"The newest run cannot be compared with these runs, which had {_differences(earlier, group)}."
             problems += [
                 dataclasses.replace(block, evidence=[unlike, *block.evidence])
                 for first, block in _regressions(_compared_runs(earlier, runs), load)
-                if sum(one.started < first.started for one in own) < IN_A_ROW
+                if sum(run.started < first.started for run in compared) < IN_A_ROW
             ]
-        if len(own) < 2 * IN_A_ROW:
+        if len(compared) < 2 * IN_A_ROW:
             why = f", because earlier runs had {_differences(others[0], group)}" if others else ""
-            unjudged.append(f"{load}{many(len(own), 'comparable run')} of the {2 * IN_A_ROW} needed{why}")
+            unjudged.append(f"{load}{many(len(compared), 'comparable run')} of the {2 * IN_A_ROW} needed{why}")
     if problems:
         problems = merged(problems)
         return State(problems, named(problems))
@@ -86,7 +86,7 @@ def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
 
 
 def _load(group: Group) -> dict[str, str]:
-    return {name: one for name, one in group.runs[0].conditions.items() if name not in _OF_THE_TEST_BED}
+    return {name: value for name, value in group.runs[0].conditions.items() if name not in _OF_THE_TEST_BED}
 
 
 def _differences(group: Group, other: Group) -> str:
@@ -95,40 +95,48 @@ def _differences(group: Group, other: Group) -> str:
 
 def _compared_runs(group: Group, runs: Runs) -> list[Record]:
     """Return a group's valid runs. Of those up to the last accepted run, only the last few set the level."""
-    valid = [one for one in group.runs if one.verdict != "invalid"]
-    accepted = sum(one.started <= runs.accepted for one in valid) if runs.accepted else 0
+    valid = [run for run in group.runs if run.verdict != "invalid"]
+    accepted = sum(run.started <= runs.accepted for run in valid) if runs.accepted else 0
     return valid[max(0, accepted - IN_A_ROW) :]
 
 
 def _unfinished_runs(runs: Runs, newest: Record) -> Iterator[Block]:
     """Yield a block for each recent unfinished run, unless a later run of the same scenario and scale finished."""
-    finished = {(one.scenario, one.scale): one.started for one in runs.records}
-    for one in sorted(runs.broken, key=lambda run: run.started, reverse=True):
-        last = finished.get((one.scenario, one.scale))
-        if newest.started - one.started < CURRENT_WINDOW and (last is None or last <= one.started):
-            title, again = sentence(f"Run {one.id} broke off: {one.error}"), f"Run {one.id} broke off too."
-            yield Block("error", title, advice=_READ_LOG, cause=one.error, again=again)
+    finished = {(run.scenario, run.scale): run.started for run in runs.records}
+    for run in sorted(runs.broken, key=lambda run: run.started, reverse=True):
+        last = finished.get((run.scenario, run.scale))
+        if newest.started - run.started < CURRENT_WINDOW and (last is None or last <= run.started):
+            title, again = sentence(f"Run {run.id} broke off: {run.error}"), f"Run {run.id} broke off too."
+            yield Block("error", title, advice=_READ_LOG, cause=run.error, again=again)
     if lost := [name for name in runs.lost if name[:15] > f"{newest.started:%Y%m%d-%H%M%S}"]:
         yield Block("error", f"Run {lost[-1]} has no usable results.", advice=_READ_LOG)
 
 
-def _failed(own: Sequence[Record], runs: Runs, load: str) -> Iterator[Block]:
+def _failed(records: Sequence[Record], runs: Runs, load: str) -> Iterator[Block]:
     """Yield a block if the newest runs are red, with the main problem of the last one."""
-    if failed := list(itertools.takewhile(lambda one: not one.green, reversed(own))):
+    if failed := list(itertools.takewhile(lambda run: not run.green, reversed(records))):
         which = f"The newest {len(failed)} runs, from {failed[-1].id} on," if failed[1:] else f"Run {failed[0].id}"
-        verdicts = ", ".join(dict.fromkeys(one.verdict for one in failed))
+        verdicts = ", ".join(dict.fromkeys(run.verdict for run in failed))
         block = Block("fail", f"{load}{which} did not pass ({verdicts}).")
         with contextlib.suppress(storage.ResultsError), storage.reporting_damaged_results():
-            for one in run_problems(storage.load(runs.folders[failed[0].id] / "results.json"))[:1]:
-                title = f"{block.title} {one.title}"
-                block = Block(one.verdict, title, one.stack, one.evidence[:2], one.effects, one.advice, one.command)
+            for problem in run_problems(storage.load(runs.folders[failed[0].id] / "results.json"))[:1]:
+                title = f"{block.title} {problem.title}"
+                block = Block(
+                    problem.verdict,
+                    title,
+                    problem.stack,
+                    problem.evidence[:2],
+                    problem.effects,
+                    problem.advice,
+                    problem.command,
+                )
         yield block
 
 
 def _regressions(runs: Sequence[Record], load: str) -> Iterator[tuple[Record, Block]]:
     """Yield each run at which open regressions began, with one block for all of them."""
     starts: dict[int, list[Measure]] = {}
-    for measure in (one for one in measures_of(runs) if one != SEND_LAG and not one.part_of):
+    for measure in (candidate for candidate in measures_of(runs) if candidate != SEND_LAG and not candidate.part_of):
         if (at := _regression_start(measure, runs)) is not None:
             starts.setdefault(at, []).append(measure)
     for at, (main, *others) in starts.items():
@@ -140,7 +148,7 @@ def _regressions(runs: Sequence[Record], load: str) -> Iterator[tuple[Record, Bl
             "fail",
             f"{load}{main.label} is {now}, and was {before} before run {first.id}.",
             evidence=["The program is unchanged, so suspect the hosts." if same else change],
-            effects=[f"Also worse: {some([one.label for one in others])}."] if others else [],
+            effects=[f"Also worse: {some([other.label for other in others])}."] if others else [],
             advice="If the new level is expected, add -e accept=latest.",
         )
         yield first, block
@@ -157,7 +165,7 @@ def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
     added, sign = positive_offset(measure, known), -1 if measure.higher_is_better else 1
     losses = [sign * math.log(run.readings[measure] + added) if measure in run.readings else math.inf for run in runs]
     # The steps between runs estimate the noise, whatever the levels are.
-    steps = [abs(two - one) for one, two in itertools.pairwise(filter(math.isfinite, losses))]
+    steps = [abs(current - previous) for previous, current in itertools.pairwise(filter(math.isfinite, losses))]
     noise, tolerance = 1.05 * statistics.median(steps or [0.0]), math.log1p(tolerance_of(measure, THRESHOLD) / 100)
     now = statistics.median(losses[-IN_A_ROW:])
     for at in range(IN_A_ROW, len(runs) - IN_A_ROW + 1):

@@ -28,9 +28,9 @@ def run_date(run: Record) -> str:
 def overview(runs: Runs, groups: Sequence[Group]) -> str:
     """Summarize a history, such as ``40 runs in 2 groups of comparable runs, 1 change point.``"""
     changes = sum(len(group.changes) for group in groups)
-    found = f", {many(changes, 'change point') if changes else 'no change point'}"
+    change_points = f", {many(changes, 'change point') if changes else 'no change point'}"
     searched = any(group.searched for group in groups)
-    return f"{many(len(runs.records), 'run')} in {many(len(groups), 'group')} of comparable runs{found * searched}."
+    return f"{many(len(runs.records), 'run')} in {many(len(groups), 'group')} of comparable runs{change_points * searched}."
 
 
 def describe_unfinished(runs: Runs) -> str:
@@ -58,22 +58,22 @@ def no_change_message(group: Group) -> str:
 
 def differences(group: Group, groups: Sequence[Group]) -> list[str]:
     """Describe how a group's test conditions differ from those of the newest group with the same scenario and scale."""
-    own = group.runs[0]
+    run = group.runs[0]
     newest = next(
-        one.runs[0] for one in groups if (one.runs[0].scenario, one.runs[0].scale) == (own.scenario, own.scale)
+        other.runs[0] for other in groups if (other.runs[0].scenario, other.runs[0].scale) == (run.scenario, run.scale)
     )
-    return condition_differences(own, newest)
+    return condition_differences(run, newest)
 
 
-def condition_differences(own: Record, other: Record) -> list[str]:
-    """Describe the conditions of ``own`` that differ from those of ``other``, without the parts that both share."""
-    found = []
-    for name in own.conditions | other.conditions:
-        text, others = own.conditions.get(name, "not set"), other.conditions.get(name, "not set")
+def condition_differences(run: Record, other: Record) -> list[str]:
+    """Describe the conditions of ``run`` that differ from those of ``other``, without the parts that both share."""
+    descriptions = []
+    for name in run.conditions | other.conditions:
+        text, others = run.conditions.get(name, "not set"), other.conditions.get(name, "not set")
         if text != others:
             parts = [part for part in re.split("[,;] ", text) if part not in re.split("[,;] ", others)]
-            found.append(f"{name}: {', '.join(dict.fromkeys(parts)) or text or 'none'}")
-    return found
+            descriptions.append(f"{name}: {', '.join(dict.fromkeys(parts)) or text or 'none'}")
+    return descriptions
 
 
 def describe_builds(change: Change) -> str:

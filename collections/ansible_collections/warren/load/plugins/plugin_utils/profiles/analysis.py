@@ -100,12 +100,12 @@ def study(
     """
     growth: list[Measurements] = []
     stacks: list[Measurements] = []
-    found = Found([], {}, [], growth, stacks)
-    processes = [_Process(first, own, folder) for first, own in by_process(rows, first_create)]
+    analysis = Found([], {}, [], growth, stacks)
+    processes = [_Process(first, captures, folder) for first, captures in by_process(rows, first_create)]
     for position, process in enumerate(processes):
         restarted = _restarted(rows, process)
         if restarted:
-            found.notes.append(f"{process.name} was restarted between the captures, so its heaps are not compared.")
+            analysis.notes.append(f"{process.name} was restarted between the captures, so its heaps are not compared.")
         before = {} if restarted else _earlier_profiles(process, earlier)
         try:
             process.read()
@@ -115,17 +115,19 @@ def study(
             stacks.extend(_goroutine_growth(process))
             if position < MAX_GRAPHED:
                 compared = services > 0 and not restarted
-                found.pages.update(_flame_graphs(process.first, process.own, folder, first_create, compared=compared))
-                found.pages.update(_diff_flame_graphs(process, before))
+                analysis.pages.update(
+                    _flame_graphs(process.first, process.own, folder, first_create, compared=compared)
+                )
+                analysis.pages.update(_diff_flame_graphs(process, before))
         except ProfileError as error:
-            found.notes.append(str(error))
+            analysis.notes.append(str(error))
     del stacks[MAX_STACK_ROWS:]
-    found.findings.extend(remark._asdict() for remark in _findings(processes))
+    analysis.findings.extend(remark._asdict() for remark in _findings(processes))
     if len(processes) > MAX_GRAPHED:
-        found.notes.append(
+        analysis.notes.append(
             f"Flame graphs are drawn only for the first {MAX_GRAPHED} processes. The other profiles are saved as files."
         )
-    return found
+    return analysis
 
 
 class _Process:
@@ -138,8 +140,8 @@ class _Process:
     ``own`` maps (capture moment, profile type) to the process's entry in the profile index.
     """
 
-    def __init__(self, first: Row, own: dict[tuple[str, str], Row], folder: Path) -> None:
-        self.first, self.own, self.folder = first, own, folder
+    def __init__(self, first: Row, captures: dict[tuple[str, str], Row], folder: Path) -> None:
+        self.first, self.own, self.folder = first, captures, folder
         self.name = str(first["process"])
         self.cpu: Profile | None = None
         self.steady_cpu: Profile | None = None
@@ -200,24 +202,24 @@ def _settled_rows(rows: list[Row], process: _Process, profile: str) -> list[Row]
 
     Return [] if the load did not run in rounds.
     """
-    own = _rows_of_process(rows, process, profile)
-    settled = [row for row in own if row["moment"] == "settled"]
-    return [*(row for row in own if row["moment"] == "baseline"), *settled] if settled else []
+    process_rows = _rows_of_process(rows, process, profile)
+    settled = [row for row in process_rows if row["moment"] == "settled"]
+    return [*(row for row in process_rows if row["moment"] == "baseline"), *settled] if settled else []
 
 
 def _heap_growth(process: _Process) -> Iterator[Measurements]:
     """Yield the functions whose heap grew significantly, with the growth per service and per hour of steady load."""
     if len(process.heaps) < 2 or not (process.services or process.hours):
         return
-    found = sampling.leaks(
-        [_without_monitoring_overhead(each) for each in process.heaps], places=remarks.places(WARREN)
+    leaks = sampling.leaks(
+        [_without_monitoring_overhead(heap) for heap in process.heaps], places=remarks.places(WARREN)
     )
-    for each in found[:MAX_FINDINGS_PER_KIND]:
-        row: Measurements = {"process": process.name, "function": views.strip_import_path(each.place)}
+    for leak in leaks[:MAX_FINDINGS_PER_KIND]:
+        row: Measurements = {"process": process.name, "function": views.strip_import_path(leak.place)}
         if process.services:
-            row["per_service"] = _figure(each.per(process.services * 1024), "KB", process.services)
+            row["per_service"] = _figure(leak.per(process.services * 1024), "KB", process.services)
         if process.hours:
-            row["per_hour"] = _figure(each.per(process.hours * 1024), "KB/h", len(process.heaps))
+            row["per_hour"] = _figure(leak.per(process.hours * 1024), "KB/h", len(process.heaps))
         yield row
 
 
@@ -230,15 +232,15 @@ def _goroutine_growth(process: _Process) -> Iterator[Measurements]:
     """Yield the stacks whose goroutine count grew, with the growth per service created and removed."""
     if len(process.goroutines) < 2 or not process.churned:
         return
-    for each in remarks.stacks(process.goroutines, WARREN)[:MAX_FINDINGS_PER_KIND]:
-        value, low, high = (None if end is None else round(end, 4) for end in each.per(process.churned))
+    for stack in remarks.stacks(process.goroutines, WARREN)[:MAX_FINDINGS_PER_KIND]:
+        value, low, high = (None if end is None else round(end, 4) for end in stack.per(process.churned))
         yield {
             "process": process.name,
-            "function": views.strip_import_path(each.place),
-            "begun": views.strip_import_path(each.begun),
-            "counts": list(each.counts),
+            "function": views.strip_import_path(stack.place),
+            "begun": views.strip_import_path(stack.begun),
+            "counts": list(stack.counts),
             "per_service": {"value": value, "unit": "goroutines", "low": low, "high": high, "n": process.churned},
-            "grew": each.leaks(process.churned),
+            "grew": stack.leaks(process.churned),
         }
 
 
@@ -261,20 +263,20 @@ def by_process(rows: list[Row], first_create: float | None = None) -> list[tuple
     """
     processes: dict[tuple[str, str], tuple[Row, dict[tuple[str, str], Row]]] = {}
     for row in rows:
-        _first, own = processes.setdefault((row["kind"], row["process"]), (row, {}))
+        _first, captures = processes.setdefault((row["kind"], row["process"]), (row, {}))
         moment = "load" if row["moment"] in LOAD_MOMENTS else row["moment"]
         early = moment == "load" and row["profile"] != "cpu" and row["began"] < (first_create or 0.0)
-        known = own.get((moment, row["profile"])) if moment == "load" else None
+        known = captures.get((moment, row["profile"])) if moment == "load" else None
         if not early and (known is None or service_count_key(row) >= service_count_key(known)):
-            own[moment, row["profile"]] = row
+            captures[moment, row["profile"]] = row
     return list(processes.values())
 
 
-def _read(own: dict[tuple[str, str], Row], folder: Path, profile: str, *moments: str) -> Profile | None:
+def _read(captures: dict[tuple[str, str], Row], folder: Path, profile: str, *moments: str) -> Profile | None:
     """Load a profile of the given type, trying the capture ``moments`` in order. Return None if none is found."""
     for moment in moments:
-        if (moment, profile) in own:
-            return reading.read(folder / own[moment, profile]["file"])
+        if (moment, profile) in captures:
+            return reading.read(folder / captures[moment, profile]["file"])
     return None
 
 
@@ -293,14 +295,14 @@ def _findings(processes: list[_Process]) -> Iterator[remarks.Remark]:
     unchanged: dict[str, Sequence[Profile]] = {}
     for process in processes:
         if process.heaps:
-            pair = [_without_monitoring_overhead(each) for each in process.heaps]
+            series = [_without_monitoring_overhead(heap) for heap in process.heaps]
             services, hours = process.services, process.hours
             grown = list(
-                remarks.growth_remarks(pair, services, hours=hours, process=process.name, ours=WARREN, known=KNOWN)
+                remarks.growth_remarks(series, services, hours=hours, process=process.name, ours=WARREN, known=KNOWN)
             )
-            yield from _first_few(each for each in grown if each.id != NOTHING)
-            if process in managers and any(each.id == NOTHING for each in grown):
-                unchanged[process.name] = pair
+            yield from _first_few(remark for remark in grown if remark.id != NOTHING)
+            if process in managers and any(remark.id == NOTHING for remark in grown):
+                unchanged[process.name] = series
         if process.goroutines:
             goroutine_growth = remarks.goroutine_remarks(
                 process.goroutines, process.churned, process=process.name, ours=WARREN, known=KNOWN
@@ -317,8 +319,8 @@ def _without_monitoring_overhead(heap: Profile) -> Profile:
     return drop_matching_samples(heap, OBSERVER_FUNCTIONS)
 
 
-def _first_few(found: Iterable[remarks.Remark]) -> list[remarks.Remark]:
-    return list(found)[:MAX_FINDINGS_PER_KIND]
+def _first_few(all_remarks: Iterable[remarks.Remark]) -> list[remarks.Remark]:
+    return list(all_remarks)[:MAX_FINDINGS_PER_KIND]
 
 
 def _restarted(rows: list[Row], process: _Process) -> bool:
@@ -328,19 +330,19 @@ def _restarted(rows: list[Row], process: _Process) -> bool:
 
 
 def _flame_graphs(
-    process: Row, own: dict[tuple[str, str], Row], folder: Path, first_create: float | None, *, compared: bool
+    process: Row, captures: dict[tuple[str, str], Row], folder: Path, first_create: float | None, *, compared: bool
 ) -> Iterator[tuple[str, str]]:
     for moment, profile in [("load", "cpu"), ("steady", "cpu"), ("now", "cpu"), ("load", "heap"), ("now", "heap")]:
-        if (moment, profile) not in own:
+        if (moment, profile) not in captures:
             continue
-        row = own[moment, profile]
+        row = captures[moment, profile]
         title = f"{clean(process['process'])}: {'CPU' if profile == 'cpu' else 'heap in use'}, {_describe_moment(row)}"
         if first_create is not None and (moment, profile) == ("load", "heap"):
             title += f", {number(round(row['began'] - first_create))} s after its first create"
         read = reading.read(folder / row["file"])
         name = DURING.sub("-load-", row["file"]).replace(".pb.gz", ".html")
         yield name, flame.flame_graph(read, title=title, ours=MODULE)
-    first, last = own.get(("baseline", "heap")), own.get(("after", "heap"))
+    first, last = captures.get(("baseline", "heap")), captures.get(("after", "heap"))
     if first is not None and last is not None and compared:
         before, after = (reading.read(folder / row["file"]) for row in (first, last))
         title = f"{clean(process['process'])}: heap in use, {_describe_moment(last)} compared with before the load"
@@ -358,11 +360,11 @@ def _diff_flame_graphs(process: _Process, before: dict[str, Path]) -> Iterator[t
 
 
 def _describe_moment(row: Row) -> str:
-    words = {
+    labels = {
         "load": "during the load",
         "during": "during the load",
         "steady": "under steady load",
         "after": "after the load",
         "now": "at capture time",
     }
-    return words.get(row["moment"], "before the load")
+    return labels.get(row["moment"], "before the load")

@@ -70,17 +70,25 @@ def with_shared_profiles(
 
     ``captures`` lists the profiles that the user asked for, which are in ``folder``. Return (rows, error messages).
     """
-    found, errors = [row for row in rows if row["kind"] != SHARED], []
-    for row in (one for one in rows if one["kind"] == SHARED):
-        own = (one for one in captures if (one["process"], one["profile"]) == (row["process"], "cpu") and one["file"])
-        running = [one for one in own if -1 < require(row, "at") - require(one, "began") < require(one, "seconds") + 1]
+    resolved, errors = [row for row in rows if row["kind"] != SHARED], []
+    for row in (row for row in rows if row["kind"] == SHARED):
+        cpu_captures = (
+            capture
+            for capture in captures
+            if (capture["process"], capture["profile"]) == (row["process"], "cpu") and capture["file"]
+        )
+        running = [
+            capture
+            for capture in cpu_captures
+            if -1 < require(row, "at") - require(capture, "began") < require(capture, "seconds") + 1
+        ]
         if not running:
             errors.append(f"A profile of {row['process']} could not be captured: another program was profiling it.")
-        for path in (folder / text_at(one, "file") for one in running[:1]):
+        for path in (folder / text_at(capture, "file") for capture in running[:1]):
             with contextlib.suppress(ProfileError):  # the report on that profile says that it is damaged
                 names = {"process": row["process"], "families": row["families"], "profile": display_path(path)}
-                found += [untrusted.clean({**site, **names}) for site in sites.cpu_sites(reading.read(path))]
-    return found, errors
+                resolved += [untrusted.clean({**site, **names}) for site in sites.cpu_sites(reading.read(path))]
+    return resolved, errors
 
 
 def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[sites.Site, bytes]]:
@@ -95,7 +103,7 @@ def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[site
 
 def _read(archive: Path) -> dict[tuple[str, ...], list[bytes]]:
     """Read the raw profiles from an archive, grouped by (process, capture reason, capture number, profile type)."""
-    found = defaultdict(list)
+    contents = defaultdict(list)
     try:
         with tarfile.open(archive, mode="r:") as packed:
             for _place, member in zip(range(MOST_FILES), packed, strict=False):
@@ -106,7 +114,7 @@ def _read(archive: Path) -> dict[tuple[str, ...], list[bytes]]:
                     and member.size <= MAX_PROFILE_BYTES
                     and (stream := packed.extractfile(member))
                 ):
-                    found[name.groups()].append(stream.read())
+                    contents[name.groups()].append(stream.read())
     except tarfile.TarError as error:
         raise OSError(f"the archive is damaged ({error})") from error
-    return found
+    return contents

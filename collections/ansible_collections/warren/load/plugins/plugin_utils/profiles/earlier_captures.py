@@ -45,8 +45,8 @@ def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | 
     """Find the most recent earlier capture that has a post-GC heap profile of one of the processes in ``rows``."""
     pids = {(row["process"], row["host"]): row["pid"] for row in rows if row.get("pid")}
     began = {row["host"]: _host_time(row) for row in sorted(rows, key=_host_time, reverse=True)}  # the first of each
-    found: list[tuple[float, Earlier]] = []
-    for folder in sorted(folders, key=lambda each: each.stat().st_mtime if each.is_dir() else 0.0, reverse=True)[
+    candidates: list[tuple[float, Earlier]] = []
+    for folder in sorted(folders, key=lambda path: path.stat().st_mtime if path.is_dir() else 0.0, reverse=True)[
         :MAX_FOLDERS_SEARCHED
     ]:
         try:
@@ -63,8 +63,8 @@ def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | 
         except (OSError, ValueError, KeyError, TypeError):
             continue
         if any(row["profile"] == "heap" for row in same):
-            found.append((max(_host_time(row) - began[row["host"]] for row in same), Earlier(folder, same)))
-    return max(found, key=lambda each: each[0])[1] if found else None
+            candidates.append((max(_host_time(row) - began[row["host"]] for row in same), Earlier(folder, same)))
+    return max(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
 
 
 def comparison_message(rows: list[Row], earlier: Earlier) -> str:

@@ -87,12 +87,12 @@ def cost(profiles: Mapping[str, object]) -> str:
     """Describe how many profiles were captured, and the largest CPU overhead that they caused in any process."""
     overhead = rows_at(profiles, "overhead")
     captures = rows_at(profiles, "captures")
-    processes = len(overhead) or len({one["process"] for one in captures})
+    processes = len(overhead) or len({capture["process"] for capture in captures})
     text = many(len(captures), "profile") + " of " + many(processes, "process", "processes")
-    measured = [one for one in overhead if count_at(one, "cpu.n")]
+    measured = [row for row in overhead if count_at(row, "cpu.n")]
     if not measured:
         return text
-    largest = max(measured, key=lambda one: require(one, "cpu"))
+    largest = max(measured, key=lambda row: require(row, "cpu"))
     spent = f"{number(1e3 * require(largest, 'cpu'))} ms of CPU"
     besides = ", excluding the CPU profile" if largest["cpu_profiled"] else ""
     return f"{text}; they cost " + (f"it {spent}" if len(measured) == 1 else f"at most {spent} per process") + besides

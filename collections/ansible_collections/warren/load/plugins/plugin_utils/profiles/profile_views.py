@@ -133,14 +133,17 @@ class _ErrorBars:
         """
         if self.before is None:
             figures = sampling.estimate_heap_use(self.profile, self.kind, places)
-            return {place: {"value": one.value, "low": one.low, "high": one.high} for place, one in figures.items()}
+            return {
+                place: {"value": estimate.value, "low": estimate.low, "high": estimate.high}
+                for place, estimate in figures.items()
+            }
         # Cumulative allocation counts can only grow, so test only the in-use values for significance.
         test_significance = test_significance and self.kind.startswith("inuse_")
         grown = sampling.growth(
             self.before, self.profile, self.kind, places, sampling.ALARM if test_significance else 0
         )
         fields = ("value", "low", "high", *(("significant",) if test_significance else ()))
-        return {one.place: {name: getattr(one, name) for name in fields} for one in grown}
+        return {growth.place: {name: getattr(growth, name) for name in fields} for growth in grown}
 
 
 class _Intervals:
@@ -156,10 +159,10 @@ class _Intervals:
         ``value`` is the number shown in the table. If the interval was computed for a different number, {} is returned.
         That happens for a recursive function, whose value is not the sum of its lines' values.
         """
-        one = self.found.get(place)
-        if one is None or one["value"] != value:
+        interval = self.found.get(place)
+        if interval is None or interval["value"] != value:
             return {}
-        return {self.prefix + name: field_value for name, field_value in one.items() if name != "value"}
+        return {self.prefix + name: field_value for name, field_value in interval.items() if name != "value"}
 
 
 def _top_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
@@ -182,18 +185,23 @@ def _list_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
     line_flat = _Intervals(bars, views.innermost(views.lines))
     line_cum = _Intervals(bars, views.all_frame_keys(views.lines), "cum_")
     rows: list[Measurements] = []
-    for one in views.by_line(profile, question.function, question.sample_type):
-        place = (one.name, one.file)
+    for routine in views.by_line(profile, question.function, question.sample_type):
+        place = (routine.name, routine.file)
         within = [
             {
                 **line._asdict(),
                 **line_flat.for_location((*place, line.line), line.flat),
                 **line_cum.for_location((*place, line.line), line.cum),
             }
-            for line in one.lines
+            for line in routine.lines
         ]
         rows.append(
-            {**one._asdict(), **flat.for_location(place, one.flat), **cum.for_location(place, one.cum), "lines": within}
+            {
+                **routine._asdict(),
+                **flat.for_location(place, routine.flat),
+                **cum.for_location(place, routine.cum),
+                "lines": within,
+            }
         )
     lines: list[Line] = []
     for row in rows[: question.rows or None]:
@@ -206,22 +214,24 @@ def _list_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
 def _peek_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
     flat = _Intervals(bars, views.innermost(views.functions))
     cum = _Intervals(bars, views.all_frame_keys(views.functions), "cum_")
-    found = views.peek(profile, question.function, question.sample_type)
-    shown = {one.row.name for one in found}
+    matches = views.peek(profile, question.function, question.sample_type)
+    shown = {match.row.name for match in matches}
     calls = _Intervals(bars, lambda sample: [call for call in views.calls(sample) if not shown.isdisjoint(call)])
     rows: list[Measurements] = [
         {
-            **one.row._asdict(),
-            **flat.for_location(one.row.name, one.row.flat),
-            **cum.for_location(one.row.name, one.row.cum),
+            **match.row._asdict(),
+            **flat.for_location(match.row.name, match.row.flat),
+            **cum.for_location(match.row.name, match.row.cum),
             "callers": [
-                {**edge._asdict(), **calls.for_location((edge.name, one.row.name), edge.value)} for edge in one.callers
+                {**edge._asdict(), **calls.for_location((edge.name, match.row.name), edge.value)}
+                for edge in match.callers
             ],
             "callees": [
-                {**edge._asdict(), **calls.for_location((one.row.name, edge.name), edge.value)} for edge in one.callees
+                {**edge._asdict(), **calls.for_location((match.row.name, edge.name), edge.value)}
+                for edge in match.callees
             ],
         }
-        for one in found
+        for match in matches
     ]
     lines: list[Line] = []
     for row in rows[: question.rows or None]:
@@ -253,7 +263,8 @@ def _stacks_view(profile: Profile, question: Question, scale: Scale, bars: _Erro
     lines: list[Line] = []
     for row in rows[: question.rows or None]:
         names = [
-            f"{one['function']} {Path(text_at(one, 'file')).name}:{one['line']}" for one in rows_at(row, "stack")
+            f"{frame['function']} {Path(text_at(frame, 'file')).name}:{frame['line']}"
+            for frame in rows_at(row, "stack")
         ] or ["<unknown>"]
         value = f"{scale.value(require(row, 'value')):>10}{_interval(row, scale, bars)}"
         lines.append([(f"{value}  {names[0]}", "title")])
@@ -305,8 +316,8 @@ def _table(rows: list[Measurements], scale: Scale, bars: _ErrorBars) -> Iterator
     interval_header = f"{'95 % interval':>{INTERVAL_COLUMN_WIDTH}}" if bars.available else ""
     yield [(f"{'flat':>10} {'flat%':>8}{interval_header} {'cum':>10} {'cum%':>8}{interval_header}  function", "dim")]
     for row in rows:
-        own, total = require(row, "flat"), require(row, "cum")
-        flat = f"{scale.value(own):>10} {scale.share(own):>8}{_interval(row, scale, bars)}"
+        flat_value, total = require(row, "flat"), require(row, "cum")
+        flat = f"{scale.value(flat_value):>10} {scale.share(flat_value):>8}{_interval(row, scale, bars)}"
         cum = f"{scale.value(total):>10} {scale.share(total):>8}{_interval(row, scale, bars, 'cum_')}"
         name = text_at(row, "name") + (f" ({row['inlined']})" if row["inlined"] else "")
         grew = " - grew by more than sampling noise" if row.get("significant") else ""

@@ -92,8 +92,8 @@ def heap_sites(profile: Profile) -> list[Site]:
 def goroutine_leak_sites(dump: Profile) -> list[Site]:
     """Return the function with the most goroutines, or [] if it has too few of them to suggest a leak."""
     stacks = _stacks(dump)
-    found = _largest("goroutines", stacks, stacks.total())[:1]
-    return [site for site in found if site["share"] * site["total"] / 100 >= LEAKED_GOROUTINES]
+    largest = _largest("goroutines", stacks, stacks.total())[:1]
+    return [site for site in largest if site["share"] * site["total"] / 100 >= LEAKED_GOROUTINES]
 
 
 def goroutine_dump_sites(profiles: Sequence[Profile]) -> Iterator[Site]:
@@ -198,7 +198,7 @@ def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], 
 
 def _largest(kind: str, stacks: Counter[_Stack], total: float) -> list[Site]:
     groups = _group_stacks(
-        Counter({stack: value for stack, value in stacks.items() if stack.own}), lambda one: one.function
+        Counter({stack: value for stack, value in stacks.items() if stack.own}), lambda stack: stack.function
     )
     return [
         _site(kind, group, stacks.total(), total)
@@ -250,7 +250,7 @@ def _stacks(profile: Profile, sample_type: str = "") -> Counter[_Stack]:
 
 
 def _stack(frames: Iterable[Frame]) -> _Stack:
-    own: list[Frame] = []
+    warren_frames: list[Frame] = []
     inside: list[str] = []
     rpc, applies = "", False
     for frame in frames:
@@ -259,11 +259,11 @@ def _stack(frames: Iterable[Frame]) -> _Stack:
             rpc = handler[1]
             break
         if OWN.match(frame.function):
-            own.append(frame)
-        elif not own:
+            warren_frames.append(frame)
+        elif not warren_frames:
             inside.append(frame.function)
     state = next((state for state, pattern in STATES if any(map(pattern.match, inside))), RUNNING)
-    return _Stack(tuple(own), rpc, state, applies)
+    return _Stack(tuple(warren_frames), rpc, state, applies)
 
 
 def _name(frame: Frame) -> str:

@@ -109,16 +109,16 @@ def _overhead(process: Row, rows: list[Row]) -> Overhead:
     It consists of the CPU seconds spent on captures (if known), the duration of the longest capture, and the total time
     for which the CPU profiler was running.
     """
-    own = [row for row in rows if (row["kind"], row["process"]) == (process["kind"], process["process"])]
-    costs = [row["cost"] for row in own if row["cost"] is not None]
+    captures = [row for row in rows if (row["kind"], row["process"]) == (process["kind"], process["process"])]
+    costs = [row["cost"] for row in captures if row["cost"] is not None]
     return {
         "process": process["process"],
-        "captures": len(own),
+        "captures": len(captures),
         "cpu": {"value": round(sum(costs), 4), "unit": "s", "low": None, "high": None, "n": len(costs)},
-        "longest": {"value": max(row["seconds"] for row in own if row["profile"] != "cpu"), "unit": "s"}
-        if any(row["profile"] != "cpu" for row in own)
+        "longest": {"value": max(row["seconds"] for row in captures if row["profile"] != "cpu"), "unit": "s"}
+        if any(row["profile"] != "cpu" for row in captures)
         else None,
-        "cpu_profiled": round(sum(row["seconds"] for row in own if row["profile"] == "cpu"), 1),
+        "cpu_profiled": round(sum(row["seconds"] for row in captures if row["profile"] == "cpu"), 1),
     }
 
 

@@ -110,7 +110,7 @@ def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Row], list[st
             notes += texts_at(result, "unavailable")
             continue
         failed.append((host, result))
-    notes += [f"There are no profiles of {folded(one.hosts)}: {one.reason}." for one in by_reason(failed)]
+    notes += [f"There are no profiles of {folded(failure.hosts)}: {failure.reason}." for failure in by_reason(failed)]
     rows.sort(key=lambda row: (row["kind"], row["process"], row["began"]))
     return _add_worker_load(rows), list(dict.fromkeys(notes))
 

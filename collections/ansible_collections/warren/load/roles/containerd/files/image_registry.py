@@ -35,7 +35,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any, cast
 
-sys.path += [str(each) for each in Path(__file__).resolve().parents if (each / "ansible_collections/warren").is_dir()]
+sys.path += [
+    str(parent) for parent in Path(__file__).resolve().parents if (parent / "ansible_collections/warren").is_dir()
+]
 
 from ansible_collections.warren.load.plugins.module_utils.api.bounded_http import (
     BoundedHandler,
@@ -174,16 +176,16 @@ class Images:
     def _read_layout(self, members: dict[str, tarfile.TarInfo]) -> list[str]:
         """Read an OCI image layout, whose blobs are named by digest. Return the names of its incomplete images."""
         for name, member in members.items():
-            found = re.fullmatch(r"blobs/(sha256|sha512)/([0-9a-f]+)", name)
-            if found and member.isfile():
-                self.blobs[f"{found[1]}:{found[2]}"] = _blob(member, "application/octet-stream")
+            match = re.fullmatch(r"blobs/(sha256|sha512)/([0-9a-f]+)", name)
+            if match and member.isfile():
+                self.blobs[f"{match[1]}:{match[2]}"] = _blob(member, "application/octet-stream")
         images: dict[str, dict[str, Descriptor]] = {}
         listed = []
-        for each in self._json(_blob(members["index.json"]))["manifests"]:
-            image = self._pullable_part(each)
-            if not self._is_attachment(each):
-                annotations = each.get("annotations") or {}
-                listed.append(name := str(annotations.get(FULL_NAME) or annotations.get(NAME) or each["digest"]))
+        for descriptor in self._json(_blob(members["index.json"]))["manifests"]:
+            image = self._pullable_part(descriptor)
+            if not self._is_attachment(descriptor):
+                annotations = descriptor.get("annotations") or {}
+                listed.append(name := str(annotations.get(FULL_NAME) or annotations.get(NAME) or descriptor["digest"]))
                 if image:
                     images.setdefault(name, {})[image["digest"]] = image
         for name, variants in images.items():
@@ -214,11 +216,11 @@ class Images:
             self._manifests.add(digest)
             served: Descriptor | None = {"mediaType": media_type, "digest": digest, "size": blob.size}
             if kind == "index":
-                parts = [self._pullable_part(each, depth - 1) for each in content["manifests"]]
-                images = [each for each in parts if each and not self._is_attachment(each)]
+                parts = [self._pullable_part(child, depth - 1) for child in content["manifests"]]
+                images = [part for part in parts if part and not self._is_attachment(part)]
                 if not images:
                     served = None
-                elif [each and each["digest"] for each in parts] != [each["digest"] for each in content["manifests"]]:
+                elif [part and part["digest"] for part in parts] != [child["digest"] for child in content["manifests"]]:
                     served = self._add_manifest({**content, "mediaType": media_type, "manifests": images}, kind)
             elif not self._has_layers(content):
                 served = None
@@ -234,7 +236,7 @@ class Images:
     def _has_layers(self, manifest: dict[str, Any]) -> bool:
         layers = manifest.get("layers") or []
         unpacked = (self._config(manifest).get("rootfs") or {}).get("diff_ids") or []
-        present = all(each["digest"] in self.blobs for each in [manifest["config"], *layers])
+        present = all(descriptor["digest"] in self.blobs for descriptor in [manifest["config"], *layers])
         return present and len(layers) >= len(unpacked)
 
     def _is_attachment(self, descriptor: Descriptor) -> bool:
@@ -297,10 +299,10 @@ class Handler(BoundedHandler):
 
     def _respond(self, with_body: bool) -> None:
         path = self.path.partition("?")[0]
-        found = re.fullmatch(r"/v2/(.+)/(manifests|blobs)/([^/]+)", path)
+        match = re.fullmatch(r"/v2/(.+)/(manifests|blobs)/([^/]+)", path)
         if path in ("/v2", "/v2/"):
             self._send(Blob("application/json", 2, content=b"{}"), "", with_body)
-        elif not found:
+        elif not match:
             self._send_oci_error("UNSUPPORTED", with_body)
         else:
             try:
@@ -308,10 +310,10 @@ class Handler(BoundedHandler):
             except ArchiveError as error:
                 self._send_oci_error("UNAVAILABLE", with_body, 503, str(error))
                 return
-            digest = self.images.digest(found[1], found[3]) if found[2] == "manifests" else found[3]
+            digest = self.images.digest(match[1], match[3]) if match[2] == "manifests" else match[3]
             blob = self.images.blobs.get(digest)
             if blob is None:
-                self._send_oci_error("MANIFEST_UNKNOWN" if found[2] == "manifests" else "BLOB_UNKNOWN", with_body)
+                self._send_oci_error("MANIFEST_UNKNOWN" if match[2] == "manifests" else "BLOB_UNKNOWN", with_body)
             else:
                 self._send(blob, digest, with_body)
 

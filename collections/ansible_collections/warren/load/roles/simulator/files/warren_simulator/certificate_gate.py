@@ -44,7 +44,9 @@ class CertificateGate:
 
     def __init__(self, server: t.Any, api: grpc.GenericRpcHandler) -> None:
         self._servers = (server, grpc.aio.server(handlers=(_Anonymous(api),)))
-        self._full_port, self._anonymous_port = (one.add_insecure_port(f"{LOOPBACK}:0") for one in self._servers)
+        self._full_port, self._anonymous_port = (
+            backend.add_insecure_port(f"{LOOPBACK}:0") for backend in self._servers
+        )
         self._listener: asyncio.Server
 
     async def start(self, address: str, folder: Path) -> None:

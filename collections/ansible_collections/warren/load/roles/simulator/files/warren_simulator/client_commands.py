@@ -203,8 +203,10 @@ async def service_list(arguments: argparse.Namespace) -> None:
         print("No services found")
         return
     print(f"{'NAME':<20} {'REPLICAS':<12} {'IMAGE':<30} ID")
-    for each in services:
-        print(f"{_truncate(each.name, 20):<20} {each.replicas:<12} {_truncate(each.image, 30):<30} {each.id[:12]}")
+    for service in services:
+        print(
+            f"{_truncate(service.name, 20):<20} {service.replicas:<12} {_truncate(service.image, 30):<30} {service.id[:12]}"
+        )
 
 
 @_command

@@ -39,17 +39,21 @@ class ForeignReplicas:
         Call this after each poll, because it may take several attempts.
         """
         async with self._lock:
-            replicas = [one for one in containers if await self._replicated_service(client, one.service_id)]
+            replicas = [
+                container for container in containers if await self._replicated_service(client, container.service_id)
+            ]
             if not replicas:
                 return
             if nodes := await _schedulable_hollow_nodes(client):
-                names = sorted({self._names[one.service_id] for one in replicas})
+                names = sorted({self._names[replica.service_id] for replica in replicas})
                 self._say(sanitise_line(f"Withdrawing all hollow workers: {node_id} got a replica of {names[0]}."))
                 await hollow_nodes.withdraw(client.call, nodes, names)
                 if await _schedulable_hollow_nodes(client):
                     return
             request = message("UpdateContainerStatusRequest")
-            failures = (request(container_id=one.id, node_id=node_id, actual_state="failed") for one in replicas)
+            failures = (
+                request(container_id=replica.id, node_id=node_id, actual_state="failed") for replica in replicas
+            )
             await hollow_nodes.write_all(client.call, "UpdateContainerStatus", failures)
 
     async def _replicated_service(self, client: Client, service_id: str) -> str:

@@ -113,7 +113,7 @@ class _Handler(BoundedHandler):
     def _profile(self, path: str, query: dict[str, list[str]]) -> tuple[int, str, bytes] | None:
         name = path.removeprefix(_PPROF)
         if name == "":
-            links = "".join(f"<li><a href='{each}'>{each}</a></li>" for each in _PROFILES)
+            links = "".join(f"<li><a href='{profile}'>{profile}</a></li>" for profile in _PROFILES)
             return 200, "text/html; charset=utf-8", f"<h1>Warren simulator: profiles</h1><ul>{links}</ul>".encode()
         if name == "profile":
             try:

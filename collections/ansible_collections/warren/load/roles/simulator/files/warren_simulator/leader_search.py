@@ -35,7 +35,7 @@ class LeaderSearch:
 
     async def find(self, *addresses: str) -> str | None:
         """Return the API address of the first manager to say that it leads. By default, all are asked at once."""
-        questions = [asyncio.create_task(self._ask(one)) for one in addresses or set(self._managers.values())]
+        questions = [asyncio.create_task(self._ask(address)) for address in addresses or set(self._managers.values())]
         try:
             for answer in asyncio.as_completed(questions):
                 if leader := await answer:
@@ -62,7 +62,7 @@ class LeaderSearch:
             members.Listed(api, api, raft, self._resolved.get(api, PLAINTEXT).certificate)
             for raft, api in self._managers.items()
         ]
-        ids = await asyncio.to_thread(members.match, listed, {one.id: one.address for one in info.servers})
+        ids = await asyncio.to_thread(members.match, listed, {server.id: server.address for server in info.servers})
         return address if ids.get(address) == info.leader_id else None
 
     async def close(self) -> None:

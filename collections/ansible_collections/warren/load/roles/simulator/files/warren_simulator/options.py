@@ -54,7 +54,7 @@ def _add_manager_flags(parser: argparse.ArgumentParser, *, number: int) -> None:
     add("--data-dir", default=f"./warren-data{suffix}", help="data directory")
     add("--enable-pprof", action="store_true", help="print the addresses of the profiles")
     simulator = parser.add_argument_group("the simulator's own flags")
-    simulator.add_argument("--dialect", choices=[each.value for each in Dialect], default=Dialect.TASKS.value)
+    simulator.add_argument("--dialect", choices=[dialect.value for dialect in Dialect], default=Dialect.TASKS.value)
     simulator.add_argument("--http-addr", default="127.0.0.1:9090", help="address for metrics and profiles")
     simulator.add_argument(
         "--clock-factor", type=float, default=1.0, metavar="F", help="speed up all timers by a factor of F"

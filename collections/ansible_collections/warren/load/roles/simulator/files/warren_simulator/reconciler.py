@@ -76,13 +76,13 @@ class Reconciler:
         if "collect" not in manager.defects:
             return []
         limit = time.time_ns() - int(manager.clock.real(manager.defects.number("collect")) * SECOND)
-        for one in manager.store.containers:
+        for container in manager.store.containers:
             if (
-                one.actual_state == "running"
-                and timestamp_to_ns(one.created_at) < limit
-                and manager.store.services.get(one.service_id)
+                container.actual_state == "running"
+                and timestamp_to_ns(container.created_at) < limit
+                and manager.store.services.get(container.service_id)
             ):
-                return [("delete", "containers", one.id)]
+                return [("delete", "containers", container.id)]
         return []
 
     async def tick(self) -> None:

@@ -66,7 +66,11 @@ def plan_global(service: t.Any, node_ids: list[str], containers: list[t.Any]) ->
     """Return commands that keep one container on each of ``node_ids``, and shut down containers on other nodes."""
     covered = {container.node_id for container in containers if _is_active(container)}
     commands = [new_container(service, node_id) for node_id in node_ids if node_id not in covered]
-    gone = [each for each in containers if each.desired_state == "running" and each.node_id not in node_ids]
+    gone = [
+        container
+        for container in containers
+        if container.desired_state == "running" and container.node_id not in node_ids
+    ]
     return commands + [("steer", container.id, "shutdown", "", "") for container in gone]
 
 
@@ -161,9 +165,9 @@ class Scheduler:
         if defects.triggers("replace", self._passes):
             services = manager.store.services.records
             running = [
-                one
-                for one in manager.store.containers
-                if one.desired_state == one.actual_state == "running" and one.service_id in services
+                container
+                for container in manager.store.containers
+                if container.desired_state == container.actual_state == "running" and container.service_id in services
             ]
             if running:
                 await self._commit([("steer", running[self._passes % len(running)].id, "shutdown", "", "")])

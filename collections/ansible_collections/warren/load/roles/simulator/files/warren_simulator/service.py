@@ -280,10 +280,10 @@ class Service:
                 self._maybe_resurrect(service)
             if "records" in self.manager.defects.repairs:
                 records = self.store.containers.of_service(request.id)
-                await self.manager.try_commit_all([("delete", "containers", each.id) for each in records])
+                await self.manager.try_commit_all([("delete", "containers", record.id) for record in records])
             elif "orphans" in self.manager.defects.repairs:
                 orphans = self.store.containers.of_service(request.id)
-                await self.manager.try_commit_all([("steer", each.id, "shutdown", "", "") for each in orphans])
+                await self.manager.try_commit_all([("steer", orphan.id, "shutdown", "", "") for orphan in orphans])
         finally:
             self.manager.metrics.observe("warren_service_delete_duration_seconds", time.perf_counter() - start)
         return _status_response("ok")
@@ -370,7 +370,11 @@ class Service:
         if strategy != "rolling":
             await self._deploy_side_by_side(service, image)
             return
-        old = [each for each in self.store.containers.of_service(service_id) if each.desired_state == "running"]
+        old = [
+            container
+            for container in self.store.containers.of_service(service_id)
+            if container.desired_state == "running"
+        ]
         if old:
             updated = message("Service")()
             updated.CopyFrom(service)
@@ -380,7 +384,7 @@ class Service:
             step = max(1, service.update_config.parallelism)
             for first in range(0, len(old), step):
                 batch = old[first : first + step]
-                await self.manager.try_commit_all([("steer", each.id, "shutdown", "", "") for each in batch])
+                await self.manager.try_commit_all([("steer", container.id, "shutdown", "", "") for container in batch])
                 if "rolling-update" in self.manager.defects.repairs:
                     await self._await_replicas(service_id)
                 if first + step < len(old):
@@ -392,7 +396,7 @@ class Service:
         while (service := self.store.services.get(service_id)) is not None:
             records = self.store.containers.of_service(service_id)
             wanted = len(schedulable_nodes(self.manager)) if service.mode == "global" else service.replicas
-            if sum(each.desired_state == each.actual_state == "running" for each in records) >= wanted:
+            if sum(record.desired_state == record.actual_state == "running" for record in records) >= wanted:
                 return
             await asyncio.sleep(self.manager.clock.real(1.0))
 
@@ -406,7 +410,11 @@ class Service:
         await asyncio.sleep(self.manager.clock.real(HEALTHY_GRACE))
         while time.monotonic() < deadline:
             await asyncio.sleep(self.manager.clock.real(5.0))
-            running = [each for each in self.store.containers.of_service(clone.id) if each.actual_state == "running"]
+            running = [
+                container
+                for container in self.store.containers.of_service(clone.id)
+                if container.actual_state == "running"
+            ]
             if len(running) >= service.replicas:
                 self.manager.crash("panic: assignment to entry in nil map (simulated)")
         await self.manager.try_commit_all([("delete", "services", clone.id)])
@@ -446,7 +454,7 @@ class Service:
         container = self._get_or_refuse(self.store.containers, request.id, self.noun)
         if "wrong-container" in self.manager.defects:
             replicas = self.store.containers.of_service(container.service_id)
-            container = next((one for one in replicas if one.id != container.id), container)
+            container = next((replica for replica in replicas if replica.id != container.id), container)
         if "stale-container" in self.manager.defects:
             stale = message("Container").FromString(container.SerializeToString())
             stale.actual_state, stale.runtime_container_id = "pending", ""
@@ -541,7 +549,7 @@ class Service:
         leader = self.manager.replica.leader_address
         servers = self.store.servers
         reply = message("GetClusterInfoResponse")(
-            leader_addr=leader, leader_id=next((each for each in servers if servers[each] == leader), "")
+            leader_addr=leader, leader_id=next((node_id for node_id in servers if servers[node_id] == leader), "")
         )
         for node_id, address in servers.items():
             reply.servers.add(id=node_id, address=address, suffrage="Voter")

@@ -209,7 +209,7 @@ async def _run_manager(manager: Manager, identity: certificates.Identity | None)
         loops.append(every(manager.clock.factor, manager.leaks.leak_one_second))  # once per real second
     if not options.leader:
         loops.append(manager.register_self())
-    tasks = [asyncio.ensure_future(each) for each in loops]
+    tasks = [asyncio.ensure_future(coroutine) for coroutine in loops]
     say("✓ Scheduler started")
     say("✓ Reconciler started")
     metrics.collect(manager.metrics, manager)
@@ -282,9 +282,10 @@ async def _embedded_worker(manager: Manager) -> None:
     async def beat() -> None:
         next_state = {"pending": "running", "running": "complete", "failed": "complete"}
         states = [
-            (each.id, next_state[each.actual_state], each.id)
-            for each in manager.store.containers.of_node(node_id)
-            if each.actual_state == "pending" or (each.desired_state == "shutdown" and each.actual_state in next_state)
+            (container.id, next_state[container.actual_state], container.id)
+            for container in manager.store.containers.of_node(node_id)
+            if container.actual_state == "pending"
+            or (container.desired_state == "shutdown" and container.actual_state in next_state)
         ]
         await manager.try_commit_all([("beat", node_id, time.time_ns(), None), ("states", states)])
 

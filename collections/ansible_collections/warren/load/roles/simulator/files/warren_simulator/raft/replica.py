@@ -229,7 +229,7 @@ class Replica:
             name = await self._network.find(address)
         except OSError:
             name = f"{address}#"
-        for old in [each for each in self._core.members if address_of(each) == address and each != name]:
+        for old in [member for member in self._core.members if address_of(member) == address and member != name]:
             await self._toggle_member(old)
         if name not in self._core.members:
             await self._toggle_member(name)
