@@ -167,13 +167,15 @@ async def check(cluster: Cluster, reporter: Reporter, run_id: str | None) -> Agr
 def _difference(follower: _Follower, leader: str, of_leader: Snapshot) -> Difference:
     unmatched = follower.unmatched or set()
     key = min(unmatched, key=lambda key: (key.kind != "service", key.service, key.id))
-    own, wanted = follower.snapshot.get(key, ()), of_leader.get(key, ())
+    actual, wanted = follower.snapshot.get(key, ()), of_leader.get(key, ())
     return {
         "manager": follower.name,
         "records": len(unmatched),
         "kind": key.kind,
         "id": key.id,
         "service": key.service,
-        "missing_on": follower.name if not own else "" if wanted else leader,
-        "fields": [field for field, left, right in zip(FIELDS[key.kind], own, wanted, strict=False) if left != right],
+        "missing_on": follower.name if not actual else "" if wanted else leader,
+        "fields": [
+            field for field, left, right in zip(FIELDS[key.kind], actual, wanted, strict=False) if left != right
+        ],
     }

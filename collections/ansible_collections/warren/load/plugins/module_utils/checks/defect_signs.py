@@ -36,16 +36,22 @@ def first_placement(
     services that did not land wholly on the same node as the service before. The loss of a node adds only one.
     ``first_replicas`` counts by worker, without the ``unequal`` ones. ``foreign`` counts other containers by node.
     """
-    until = min((one.get("t", 0.0) for one in events if one.get("phase") in FAULT_PHASES), default=math.inf)
+    until = min((event.get("t", 0.0) for event in events if event.get("phase") in FAULT_PHASES), default=math.inf)
     nodes, before = Counter[str](), set[str]()
     services = spread = 0
-    for service in (one for one in History(events).services.values() if not (one.is_global or one.failing)):
+    for service in (
+        service for service in History(events).services.values() if not (service.is_global or service.failing)
+    ):
         changed = min(until, service.edited, *(start for start, _end in service.rollouts))
-        if own := [one.node for one in service.containers[: service.replicas] if one.node and one.came < changed]:
-            nodes.update(own)
+        if placed_on := [
+            container.node
+            for container in service.containers[: service.replicas]
+            if container.node and container.came < changed
+        ]:
+            nodes.update(placed_on)
             services += 1
-            spread += len({*before, *own}) > 1
-            before = {own[-1]}
+            spread += len({*before, *placed_on}) > 1
+            before = {placed_on[-1]}
     unequal = _unequal_workers(nodes, {worker.id: worker for worker in workers}, foreign)
     totals = {"services": services, "spread": spread, "containers": nodes.total(), "nodes": len(nodes)}
     return {
@@ -75,6 +81,6 @@ def _unequal_workers(placed: Counter[str], workers: Mapping[str, NodeRecord], fo
 def commands(events: Events, services: Iterable[ServiceRecord], records: Iterable[ContainerRecord]) -> dict[str, int]:
     """Count the services that were sent with a command, and those of them for which Warren returns none."""
     expected = ExpectedServices(events).services
-    sent = [one for one in services if one.id in expected and expected[one.id].has_command]
-    passed_on = {one.service_id for one in records if one.command} if sent else ()
-    return {"sent": len(sent), "dropped": sum(not one.command and one.id not in passed_on for one in sent)}
+    sent = [service for service in services if service.id in expected and expected[service.id].has_command]
+    passed_on = {record.service_id for record in records if record.command} if sent else ()
+    return {"sent": len(sent), "dropped": sum(not service.command and service.id not in passed_on for service in sent)}

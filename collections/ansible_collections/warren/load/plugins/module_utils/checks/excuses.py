@@ -94,9 +94,11 @@ class History:
             return self.killed[container.id]
         if container.service.is_global and self._nodes is not None and container.node not in self._nodes:
             return container.came, math.inf
-        periods = (one for one, back in self._hits.get(container.node, ()) if container.came <= min(back, one[1]))
+        periods = (
+            period for period, back in self._hits.get(container.node, ()) if container.came <= min(back, period[1])
+        )
         ended = container.ended
-        return next((one for one in periods if ended is None or one[0] <= ended <= one[1]), None)
+        return next((period for period in periods if ended is None or period[0] <= ended <= period[1]), None)
 
     def may_be_replaced(self, container: Container) -> bool:
         """Return whether the container ended because the run hit it or its node."""
@@ -132,14 +134,14 @@ class History:
 
         The end is None if nothing need take the container's place.
         """
-        found: dict[str, tuple[float, float | None]] = {}
-        for one in self.containers.values():
-            if one.service.edited < math.inf:
-                found[one.id] = one.service.edited, None
-            elif period := self.fault_period(one):
-                for_good = period[1] == math.inf or (one.service.is_global and one.ended is not None)
-                found[one.id] = period[0], None if for_good else period[1]
-        return found
+        periods: dict[str, tuple[float, float | None]] = {}
+        for container in self.containers.values():
+            if container.service.edited < math.inf:
+                periods[container.id] = container.service.edited, None
+            elif period := self.fault_period(container):
+                for_good = period[1] == math.inf or (container.service.is_global and container.ended is not None)
+                periods[container.id] = period[0], None if for_good else period[1]
+        return periods
 
     def _apply(self, event: Mapping[str, t.Any]) -> None:
         kind, when = event["event"], float(event["t"])
@@ -179,16 +181,16 @@ class History:
 
     def _apply_poll(self, event: Mapping[str, t.Any]) -> None:
         at = float(event["at"])
-        node_of = {one: node for node, ids in (event.get("on") or {}).items() for one in ids}
+        node_of = {container_id: node for node, ids in (event.get("on") or {}).items() for container_id in ids}
         for service_id, seen in event["of"].items():
             if (service := self.services.get(service_id)) is None:
                 continue
             if event["event"] == RECORDS:
                 service.running.append((at, int(seen)))
                 continue
-            for one in (one for one in seen if one not in self.containers):
-                self.containers[one] = Container(one, service, node_of.get(one, ""), at)
-                service.containers.append(self.containers[one])
+            for container_id in (container_id for container_id in seen if container_id not in self.containers):
+                self.containers[container_id] = Container(container_id, service, node_of.get(container_id, ""), at)
+                service.containers.append(self.containers[container_id])
         for container in filter(None, map(self.containers.get, event.get("ended") or ())):
             container.ended = at if container.ended is None else min(at, container.ended)
             container.last_ended = max(at, container.last_ended or at)

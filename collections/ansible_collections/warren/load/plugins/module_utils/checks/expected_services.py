@@ -93,7 +93,7 @@ class ExpectedServices:
             self._running_tasks.pop(event.get("step", ""), None)
         elif kind == EDITED:
             for service in filter(None, map(self.services.get, event["ids"])):
-                service.fields = {key: one for key, one in service.fields.items() if key not in EDITABLE}
+                service.fields = {key: value for key, value in service.fields.items() if key not in EDITABLE}
         elif kind in (LOST, UNDELETED):
             for service_id in event["services"]:
                 self.services.pop(service_id, None)

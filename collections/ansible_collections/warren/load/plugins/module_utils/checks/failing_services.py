@@ -49,22 +49,31 @@ def measure(events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRe
 
     ``records`` are the run's container records at that time.
     """
-    services = [one for one in History(events).services.values() if one.failing and one.deleted > at]
+    services = [service for service in History(events).services.values() if service.failing and service.deleted > at]
     if not services:
         return None
-    seen = [one for service in services for one in service.containers if one.came <= at]
-    ended = {one.id: one.ended for one in seen if one.ended is not None and one.ended <= at}
-    began = min((one.came for one in seen), default=at)
-    replaced = sum(max(0, sum(one.came <= at for one in each.containers) - each.replicas) for each in services)
+    seen = [container for service in services for container in service.containers if container.came <= at]
+    ended = {
+        container.id: container.ended for container in seen if container.ended is not None and container.ended <= at
+    }
+    began = min((container.came for container in seen), default=at)
+    replaced = sum(
+        max(0, sum(container.came <= at for container in service.containers) - service.replicas) for service in services
+    )
     removed = (item for event in events if event.get("event") == REMOVED for item in event["last_seen"].items())
-    age = max([MIN_LEAK_AGE, *(2 * (last_seen - ended[one]) for one, last_seen in removed if one in ended)])
-    due = {one for one, when in ended.items() if when <= at - age}
-    leaked = [one for one in records if one.id in due]
+    age = max(
+        [
+            MIN_LEAK_AGE,
+            *(2 * (last_seen - ended[container_id]) for container_id, last_seen in removed if container_id in ended),
+        ]
+    )
+    due = {container_id for container_id, when in ended.items() if when <= at - age}
+    leaked = [record for record in records if record.id in due]
     minutes = (at - age - began) / 60  # the time in which the containers that are due ended
     per_minute = 1 / minutes if due and minutes > 0 else None
     node, seconds = _reply_limit(records, leaked, minutes) if per_minute and leaked else (None, None)
-    replicas = sum(one.replicas for one in services)
-    lived = sum(ended.get(one.id, at) - one.came for one in seen)
+    replicas = sum(service.replicas for service in services)
+    lived = sum(ended.get(container.id, at) - container.came for container in seen)
     ours = {service.id for service in services}
     return {
         "services": len(services),
@@ -73,10 +82,12 @@ def measure(events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRe
         "replacements": number(60 * replaced / (at - began) if at > began else None, "1/min", replaced),
         "replicas": replicas,
         "occupied": round(100 * lived / replicas / (at - began), 1) if replicas and at > began else None,
-        "records": sum(one.service_id in ours for one in records),
+        "records": sum(record.service_id in ours for record in records),
         "leak_age": round(age, 1),
         "leaked": len(leaked) if due else None,
-        "unreported": sum(one.desired_state == "shutdown" and one.actual_state != "complete" for one in leaked),
+        "unreported": sum(
+            record.desired_state == "shutdown" and record.actual_state != "complete" for record in leaked
+        ),
         "leak_rate": number(per_minute and per_minute * len(leaked), "1/min", len(due)),
         "fullest_node": node,
         "reply_limit_in": number(seconds, "s", len(leaked)),
@@ -96,7 +107,7 @@ def _reply_limit(
 
 
 def _bytes_by_node(records: Sequence[ContainerRecord]) -> Counter[str]:
-    found: Counter[str] = Counter()
-    for one in records:
-        found[one.node_id] += one.ByteSize() + FIELD_OVERHEAD
-    return found
+    sizes: Counter[str] = Counter()
+    for record in records:
+        sizes[record.node_id] += record.ByteSize() + FIELD_OVERHEAD
+    return sizes

@@ -99,7 +99,7 @@ class FinalChecks:
         self.polled_at, services = time.time(), list(services)
         listed_at, self._services = self.polled_at, services
         self._records = [
-            one for one in containers if run_id_of(one.service_name) or run_id_of_failing(one.service_name)
+            record for record in containers if run_id_of(record.service_name) or run_id_of_failing(record.service_name)
         ]
         changes = Changes(self._reporter)
         changes.take(self._records, self.polled_at)
@@ -107,9 +107,12 @@ class FinalChecks:
             await self._check_global_services(services, changes)
         except WarrenError as error:
             self._reporter.end_early(f"the nodes of the global services were not checked ({error})")
-        records = [one for one in self._records if run_id_of(one.service_name)]
-        self._wanted = Counter(one.service_id for one in records if is_active(one))
-        listed, unedited = {one.id for one in services}, {one.id: one for one in services if not _is_edited(one)}
+        records = [record for record in self._records if run_id_of(record.service_name)]
+        self._wanted = Counter(record.service_id for record in records if is_active(record))
+        listed, unedited = (
+            {service.id for service in services},
+            {service.id: service for service in services if not _is_edited(service)},
+        )
         _check_container_specs(records, unedited)
         await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, listed_at)
         try:
@@ -117,7 +120,7 @@ class FinalChecks:
         except WarrenError as error:
             self._reporter.problems.append(f"the read RPCs were not checked ({error})")
         else:
-            kept = [one for one in records if one.service_id in listed]
+            kept = [record for record in records if record.service_id in listed]
             self._replies = await read_checks.check(leader, self._reporter, services, kept, self._reads)
             with contextlib.suppress(WarrenError):  # the check of the reads has reported it
                 nodes = await Observer(self._cluster, time_left=self._reporter.time_left).nodes()
@@ -139,18 +142,18 @@ class FinalChecks:
 
         Call this between before_deletes() and the deletes, because the purge stops them too.
         """
-        reporter, active = self._reporter, {one.id for one in self._records if is_active(one)}
-        timeout += max((one.stop_timeout for one in services if run_id_of(one.name)), default=0)
+        reporter, active = self._reporter, {record.id for record in self._records if is_active(record)}
+        timeout += max((service.stop_timeout for service in services if run_id_of(service.name)), default=0)
         history = History(journal.read(reporter.journal.path))
-        found = retirements.retired(history, active, self._ready or (), {one.id for one in services}, timeout)
-        last = max((one["due"] for one in found.values()), default=0.0)
+        retired = retirements.retired(history, active, self._ready or (), {service.id for service in services}, timeout)
+        last = max((retirement["due"] for retirement in retired.values()), default=0.0)
         end = time.monotonic() + min(timeout, last - time.time()) + CLOCK_MARGIN
         async with renewing(self._cluster, run_id if end > time.monotonic() else None):
             while (left := end - time.monotonic()) > 0 and not reporter.stopped():
                 reporter.extend()
                 reporter.progress(0, 0, "records", "giving the workers time to stop the retired containers")
                 await reporter.pause(min(left, FOLLOW_INTERVAL))
-        return {name: one for name, one in found.items() if one["due"] <= time.time()}
+        return {name: retirement for name, retirement in retired.items() if retirement["due"] <= time.time()}
 
     def reported_running(self, *, hollow: bool) -> reported.Reported:
         """Return until when Warren reported the run's containers as running. Call this after before_deletes()."""
@@ -159,30 +162,30 @@ class FinalChecks:
 
     async def _check_global_services(self, services: list[ServiceRecord], changes: Changes) -> None:
         """Find out where the containers of the global services are, and give them time to follow the ready nodes."""
-        ids = [one.id for one in services if one.mode == GLOBAL and run_id_of(one.name)]
+        ids = [service.id for service in services if service.mode == GLOBAL and run_id_of(service.name)]
         observer, reporter = Observer(self._cluster, time_left=self._reporter.time_left), self._reporter
         retries, end = Retries(reporter), time.monotonic() + min(FOLLOW_TIMEOUT, reporter.time_left() / 4)
-        ours = {one.id for one in services} | {one.service_id for one in self._records}
+        ours = {service.id for service in services} | {record.service_id for record in self._records}
         while ids:
             self.spread = Spread.of(ids, await retries(observer.nodes), self._records)
             if self.spread.follows_nodes or time.monotonic() >= end or reporter.stopped():
                 return
             await reporter.pause(FOLLOW_INTERVAL)
-            self._records = [one for one in await retries(observer.containers) if one.service_id in ours]
+            self._records = [record for record in await retries(observer.containers) if record.service_id in ours]
             self.polled_at = time.time()
             changes.take(self._records, self.polled_at)
 
     def measurements(self) -> dict[str, object]:
         path, damaged = self._reporter.journal.path, Tally()
         events = read_intact(path, damaged)
-        found = invariants.check(events, self._wanted, self.polled_at, self.spread)
+        violations = invariants.check(events, self._wanted, self.polled_at, self.spread)
         failing = failing_services.measure(events, self._records, self.polled_at)
         others = {"workers_ready": self._ready, "unreadable": damaged.rows()}
         signs = {
             **defect_signs.first_placement(events, self._workers, self._foreign),
             "commands": defect_signs.commands(events, self._services, self._records),
         }
-        checked = {"invariants": {**found, **others}, "replies": self._replies, "defect_signs": signs}
+        checked = {"invariants": {**violations, **others}, "replies": self._replies, "defect_signs": signs}
         harm = side_effects.by_step(events, self.spread.listed if self.spread else None)
         optional = {"failing": failing, "agreement": self._agreement, "side_effects": harm}
         return {**checked, **{name: part for name, part in optional.items() if part}}
@@ -196,10 +199,13 @@ def _is_edited(service: ServiceRecord) -> bool:
 
 def _check_container_specs(containers: Iterable[ContainerRecord], services: Mapping[str, ServiceRecord]) -> None:
     """Record a wrong reply if an active container's image or environment differs from that of its service."""
-    for one in containers:
-        service = services.get(one.service_id)
-        for field in ("image", "env") if service and one.desired_state == "running" else ():
-            if getattr(one, field) != getattr(service, field):
-                defect = f"ListContainers returned container {one.id}, whose {field} is not that of {one.service_name}"
+    for container in containers:
+        service = services.get(container.service_id)
+        for field in ("image", "env") if service and container.desired_state == "running" else ():
+            if getattr(container, field) != getattr(service, field):
+                defect = (
+                    f"ListContainers returned container {container.id}, whose {field} is not that of "
+                    f"{container.service_name}"
+                )
                 call_times.current().add_wrong("ListContainers", defect)
                 return

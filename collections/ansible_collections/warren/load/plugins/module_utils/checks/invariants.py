@@ -62,11 +62,11 @@ def check(
     for service_id, service in history.services.items():
         if service_id in history.writes[LOST] or service.failing:
             continue
-        own = _downtime_changes(history, service)
-        drops += own
+        service_drops = _downtime_changes(history, service)
+        drops += service_drops
         stops = history.unexcused_stops(service)
-        moved = sum(one.moved for one in stops)
-        ended = max(len(stops) - moved, sum(change for _at, change in own if change > 0))
+        moved = sum(container.moved for container in stops)
+        ended = max(len(stops) - moved, sum(change for _at, change in service_drops if change > 0))
         extra = extra_containers(history, service)
         extra -= Counter() if service.is_global else Counter({"": moved})
         if not history.may_change(service, at):
@@ -98,25 +98,25 @@ def check(
 def extra_containers(history: History, service: Service) -> Counter[str]:
     """Count the containers that Warren created without a reason: by node for a global service, else under ""."""
     balance: Counter[str] = Counter()
-    for one in service.containers:
-        slot = one.node if service.is_global else ""
-        balance[slot] += (not history.may_change(service, one.came)) - history.may_be_replaced(one)
+    for container in service.containers:
+        slot = container.node if service.is_global else ""
+        balance[slot] += (not history.may_change(service, container.came)) - history.may_be_replaced(container)
     return balance - Counter(dict.fromkeys(balance, 1 if service.is_global else service.replicas))
 
 
 def _downtime_changes(history: History, service: Service) -> list[tuple[float, int]]:
     """Return a (time, increment) pair for each change in the number of containers that are unexpectedly down."""
     # While a fault's containers are being replaced, the count says nothing. The ids of those that ended still do.
-    faults = {history.fault_period(one) for one in service.containers if history.may_be_replaced(one)}
+    faults = {history.fault_period(container) for container in service.containers if history.may_be_replaced(container)}
     most = math.inf if service.is_global else max(service.replicas, service.scaled_to or 0)
-    found, expected, missing = [], 0, 0
+    changes, expected, missing = [], 0, 0
     for at, running in sorted(service.running):
-        settling = history.may_change(service, at) or any(one and one[0] <= at <= one[1] for one in faults)
+        settling = history.may_change(service, at) or any(period and period[0] <= at <= period[1] for period in faults)
         expected = int(min(most, running if settling else max(expected, running)))
         change = max(0, expected - running) - missing
         missing += change
-        found += [(at, change)] if change else []
-    return found
+        changes += [(at, change)] if change else []
+    return changes
 
 
 def _describe(service: Service, ended: int, moved: int, extra: Counter[str], spread: Spread | None) -> str:

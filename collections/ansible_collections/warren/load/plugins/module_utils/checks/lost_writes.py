@@ -41,7 +41,7 @@ async def check_leader(cluster: Cluster, reporter: Reporter) -> None:
     with contextlib.suppress(WarrenError):
         _name, leader = await cluster.leader(LEADER_TIMEOUT)
         await record_lost_writes(
-            cluster, reporter, {one.id for one in (await leader.call("ListServices")).services}, asked
+            cluster, reporter, {service.id for service in (await leader.call("ListServices")).services}, asked
         )
 
 
@@ -52,17 +52,17 @@ async def record_lost_writes(cluster: Cluster, reporter: Reporter, listed: Colle
     by then are ignored.
     """
     services = ExpectedServices(journal.read(reporter.journal.path)).services.values()
-    absent = [one for one in services if one.id not in listed and one.acknowledged < listed_at]
+    absent = [service for service in services if service.id not in listed and service.acknowledged < listed_at]
     suspects = {
-        LOST: [one for one in absent if one.delete_sent == math.inf],
-        UNDELETED: [one for one in services if one.id in listed and one.deleted < listed_at],
+        LOST: [service for service in absent if service.delete_sent == math.inf],
+        UNDELETED: [service for service in services if service.id in listed and service.deleted < listed_at],
     }
     confirmed: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}
     try:
-        for kind, ones in suspects.items():
-            for one in ones:
-                if await _exists(cluster, one.id) == (kind == UNDELETED):
-                    confirmed[kind][one.id] = one.name
+        for kind, candidates in suspects.items():
+            for service in candidates:
+                if await _exists(cluster, service.id) == (kind == UNDELETED):
+                    confirmed[kind][service.id] = service.name
                 if reporter.stopped():
                     break
     except WarrenError as error:  # stop checking for lost writes, and count the failed call
@@ -71,7 +71,9 @@ async def record_lost_writes(cluster: Cluster, reporter: Reporter, listed: Colle
         # Reread the journal, because a concurrent step may have deleted a missing service in the meantime.
         now = ExpectedServices(journal.read(reporter.journal.path)).services
         confirmed[LOST] = {
-            one: name for one, name in confirmed[LOST].items() if one in now and now[one].delete_sent > time.time()
+            service_id: name
+            for service_id, name in confirmed[LOST].items()
+            if service_id in now and now[service_id].delete_sent > time.time()
         }
     for kind, names in confirmed.items():
         if names:

@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
 def defects(replies: Sequence[Sequence[NodeRecord]]) -> Iterator[str]:
     """Yield what is wrong with the nodes' states in consecutive replies."""
     states = [
-        {one.id: (one.status, nanoseconds(one.last_heartbeat)) for one in reply if one.role in SCHEDULABLE_ROLES}
+        {node.id: (node.status, nanoseconds(node.last_heartbeat)) for node in reply if node.role in SCHEDULABLE_ROLES}
         for reply in replies
     ]
     for before, after in itertools.pairwise(states):
@@ -33,9 +33,9 @@ def defects(replies: Sequence[Sequence[NodeRecord]]) -> Iterator[str]:
     # Warren marks nodes down one by one, so only a state that lasts through all replies counts.
     lasting = (
         {
-            node: one
-            for node, one in states[0].items()
-            if all(node in each and each[node][0] == one[0] for each in states)
+            node: state
+            for node, state in states[0].items()
+            if all(node in snapshot and snapshot[node][0] == state[0] for snapshot in states)
         }
         if states[1:]
         else {}

@@ -52,8 +52,8 @@ def slot_of(record: ContainerRecord, sizes: Sizes) -> Slot:
 def slots(sizes: Sizes, ready: Iterable[str]) -> dict[Slot, int]:
     """Return how many containers each slot needs while the nodes in ``ready`` are ready."""
     nodes = sorted(ready)
-    found = {Slot(name): size for name, size in sizes.items() if size is not None}
-    return found | {Slot(name, node): 1 for name, size in sizes.items() if size is None for node in nodes}
+    replicated = {Slot(name): size for name, size in sizes.items() if size is not None}
+    return replicated | {Slot(name, node): 1 for name, size in sizes.items() if size is None for node in nodes}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,9 +67,9 @@ class Spread:
     @classmethod
     def of(cls, service_ids: Iterable[str], nodes: list[NodeRecord], records: Iterable[ContainerRecord]) -> Spread:
         containers = {service_id: Counter[str]() for service_id in service_ids}
-        for one in records:
-            if one.service_id in containers and is_active(one):
-                containers[one.service_id][one.node_id] += 1
+        for record in records:
+            if record.service_id in containers and is_active(record):
+                containers[record.service_id][record.node_id] += 1
         return cls(frozenset(node.id for node in nodes), frozenset(ready_workers(nodes)), containers)
 
     def skipped(self, service_id: str) -> frozenset[str]:
@@ -89,7 +89,7 @@ class Spread:
 def describe_skipped_nodes(skipped: Iterable[Slot]) -> list[str]:
     """Return a message that names the ready nodes on which global services have no container, if there are any."""
     skipped = list(skipped)
-    nodes, services = sorted({one.node for one in skipped}), {one.service for one in skipped}
+    nodes, services = sorted({slot.node for slot in skipped}), {slot.service for slot in skipped}
     if not skipped:
         return []
     verb = "skipped" if len(nodes) <= MAX_NODES else "skipped, or has not yet reached,"  # a backlog affects many nodes

@@ -116,49 +116,49 @@ def _worker_hosts(wanted: Requirements) -> dict[str, HostFacts]:
     return {node: report["host"] for node, report in worker_nodes(wanted.hosts).items()}
 
 
-def _forecast(found: ClusterView, wanted: Requirements) -> Forecast:
-    return wanted.forecast(found["workers_ready"], foreign_services=bool(found.get("services_foreign")))
+def _forecast(view: ClusterView, wanted: Requirements) -> Forecast:
+    return wanted.forecast(view["workers_ready"], foreign_services=bool(view.get("services_foreign")))
 
 
 def unreachable_message(details: str, hosts: list[HostReport]) -> str:
     """Return an error message that explains why no manager can be reached and how to fix it."""
-    said = f"no manager can be reached: {details}"
-    away = [host["name"] for host in hosts if host.get("unreachable")]
-    if away:
+    problem = f"no manager can be reached: {details}"
+    unreachable = [host["name"] for host in hosts if host.get("unreachable")]
+    if unreachable:
         return (
-            f"{said}, and Ansible cannot log in to {some(away)} either: start the machine (for a Lima VM, run limactl "
-            f"start {away[0]}), or correct its ansible_host"
+            f"{problem}, and Ansible cannot log in to {some(unreachable)} either: start the machine (for a Lima VM, "
+            f"run limactl start {unreachable[0]}), or correct its ansible_host"
         )
     absent = [name for host in hosts for name in host.get("absent", {})]
     if absent:
         return (
-            f"{said}, and no manager process runs for {some(absent)}: start it with warren cluster init, or with the "
-            "playbook cluster-up and warren_load_binary (without a binary, cluster-up starts the sandbox)"
+            f"{problem}, and no manager process runs for {some(absent)}: start it with warren cluster init, or with "
+            "the playbook cluster-up and warren_load_binary (without a binary, cluster-up starts the sandbox)"
         )
-    return f"{said}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
+    return f"{problem}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
 
 
 def no_leader_message(found: ClusterView, waited: float) -> str:
     """Return the error detail for a cluster without a leader: how long we waited, and which managers answered."""
-    answer = [manager["name"] for manager in found["managers"] if manager["reachable"]]
+    answering = [manager["name"] for manager in found["managers"] if manager["reachable"]]
     return (
         f"no manager reported a leader within {waited:g} s, and of the cluster's "
-        f"{many(len(found['voters']), 'manager')}, {some(answer) or 'none'} answered"
+        f"{many(len(found['voters']), 'manager')}, {some(answering) or 'none'} answered"
     )
 
 
-def _workers(found: ClusterView, wanted: Requirements) -> Iterator[str]:
-    ready = found["workers_ready"]
+def _workers(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+    ready = view["workers_ready"]
     if ready and len(ready) >= wanted.workers - wanted.to_spare:
         return
     remedy = (
         "start workers (warren worker start), or set warren_load_workers to start hollow workers, which need no "
         "container runtime"
     )
-    if not found["nodes"]:
+    if not view["nodes"]:
         yield f"No worker is registered, so containers would never run: {remedy}."
     elif not ready:
-        states = ", ".join(f"{count} {status}" for status, count in sorted(found["nodes"].items()))
+        states = ", ".join(f"{count} {status}" for status, count in sorted(view["nodes"].items()))
         yield f"No worker is ready (nodes now: {states}), so containers would never run: {remedy}."
     else:
         named = _missing_workers_suffix(ready, wanted)
@@ -181,27 +181,27 @@ def _missing_workers_suffix(ready: list[str], wanted: Requirements) -> str:
     return f" ({some(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
 
 
-def _membership_errors(found: ClusterView, wanted: Requirements) -> Iterator[str]:
+def _membership_errors(view: ClusterView, wanted: Requirements) -> Iterator[str]:
     """Yield an error message for each manager in the inventory that is not a member of the cluster."""
     if not wanted.listed:
         return
-    for manager in found["managers"]:
+    for manager in view["managers"]:
         theirs = manager["voters"] or {}
         # Compare addresses too: by default, the first manager of every cluster is called manager-1.
         # With Warren's default addresses too, only their certificates tell two lone managers apart.
         stranger = len(theirs) == 1 and any(
-            one.get("leader") and one.get("pin") != manager.get("pin") for one in found["managers"]
+            other.get("leader") and other.get("pin") != manager.get("pin") for other in view["managers"]
         )
-        if manager["reachable"] and (stranger or not theirs.items() & found["voter_addresses"].items()):
+        if manager["reachable"] and (stranger or not theirs.items() & view["voter_addresses"].items()):
             others = ", ".join(f"{name} at {address}" for name, address in list(theirs.items())[:MAX_NAMES_LISTED])
             cluster = f"belongs to another cluster (with {others})" if theirs else "has joined no cluster"
             yield (
                 f"Manager {manager['name']} ({manager['api_address']}) {cluster}: take it out of the inventory's "
-                f"group managers, or join it to the cluster of {found['leader']}."
+                f"group managers, or join it to the cluster of {view['leader']}."
             )
-        elif manager["reachable"] or _may_be_voter(manager, found):
+        elif manager["reachable"] or _may_be_voter(manager, view):
             continue
-        elif found["dialect"] == "containers" and len(found["voters"]) == 1:
+        elif view["dialect"] == "containers" and len(view["voters"]) == 1:
             yield (
                 f"The cluster has only one manager, but the inventory also lists {manager['name']}, which does not "
                 "answer: give the warren_load_binary that cluster-up started, or take the host out of the group "
@@ -210,27 +210,27 @@ def _membership_errors(found: ClusterView, wanted: Requirements) -> Iterator[str
         else:
             yield (
                 f"Manager {manager['name']} ({manager['api_address']}) does not answer, and the cluster has no such "
-                f"member (it has {some(found['voters'])}): start it and let it join, take it out of the inventory's "
+                f"member (it has {some(view['voters'])}): start it and let it join, take it out of the inventory's "
                 "group managers, or set its warren_load_raft_address."
             )
 
 
-def _services(found: ClusterView, wanted: Requirements) -> Iterator[str]:
-    names = found["services_foreign"]
+def _services(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+    names = view["services_foreign"]
     if names and not wanted.allow_foreign:
         yield (
             f"The cluster has {many(len(names), 'service')} that no load test created ({some(names)}), which a load "
             "test would disturb: set warren_load_allow_foreign to run anyway."
         )
-    real = [name for name in found["workers_ready"] if not _is_hollow(name, wanted)]
+    real = [name for name in view["workers_ready"] if not _is_hollow(name, wanted)]
     if real and wanted.image and (wrong := image_name_error(wanted.image)):
         yield wrong
 
 
-def _host_resource_errors(found: ClusterView, wanted: Requirements) -> Iterator[str]:
+def _host_resource_errors(view: ClusterView, wanted: Requirements) -> Iterator[str]:
     """Yield an error message for each host whose free disk space or open-file limit is too low for the run."""
     # Each real worker needs its own connection. Hollow workers in one process share one, as do concurrent calls.
-    connected = wanted.workers - sum(_is_hollow(name, wanted) for name in found["workers_ready"])
+    connected = wanted.workers - sum(_is_hollow(name, wanted) for name in view["workers_ready"])
     needed = round(disk_needed(wanted.containers, wanted.workers, wanted.hold))
     for answer in wanted.hosts:
         if "host" not in answer:
@@ -267,17 +267,17 @@ def _host_resource_errors(found: ClusterView, wanted: Requirements) -> Iterator[
                 )
 
 
-def _memory(found: ClusterView, wanted: Requirements) -> Iterator[str]:
-    if problem := shortage(memory_needed(found, wanted), wanted.container_memory):
+def _memory(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+    if problem := shortage(memory_needed(view, wanted), wanted.container_memory):
         yield (
             f"{problem} Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
             f"the memory that one container of this image needs, including its shim."
-            f"{_forecast(found, wanted).assumption(_worker_hosts(wanted))}"
+            f"{_forecast(view, wanted).assumption(_worker_hosts(wanted))}"
         )
 
 
-def _left_behind(found: ClusterView, own: str | None) -> Iterator[str]:
-    runs = {run: left for run, left in found["leftovers"].items() if run != own}
+def _left_behind(view: ClusterView, run_id: str | None) -> Iterator[str]:
+    runs = {run: left for run, left in view["leftovers"].items() if run != run_id}
     if runs:
         services = sum(run["services"] for run in runs.values())
         containers = sum(run["containers"] for run in runs.values())
@@ -285,26 +285,26 @@ def _left_behind(found: ClusterView, own: str | None) -> Iterator[str]:
             f"Earlier runs left {many(services, 'service')} and {many(containers, 'container record')} "
             f"({', '.join(sorted(runs))}): cleanup.yml removes them."
         )
-    if others := found["container_records"] - sum(run["containers"] for run in found["leftovers"].values()):
+    if others := view["container_records"] - sum(run["containers"] for run in view["leftovers"].values()):
         yield f"The cluster has {many(others, 'container record')} that no load test created. They are left alone."
 
 
-def _managers_seen(found: ClusterView, wanted: Requirements) -> Iterator[str]:
-    for manager in found["managers"]:
+def _managers_seen(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+    for manager in view["managers"]:
         if not manager["reachable"]:
             yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
-    listed = [manager for manager in found["managers"] if manager["listed"]]
-    outside = sorted(found["voter_addresses"].keys() - {_node_id(manager, found) or "" for manager in listed})
+    listed = [manager for manager in view["managers"] if manager["listed"]]
+    outside = sorted(view["voter_addresses"].keys() - {_node_id(manager, view) or "" for manager in listed})
     # A member that answers at an address which the cluster does not know is one of those voters.
-    unidentified = sum(manager["reachable"] and not _node_id(manager, found) for manager in listed)
+    unidentified = sum(manager["reachable"] and not _node_id(manager, view) for manager in listed)
     if wanted.listed and len(outside) > unidentified:
         yield (
             f"The cluster has {many(len(outside) - unidentified, 'manager')} that the inventory does not list "
             f"({'among ' if unidentified else ''}{some(outside)}). To "
             "measure the memory of such a manager, add it to the inventory's group managers."
         )
-    for manager in found["managers"]:
-        if manager["name"] == found.get("leader") and not manager["listed"]:
+    for manager in view["managers"]:
+        if manager["name"] == view.get("leader") and not manager["listed"]:
             yield (
                 f"The leader {manager['name']} ({manager['api_address']}) is not among the listed managers: the load "
                 "goes there anyway, because warren_load_follow_unlisted is true."
@@ -313,12 +313,12 @@ def _managers_seen(found: ClusterView, wanted: Requirements) -> Iterator[str]:
             yield f"The certificate of {manager['name']} was trusted on first use: sha256:{manager['pin']}."
 
 
-def _workers_beside(found: ClusterView, wanted: Requirements) -> Iterator[str]:
-    ready = len(found["workers_ready"])
+def _workers_beside(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+    ready = len(view["workers_ready"])
     if ready < wanted.workers:
         yield (
             f"{ready} of the {wanted.workers} requested workers are ready"
-            f"{_missing_workers_suffix(found['workers_ready'], wanted)}. "
+            f"{_missing_workers_suffix(view['workers_ready'], wanted)}. "
             "The run continues without the others, as warren_load_missing_workers allows."
         )
     if wanted.listed and wanted.worker_names and ready > wanted.workers:
@@ -328,8 +328,10 @@ def _workers_beside(found: ClusterView, wanted: Requirements) -> Iterator[str]:
 
 def _hosts_seen(wanted: Requirements) -> Iterator[str]:
     programs: dict[str, list[str]] = {}
-    failed = (one for one in wanted.hosts if one.get("unreachable") or ("msg" in one and "host" not in one))
-    for trouble in by_reason((one.get("name", "a host"), one) for one in failed):
+    failed = (
+        report for report in wanted.hosts if report.get("unreachable") or ("msg" in report and "host" not in report)
+    )
+    for trouble in by_reason((report.get("name", "a host"), report) for report in failed):
         names = some(trouble.hosts, 10)
         that_host, its = ("that host", "its") if len(trouble.hosts) == 1 else ("those hosts", "their")
         missing = f"so there is no data about {that_host} and {its} processes"
@@ -356,8 +358,8 @@ def _hosts_seen(wanted: Requirements) -> Iterator[str]:
             )
             yield f"{host['name']} has {free} MB of memory left, which is low for {what}: the host may swap."
     if len(programs) > 1:
-        told = "; ".join(f"{some(names)}: {digest[:12]}" for digest, names in programs.items())
-        yield f"The managers run {len(programs)} different programs ({told})."
+        details = "; ".join(f"{some(names)}: {digest[:12]}" for digest, names in programs.items())
+        yield f"The managers run {len(programs)} different programs ({details})."
 
 
 def _clock_warnings(wanted: Requirements) -> Iterator[str]:
@@ -374,16 +376,14 @@ def _clock_warnings(wanted: Requirements) -> Iterator[str]:
             )
 
 
-def _node_id(manager: ManagerRow, found: ClusterView) -> str | None:
-    return next(
-        (node for node, address in found["voter_addresses"].items() if address == manager["raft_address"]), None
-    )
+def _node_id(manager: ManagerRow, view: ClusterView) -> str | None:
+    return next((node for node, address in view["voter_addresses"].items() if address == manager["raft_address"]), None)
 
 
-def _may_be_voter(silent: ManagerRow, found: ClusterView) -> bool:
+def _may_be_voter(silent: ManagerRow, view: ClusterView) -> bool:
     """Return whether a manager that does not answer may be a member. Then only the inventory can tell."""
-    return bool(_node_id(silent, found)) or silent["name"] in set(found["voters"]).difference(
-        _node_id(one, found) for one in found["managers"]
+    return bool(_node_id(silent, view)) or silent["name"] in set(view["voters"]).difference(
+        _node_id(manager, view) for manager in view["managers"]
     )
 
 

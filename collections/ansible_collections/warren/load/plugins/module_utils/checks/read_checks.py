@@ -98,7 +98,7 @@ async def check(
     """Read some of the run's ``services`` and ``containers`` back, and return how many replies were wrong."""
     lists: dict[str, Sequence[object]] = {
         "ListServices": services,
-        "ListContainers": [one for one in containers if is_running(one)] or containers,
+        "ListContainers": [container for container in containers if is_running(container)] or containers,
     }
     answered, checked, in_a_row, defects = 0, 0, 0, []
     silent: set[tuple[str, str]] = set()
@@ -126,10 +126,10 @@ async def check(
             lists[read.method] = records or ()
     if not (defects or silent):
         turn = asyncio.Lock()  # concurrent calls would lengthen each other's recorded times
-        for count, found in await asyncio.gather(
-            *(_repeat(leader, one, calls - ROUNDS, end, turn) for one in passed.values())
+        for count, new_defects in await asyncio.gather(
+            *(_repeat(leader, read, calls - ROUNDS, end, turn) for read in passed.values())
         ):
-            answered, checked, defects = answered + count, checked + count, defects + found
+            answered, checked, defects = answered + count, checked + count, defects + new_defects
     return {
         "answered": answered,
         "checked": checked,
@@ -154,15 +154,15 @@ async def _repeat(leader: Client, read: _Read, calls: int, end: float, turn: asy
     if read.method in ("ListNodes", "GetNode"):
         defects += node_states.defects(t.cast("list[Sequence[NodeRecord]]", replies))
     if read.method.startswith("List"):
-        ids = [{getattr(one, "id", "") for one in reply} for reply in replies]
-        staying = [{getattr(one, "id", "") for one in reply if must_stay(one)} for reply in replies]
+        ids = [{getattr(record, "id", "") for record in reply} for reply in replies]
+        staying = [{getattr(record, "id", "") for record in reply if must_stay(record)} for reply in replies]
         gaps = (before & after - now for before, now, after in zip(staying, ids[1:], staying[2:], strict=False))
         defects += [f"lacks {min(gap)}, which it listed before and after" for gap in gaps if gap]
         for before, now, after in zip(ids, ids[1:], replies[2:], strict=False):
             call_times.current().revived |= {
-                getattr(one, "id", "") for one in after if is_revivable(one)
+                getattr(record, "id", "") for record in after if is_revivable(record)
             } & before - now
-    return len(replies), [f"{read.method} {one}" for one in defects]
+    return len(replies), [f"{read.method} {defect}" for defect in defects]
 
 
 def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
@@ -232,7 +232,7 @@ def _fields(record: object) -> Fields:
 
 def _find(records: Sequence[object] | None, target: Fields) -> Fields:
     """Return the record with the same id as ``target``, or {}."""
-    return next((_fields(one) for one in records or () if getattr(one, "id", None) == target.get("id")), {})
+    return next((_fields(record) for record in records or () if getattr(record, "id", None) == target.get("id")), {})
 
 
 async def _describe_defect(leader: Client, read: _Read, records: Sequence[object] | None) -> str:
@@ -242,7 +242,7 @@ async def _describe_defect(leader: Client, read: _Read, records: Sequence[object
     if (listed := read.listed) is None:
         return "" if records is None else "found a name that does not exist"
     wanted = listed[read.key]
-    if other := [value for one in records or () if (value := getattr(one, read.key)) != wanted]:
+    if other := [value for record in records or () if (value := getattr(record, read.key)) != wanted]:
         return f"returned {read.key} {other[0]!r} when asked for {wanted!r}"
     got = _find(records, listed)
     if got == listed:
@@ -278,6 +278,6 @@ def _describe_difference(got: Fields, before: Fields, after: Fields, ignored: fr
             # Show only strings and numbers, because other fields, such as environment variables, may hold secrets.
             if not isinstance(value or expected, (str, int)):
                 return f"and the list disagree on {name} of {before.get('id')}"
-            shown = [repr(one) if one else "unset" for one in (value, expected)]
+            shown = [repr(side) if side else "unset" for side in (value, expected)]
             return f"returned {before.get('id')} with {name} {shown[0]}, but the list has {shown[1]}"
     return ""

@@ -111,13 +111,13 @@ class ReplyTally:
         for reply, defects in _find_defects(replies, times, expected, lag):
             for row in times.rows(reply) if defects else ():
                 sent, done = times.of(row)
-                found = [one for one in defects if one.after < sent and done < one.before]
-                call_times.current().revived.update(one.revived for one in found if one.revived)
-                if found := [one for one in found if not one.revived]:
-                    kind = f"{reply.method} {found[0].kind}"
+                applicable = [defect for defect in defects if defect.after < sent and done < defect.before]
+                call_times.current().revived.update(defect.revived for defect in applicable if defect.revived)
+                if applicable := [defect for defect in applicable if not defect.revived]:
+                    kind = f"{reply.method} {applicable[0].kind}"
                     wrong[row] = ErrorText(f"{WRONG_REPLY_PREFIX}: {kind}", [WRONG_REPLY])
                     self._kinds[kind] += 1
-                    self._examples.setdefault(kind, f"{reply.method} {found[0].detail}")
+                    self._examples.setdefault(kind, f"{reply.method} {applicable[0].detail}")
         recording.reject(wrong)
 
     def summary(self) -> ReplySummary:
@@ -155,10 +155,14 @@ class ReplyChecks(ReplyTally):
         recording.clock_error += self._reporter.journal.clock_step()  # the calls are timed by the monotonic clock
         managers = self._cluster.managers.keys()
         # The only manager has no other state to lag behind.
-        hit = [one for one in read_episodes(self._reporter.run_dir) if len(managers) > 1 and one.nodes & managers]
+        hit = [
+            episode
+            for episode in read_episodes(self._reporter.run_dir)
+            if len(managers) > 1 and episode.nodes & managers
+        ]
         # After a fault on a manager, any manager may be partitioned or replaying its log, so tolerate stale replies.
         # Once the cluster has recovered, require up-to-date replies from the leader, unless the fault targeted it.
-        if any(self._manager in one.nodes or one.recovered > recording.origin for one in hit):
+        if any(self._manager in episode.nodes or episode.recovered > recording.origin for episode in hit):
             lag = math.inf
         else:
             lag = await self._allowed_lag()
@@ -220,7 +224,7 @@ def _find_defects(
             items = getattr(content, f"{LISTS[reply.method]}s")
             defects = list(_list_defects(reply.method, items, expected, lag + CLOCK_SLACK))
             listed = {keys.setdefault(key, key) for key in (_key(reply.method, item) for item in items)}
-            for item in (one for one in items if not must_stay(one)):
+            for item in (item for item in items if not must_stay(item)):
                 (retired if is_revivable(item) else purged).add(_key(reply.method, item))
             lists.setdefault((reply.method, reply.request), []).append((reply, defects, listed))
         elif reply.method in ("GetService", "UpdateService"):
@@ -228,8 +232,8 @@ def _find_defects(
     for (method, _request), versions in lists.items():
         spans: dict[str, tuple[float, float]] = {}
         if math.isfinite(lag) and len(versions) > 1:
-            everywhere = set.intersection(*(listed for _reply, _found, listed in versions))
-            for reply, _found, listed in versions:
+            everywhere = set.intersection(*(listed for _reply, _defects, listed in versions))
+            for reply, _defects, listed in versions:
                 first, last = times.span(reply)
                 for key in listed - everywhere - purged:
                     since, until = spans.get(key, (first, last))

@@ -34,23 +34,23 @@ def retired(
 
     ``active`` are the containers that Warren still wants, ``ready`` its ready workers, and ``listed`` its services.
     """
-    found: dict[str, Retired] = {}
-    for one in history.containers.values():
-        service = one.service
-        if one.last_ended is None or one.id in active or one.node not in ready:
+    must_stop: dict[str, Retired] = {}
+    for container in history.containers.values():
+        service = container.service
+        if container.last_ended is None or container.id in active or container.node not in ready:
             continue
-        if service.failing or one.id in history.killed:  # it had ended before Warren retired it
+        if service.failing or container.id in history.killed:  # it had ended before Warren retired it
             continue
         if service.id not in listed and service.deleted == math.inf:  # deleted by a user's task, at an unknown time
             continue
-        silences = history.silences(one.node)
-        since = _in_contact_from(one.last_ended, silences, timeout)
+        silences = history.silences(container.node)
+        since = _in_contact_from(container.last_ended, silences, timeout)
         if since + timeout < service.deleted:
-            until = min([one.last_ended, *(start for start, end in silences if end >= one.last_ended)])
-            found[one.id] = Retired(
-                node=one.node, service=service.name, wanted_until=until, since=since, due=since + timeout
+            until = min([container.last_ended, *(start for start, end in silences if end >= container.last_ended)])
+            must_stop[container.id] = Retired(
+                node=container.node, service=service.name, wanted_until=until, since=since, due=since + timeout
             )
-    return found
+    return must_stop
 
 
 def _in_contact_from(moment: float, silences: Iterable[Period], timeout: float) -> float:

@@ -62,18 +62,18 @@ class Forecast:
                 machines[hosts[node].get("machine", node)].append(node)
         return list(machines.values())
 
-    def tightest_fit(self, hosts: Mapping[str, HostFacts], each: float) -> MemoryNeed:
-        """Return the need on the machine that containers of ``each`` MB fill first. ``hosts`` is by node id."""
+    def tightest_fit(self, hosts: Mapping[str, HostFacts], container_mb: float) -> MemoryNeed:
+        """Return the need on the machine that containers of ``container_mb`` MB fill first. ``hosts`` is by node id."""
         needs = []
-        for nodes in self.by_machine(_by_memory(hosts)) if each else ():
+        for nodes in self.by_machine(_by_memory(hosts)) if container_mb else ():
             if (free := hosts[nodes[0]].get("memory_available")) is not None:
-                need = MemoryNeed(name=nodes[0], needed=round(self.containers_on(nodes) * each), available=free)
+                need = MemoryNeed(name=nodes[0], needed=round(self.containers_on(nodes) * container_mb), available=free)
                 if len(nodes) > 1:
                     need["workers"] = len(nodes)
                 if self.spread:
                     need["share"] = self.share_of(nodes)
                 needs.append(need)
-        return min(needs, key=lambda one: one["available"] / max(1, one["needed"]), default=MemoryNeed())
+        return min(needs, key=lambda need: need["available"] / max(1, need["needed"]), default=MemoryNeed())
 
     def assumption(self, hosts: Mapping[str, HostFacts]) -> str:
         """Return the sentences on placement that follow a refusal, with a space before them, if placement matters."""
@@ -93,7 +93,8 @@ class Forecast:
 def _by_memory(hosts: Mapping[str, HostFacts]) -> dict[str, HostFacts]:
     """Make a machine of each host that has memory of its own."""
     return {
-        node: {**one, "machine": one["process_space"]} if one.get("own_memory") else one for node, one in hosts.items()
+        node: {**host, "machine": host["process_space"]} if host.get("own_memory") else host
+        for node, host in hosts.items()
     }
 
 
@@ -102,12 +103,12 @@ def holder(need: MemoryNeed) -> str:
     return f"the machine that {need['workers']} workers share" if "workers" in need else need["name"]
 
 
-def shortage(need: MemoryNeed, each: float) -> str:
+def shortage(need: MemoryNeed, container_mb: float) -> str:
     """Return a sentence if the containers do not fit, or else ""."""
     if not need or need["needed"] <= need["available"]:
         return ""
     where = holder(need).capitalize() if "workers" in need else need["name"]
     return (
-        f"{where} has {need['available']} MB of memory left, and {round(need['needed'] / each)} containers of "
-        f"{each:g} MB each need {need['needed']} MB."
+        f"{where} has {need['available']} MB of memory left, and {round(need['needed'] / container_mb)} containers of "
+        f"{container_mb:g} MB each need {need['needed']} MB."
     )

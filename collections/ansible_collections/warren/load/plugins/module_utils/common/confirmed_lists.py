@@ -60,21 +60,21 @@ class ConfirmedList:
         Return the union of all replies, with the latest version of each item.
         """
         items = await fetch()
-        found = {item.id: item for item in items}
-        ids = set(found)
+        by_id = {item.id: item for item in items}
+        ids = set(by_id)
         absent = self._staying - ids
         gone = self._retired_and_gone | ((self._ids or set()) - self._staying - ids)
         if self._needs_confirming(ids):
             for _read in range(MAX_READS - 1):
                 again = {item.id: item for item in await fetch()}
-                agree = bool(again) and again.keys() == found.keys()
-                found |= again
+                agree = bool(again) and again.keys() == by_id.keys()
+                by_id |= again
                 if agree:
                     break
-            items, ids = list(found.values()), set(found)
-        self._ids, self._staying = ids, {name for name, item in found.items() if must_stay(item)}
+            items, ids = list(by_id.values()), set(by_id)
+        self._ids, self._staying = ids, {name for name, item in by_id.items() if must_stay(item)}
         self.omitted = absent & self._staying
-        self.revived = {name for name in gone & ids if is_revivable(found[name])}
+        self.revived = {name for name in gone & ids if is_revivable(by_id[name])}
         self._retired_and_gone = gone - ids
         return items
 

@@ -61,17 +61,19 @@ class ContainerRecorder:
     def __init__(self, reporter: Journaling, into: journal.Journal | None = None) -> None:
         self._phase = reporter.phase
         self._journal = into or reporter.journal
-        self._known = {each for row in service_histories(journal.read(self._journal.path)) for each in row["ids"]}
+        self._known = {
+            container_id for row in service_histories(journal.read(self._journal.path)) for container_id in row["ids"]
+        }
 
     def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
         """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""
         new: dict[str, list[str]] = {}
         placed: dict[str, list[str]] = {}
-        for one in records:
-            if one.id not in self._known:
-                self._known.add(one.id)
-                new.setdefault(one.service_id, []).append(one.id)
-                placed.setdefault(one.node_id, []).append(one.id)
+        for record in records:
+            if record.id not in self._known:
+                self._known.add(record.id)
+                new.setdefault(record.service_id, []).append(record.id)
+                placed.setdefault(record.node_id, []).append(record.id)
         if new:
             when = round(time.time(), 3) if at is None else at
             self._journal.write(self._phase, {"event": EVENT, "of": new, "on": placed, "at": when})
@@ -106,7 +108,7 @@ def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
                 row["deleted"] = row["deleted"] or when
         elif kind == EVENT:
             for service_id, ids in (event.get("of") or {}).items():
-                _row(rows, str(service_id))["ids"] += [str(each) for each in ids]
+                _row(rows, str(service_id))["ids"] += [str(container_id) for container_id in ids]
         elif kind == "rollout":
             for service_id, replicas in event["replicas"].items():
                 _row(rows, str(service_id)).setdefault("rollouts", []).append([when, None, replicas])
@@ -126,21 +128,23 @@ def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
 
 def nodes_of(events: Iterable[dict[str, t.Any]]) -> dict[str, str]:
     """Return the node on which each container was last seen, by container id."""
-    found: dict[str, str] = {}
+    nodes: dict[str, str] = {}
     for event in events:
         if event.get("event") == EVENT:
-            found |= {one: node for node, ids in (event.get("on") or {}).items() for one in ids}
+            nodes |= {container_id: node for node, ids in (event.get("on") or {}).items() for container_id in ids}
         elif event.get("event") == MOVED:
-            found |= event.get("to") or {}
-    return found
+            nodes |= event.get("to") or {}
+    return nodes
 
 
 def ids_by_run(runs_dir: str) -> dict[str, list[str]]:
     """Return the container ids of every run that has a journal under ``runs_dir``, by run id."""
     names = sorted(filter(is_run_id, os.listdir(runs_dir))) if os.path.isdir(runs_dir) else []
     names.append(CLEANUP)
-    found = {name: service_histories(journal.read(os.path.join(runs_dir, name, "journal.jsonl"))) for name in names}
-    return {name: [each for row in rows for each in row["ids"]] for name, rows in found.items() if rows}
+    histories = {name: service_histories(journal.read(os.path.join(runs_dir, name, "journal.jsonl"))) for name in names}
+    return {
+        name: [container_id for row in rows for container_id in row["ids"]] for name, rows in histories.items() if rows
+    }
 
 
 def _row(rows: dict[str, ServiceRow], service_id: str) -> ServiceRow:

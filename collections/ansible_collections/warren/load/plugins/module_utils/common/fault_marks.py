@@ -61,8 +61,8 @@ def load_began(folder: Path) -> float:
 
 def marked_nodes(folder: Path, prefix: str) -> dict[str, float]:
     """Return the time of each node's marker. A marker that is still being written ends in ".part"."""
-    marks = (one for one in folder.glob(f"{prefix}*") if one.suffix != ".part")
-    return {one.name.removeprefix(prefix): modified(one) for one in marks}
+    marks = (mark for mark in folder.glob(f"{prefix}*") if mark.suffix != ".part")
+    return {mark.name.removeprefix(prefix): modified(mark) for mark in marks}
 
 
 def read_episode(folder: Path) -> Episode | None:
@@ -70,16 +70,16 @@ def read_episode(folder: Path) -> Episode | None:
     began = {node: at - MARKER_DELAY for node, at in marked_nodes(folder, HIT).items()} | marked_nodes(folder, HITTING)
     if not began:
         return None
-    found = Episode(frozenset(began), min(began.values()))
+    episode = Episode(frozenset(began), min(began.values()))
     try:
         lost = json.loads((folder / FAULT_OVER).read_text(encoding="utf-8")).get("lost") or []
     except (OSError, ValueError):  # the file is missing or only partly written
-        return found
+        return episode
     ended, recovered = modified(folder / FAULT_OVER), modified(folder / RECOVERED)
-    return dataclasses.replace(found, ended=ended, recovered=recovered, lost=frozenset(map(str, lost)))
+    return dataclasses.replace(episode, ended=ended, recovered=recovered, lost=frozenset(map(str, lost)))
 
 
 def read_episodes(run_dir: Path) -> list[Episode]:
     """Return the faults that a run has injected so far, in order."""
     folders = [run_dir, *(mark.parent for mark in run_dir.glob(f"*/{WATCHING}"))]
-    return sorted(filter(None, map(read_episode, folders)), key=lambda one: one.began)
+    return sorted(filter(None, map(read_episode, folders)), key=lambda episode: episode.began)

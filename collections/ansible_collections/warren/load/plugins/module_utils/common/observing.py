@@ -190,11 +190,11 @@ class Observer:
 def _count_omissions(*replies: bytes) -> None:
     """Given three consecutive ListContainers replies, count what only the middle one omits."""
     before, between, after = (decode_reply("ListContainers", reply).containers for reply in replies)
-    listed, times = {one.id for one in between}, call_times.current()
-    gone = {one.id: one for one in before if one.id not in listed}
-    back = [one for one in after if one.id in gone]
-    times.revived |= {one.id for one in back if is_revivable(one)}
-    if any(must_stay(one) and must_stay(gone[one.id]) for one in back):
+    listed, times = {record.id for record in between}, call_times.current()
+    gone = {record.id: record for record in before if record.id not in listed}
+    back = [record for record in after if record.id in gone]
+    times.revived |= {record.id for record in back if is_revivable(record)}
+    if any(must_stay(record) and must_stay(gone[record.id]) for record in back):
         times.add_wrong("ListContainers", "ListContainers lacked containers that it listed before and after")
 
 

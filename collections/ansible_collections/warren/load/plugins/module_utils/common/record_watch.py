@@ -52,7 +52,7 @@ RECORDS_PER_BATCH = 50
 def watched_records(records: Iterable[ContainerRecord], run_id: str) -> list[ContainerRecord]:
     """Return the records whose changes a run journals: those of its load, including the failing services."""
     run_of = functools.cache(lambda name: run_id_of(name) or run_id_of_failing(name))
-    return [one for one in records if run_of(one.service_name) == run_id]
+    return [record for record in records if run_of(record.service_name) == run_id]
 
 
 class Changes:
@@ -67,9 +67,11 @@ class Changes:
         self.roll = ContainerRecorder(reporter, into)
         events = list(journal.read(self._journal.path))
         rows = service_histories(events)
-        self._known = {one for row in rows for one in row["ids"]}
+        self._known = {container_id for row in rows for container_id in row["ids"]}
         services = [row for row in rows if row["deleted"] is None]
-        self._alive = {one for row in services for one in row["ids"]} - container_times(events)["ended"].keys()
+        self._alive = {container_id for row in services for container_id in row["ids"]} - container_times(events)[
+            "ended"
+        ].keys()
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
         self._nodes = nodes_of(events)
         self._ran: dict[str, float] = {}  # when each currently running container was last polled, by id
@@ -80,26 +82,36 @@ class Changes:
         records = list(records)
         at = math.floor(at * 1e3) / 1e3  # round down, so that the poll's timestamp never follows the next event's
         self.roll.take(records, at)
-        pairs = [(one.id, one) for one in records]  # each read of a protobuf field builds a new string
-        nodes = {name: one.node_id for name, one in pairs}
-        if moved := {one: node for one, node in nodes.items() if node and self._nodes.get(one, node) != node}:
+        pairs = [(record.id, record) for record in records]  # each read of a protobuf field builds a new string
+        nodes = {name: record.node_id for name, record in pairs}
+        if moved := {
+            container_id: node
+            for container_id, node in nodes.items()
+            if node and self._nodes.get(container_id, node) != node
+        }:
             self._journal.write(self._phase, {"event": MOVED, "at": at, "to": moved})
         self._nodes |= nodes
-        alive = {name for name, one in pairs if is_active(one)}
-        running = [(name, one) for name, one in pairs if is_running(one)]
-        counts = Counter(one.service_id for _name, one in running)
-        changed = {one: counts[one] for one in counts | self._counts if counts[one] != self._counts[one]}
+        alive = {name for name, record in pairs if is_active(record)}
+        running = [(name, record) for name, record in pairs if is_running(record)]
+        counts = Counter(record.service_id for _name, record in running)
+        changed = {
+            service_id: counts[service_id]
+            for service_id in counts | self._counts
+            if counts[service_id] != self._counts[service_id]
+        }
         new = nodes.keys() - self._known  # new containers, including any that have already ended
         self._known |= new
         ended = sorted((self._alive | new) - alive)
         if ended or changed:
-            ran = {one: self._ran[one] for one in ended if one in self._ran}
+            ran = {container_id: self._ran[container_id] for container_id in ended if container_id in self._ran}
             self._journal.write(self._phase, {"event": RECORDS, "at": at, "of": changed, "ended": ended, "ran": ran})
-        failed = {name: at for name, one in pairs if name not in alive and run_id_of_failing(one.service_name)}
-        if removed := {one: self._failed[one] for one in self._failed.keys() - failed.keys() - alive}:
+        failed = {name: at for name, record in pairs if name not in alive and run_id_of_failing(record.service_name)}
+        if removed := {
+            container_id: self._failed[container_id] for container_id in self._failed.keys() - failed.keys() - alive
+        }:
             self._journal.write(self._phase, {"event": REMOVED, "last_seen": removed})
         self._failed = failed
-        self._alive, self._counts, self._ran = alive, counts, {name: at for name, _one in running}
+        self._alive, self._counts, self._ran = alive, counts, {name: at for name, _record in running}
 
 
 def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:
@@ -108,16 +120,16 @@ def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, f
     ``result["came"]`` is when a container was first seen. ``result["ended"]`` is when it was first seen to have ended
     or disappeared. ``result["ran"]`` is when an ended container was last seen running.
     """
-    found: dict[str, dict[str, float]] = {"came": {}, "ended": {}, "ran": {}}
+    times: dict[str, dict[str, float]] = {"came": {}, "ended": {}, "ran": {}}
     for event in events:
         if event.get("event") == CAME:
-            for container in (one for ids in event["of"].values() for one in ids):
-                found["came"].setdefault(container, event["at"])
+            for container in (container_id for ids in event["of"].values() for container_id in ids):
+                times["came"].setdefault(container, event["at"])
         if event.get("event") == RECORDS:
-            found["ran"].update(event.get("ran") or {})
+            times["ran"].update(event.get("ran") or {})
             for container in event["ended"]:
-                found["ended"].setdefault(container, event["at"])
-    return found
+                times["ended"].setdefault(container, event["at"])
+    return times
 
 
 @contextlib.asynccontextmanager

@@ -102,7 +102,7 @@ class Retries:
         """Retry ``read()`` and return its result. Raise its last error if that is permanent or time runs out."""
         while True:
             try:
-                found = await read()
+                result = await read()
             except WarrenError as error:
                 if not is_transient(error) or self._phase.stopped():
                     raise
@@ -113,4 +113,4 @@ class Retries:
                 await self._phase.pause(PAUSE)
             else:
                 self.answered()
-                return found
+                return result

@@ -106,13 +106,13 @@ def workload(kinds: str, image: str, replicas: int) -> Workload:
     if not kinds:
         return Workload([Kind(image, replicas)])
     try:
-        found = [Kind(**kind) for kind in json.loads(kinds)]
+        parsed = [Kind(**kind) for kind in json.loads(kinds)]
     except (TypeError, ValueError) as error:
         raise ValueError(f"kinds: {error}") from None
-    if not found:
+    if not parsed:
         raise ValueError("kinds: the list is empty")
-    if not all(isinstance(kind.weight, int) for kind in found) or all(kind.weight < 1 for kind in found):
+    if not all(isinstance(kind.weight, int) for kind in parsed) or all(kind.weight < 1 for kind in parsed):
         raise ValueError("kinds: each weight must be a whole number, and one must be 1 or more")
-    if all(kind.failing for kind in found):
+    if all(kind.failing for kind in parsed):
         raise ValueError("kinds: every kind is failing")
-    return Workload(found)
+    return Workload(parsed)

@@ -44,8 +44,8 @@ class Acknowledged(t.NamedTuple):
 
 def from_journal(events: Iterable[Mapping[str, t.Any]], step: str | None = None) -> list[CanaryWrite]:
     """Return the last outcome of each write among intact events: of one `probe` step, or of all."""
-    own = (event for event in events if event.get("event") == EVENT and step in (None, event["step"]))
-    writes = (CanaryWrite(*(event[field] for field in CanaryWrite._fields)) for event in own)
+    canary_events = (event for event in events if event.get("event") == EVENT and step in (None, event["step"]))
+    writes = (CanaryWrite(*(event[field] for field in CanaryWrite._fields)) for event in canary_events)
     return list({(write.kind, write.name): write for write in writes}.values())
 
 
@@ -81,8 +81,10 @@ def measurements(writes: Sequence[CanaryWrite], listed: Mapping[str, str] | None
     defects["doubled"] = [write for write in defects["doubled"] if write not in defects["lost"]]
     return {
         **counts,
-        **{name: len(found) for name, found in defects.items()},
+        **{name: len(affected) for name, affected in defects.items()},
         "broken": sum(map(len, defects.values())),
         **{f"{name}_by": dict(Counter(write.manager for write in defects[name])) for name in ("lost", "undeleted")},
-        "examples": {name: [write.name for write in found[:SHOWN]] for name, found in defects.items() if found},
+        "examples": {
+            name: [write.name for write in affected[:SHOWN]] for name, affected in defects.items() if affected
+        },
     }

@@ -127,7 +127,7 @@ class Recording:
         part.texts = self.texts
         part.began, part.sending, part.duration = self.began, self.sending, self.duration
         part.origin, part.gave_up = self.origin, self.gave_up
-        part.unanswered = [one for one in self.unanswered if wanted(one[0])]
+        part.unanswered = [call for call in self.unanswered if wanted(call[0])]
         columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
         for index, intended, sent, done, position, ready in columns:
             if wanted(index):
@@ -225,25 +225,25 @@ def stalled_midway(stalled: Callable[[float, float], float], ready: float, done:
     return stalled(start, end) if start < end else 0.0
 
 
-def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:
+def merged(parts: Sequence[Recording], calls_each: int, duration: float) -> Recording:
     """Merge the recordings of concurrent callers into one, in order of completion.
 
-    ``each`` is the number of calls per caller. Calls are renumbered so that their numbers stay unique.
+    ``calls_each`` is the number of calls per caller. Calls are renumbered so that their numbers stay unique.
     """
     whole = Recording()
     whole.sending = whole.duration = duration
     whole.origin = min((part.origin for part in parts), default=0.0)
     rows = [
         (done, first + index, intended, sent, failure)
-        for first, part in zip(range(0, len(parts) * each, each), parts, strict=True)
+        for first, part in zip(range(0, len(parts) * calls_each, calls_each), parts, strict=True)
         for index, (intended, sent, done, failure) in zip(part.index, part.rows(), strict=True)
     ]
     for done, index, intended, sent, failure in sorted(rows):
         whole.add(index, intended, sent, done, failure or None)
-    for first, part in zip(range(0, len(parts) * each, each), parts, strict=True):
+    for first, part in zip(range(0, len(parts) * calls_each, calls_each), parts, strict=True):
         for reply in part.replies.kept:
             whole.replies.add(dataclasses.replace(reply, calls=array.array("l", (first + at for at in reply.calls))))
-    whole.unanswered = [one for part in parts for one in part.unanswered]
+    whole.unanswered = [call for part in parts for call in part.unanswered]
     whole.refused = sum(part.refused for part in parts)
     whole.left_out = sum(part.left_out for part in parts)
     return whole

@@ -74,10 +74,12 @@ class Replies:
         self.kept.append(reply)
         self._bytes += len(reply.data)
         if len(self.kept) > 1 and (self._bytes > MAX_BYTES or len(self.kept) > MAX_REPLIES):
-            self.kept.sort(key=lambda one: one.rank / len(one.calls))
+            self.kept.sort(key=lambda stored: stored.rank / len(stored.calls))
             del self.kept[(len(self.kept) + 1) // 2 :]
             self._sample_rate /= 2
-            self._bytes = sum(len(one.data) for one in self.kept)
+            self._bytes = sum(len(stored.data) for stored in self.kept)
             left = set(map(id, self.kept))
-            recent = {key: [one for one in ones if id(one) in left] for key, ones in self._recent.items()}
-            self._recent = {key: ones for key, ones in recent.items() if ones}
+            recent = {
+                key: [stored for stored in replies if id(stored) in left] for key, replies in self._recent.items()
+            }
+            self._recent = {key: replies for key, replies in recent.items() if replies}

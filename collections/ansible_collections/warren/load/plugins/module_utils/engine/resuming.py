@@ -81,7 +81,7 @@ def finished_steps(
             f"Run {run_id} had a step `{other}`, which this scenario lacks: use the scenario that the run was started "
             "with."
         )
-    for step in (one for one in steps if one["creates"] and one["key"] in results):
+    for step in (step for step in steps if step["creates"] and step["key"] in results):
         if differ := _changed_settings(begun[step["key"]].get("options") or {}, step["asked"]):
             raise ValueError(
                 f"Run {run_id} created different services from the ones you asked for; these settings differ: "

@@ -78,8 +78,12 @@ def pack(part: GeneratorResults) -> bytes:
         **{name: getattr(recording, name) for name in ("began", "sending", "duration")},
         "facts": [sorted(facts_of(text)) for text in recording.texts],
         "replies": [
-            [one.method, *(base64.b64encode(data).decode() for data in (one.request, one.data)), one.calls.tolist()]
-            for one in recording.replies.kept
+            [
+                reply.method,
+                *(base64.b64encode(data).decode() for data in (reply.request, reply.data)),
+                reply.calls.tolist(),
+            ]
+            for reply in recording.replies.kept
         ],
         "stalls": part.stalls.spans(),
         "audit": part.audit,
@@ -140,21 +144,21 @@ class MergedRecording(Recording):
         self._parts = parts
         recordings = [part.recording for part in parts]
         rows = [
-            (done, index, intended, sent, one.texts[outcome] if outcome else None, ready)
-            for one in recordings
+            (done, index, intended, sent, recording.texts[outcome] if outcome else None, ready)
+            for recording in recordings
             for index, intended, ready, sent, done, outcome in zip(
-                *(getattr(one, name) for name in _COLUMNS), strict=True
+                *(getattr(recording, name) for name in _COLUMNS), strict=True
             )
         ]
         for done, index, intended, sent, failure, ready in sorted(rows):
             self.add(index, intended, sent, done, failure, ready)
-        self.unanswered = sorted(call for one in recordings for call in one.unanswered)
-        self.refused = sum(one.refused for one in recordings)
-        self.left_out = sum(one.left_out for one in recordings)
-        self.gave_up = any(one.gave_up for one in recordings)
+        self.unanswered = sorted(call for recording in recordings for call in recording.unanswered)
+        self.refused = sum(recording.refused for recording in recordings)
+        self.left_out = sum(recording.left_out for recording in recordings)
+        self.gave_up = any(recording.gave_up for recording in recordings)
         self.began, self.origin = recordings[0].began, recordings[0].origin
-        self.sending = max(one.sending for one in recordings)
-        self.duration = max(one.duration for one in recordings)
+        self.sending = max(recording.sending for recording in recordings)
+        self.duration = max(recording.duration for recording in recordings)
 
     def only(self, wanted: Callable[[int], bool]) -> Recording:
         """Return a merged recording with only the calls for which ``wanted(call number)`` is true."""
@@ -196,7 +200,7 @@ def merge_audits(audits: Mapping[str, Mapping[str, t.Any]], lost: Sequence[str] 
             key: max((float(audit[key]) for audit in audits.values() if audit[key] is not None), default=None)
             for key in _FIGURES
         },
-        "shares_host_with": sorted({str(one) for audit in audits.values() for one in audit["shares_host_with"]}),
+        "shares_host_with": sorted({str(name) for audit in audits.values() for name in audit["shares_host_with"]}),
         "unavailable": named("unavailable"),
         "offered": not short,
         "shortfall": "; ".join(short),

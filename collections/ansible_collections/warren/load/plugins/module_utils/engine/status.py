@@ -36,9 +36,9 @@ class _WithBrief(str):
 
 def with_brief(text: str, brief: str) -> str:
     """Return a progress text that ``brief`` replaces on a terminal that is too narrow for it."""
-    found = _WithBrief(text)
-    found.brief = brief
-    return found
+    progress_text = _WithBrief(text)
+    progress_text.brief = brief
+    return progress_text
 
 
 class Status:

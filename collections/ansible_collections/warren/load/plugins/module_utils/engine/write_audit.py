@@ -79,24 +79,24 @@ def writes(events: Iterable[Mapping[str, t.Any]]) -> dict[str, Write]:
 
     A request with no logged outcome is reported as ambiguous.
     """
-    found: dict[str, Write] = {}
+    by_service: dict[str, Write] = {}
     for event in events:
         name, kind = event.get("service"), event.get("event")
         if not isinstance(name, str):
             continue
         if kind == "create":
-            found.setdefault(name, Write(name, AMBIGUOUS, time=_time(event), seconds=math.inf))
+            by_service.setdefault(name, Write(name, AMBIGUOUS, time=_time(event), seconds=math.inf))
         elif kind in _OUTCOMES:
             ended, attempts = _time(event), event.get("attempts")
-            found[name] = Write(
+            by_service[name] = Write(
                 name,
                 _OUTCOMES[kind],
                 str(event.get("id") or ""),
                 ended,
                 attempts if isinstance(attempts, int) else 1,
-                ended - found[name].time if name in found else math.inf,
+                ended - by_service[name].time if name in by_service else math.inf,
             )
-    return found
+    return by_service
 
 
 def audit(said: Mapping[str, Write], there: Iterable[tuple[str, str]], settles: float) -> WriteAudit:
@@ -164,8 +164,8 @@ def sentences(found: WriteAudit) -> list[str]:
     lines = []
     for names, text, what in defects:
         if names:
-            one = len(names) == 1
-            clause = text.format(is_="is" if one else "are", was="was" if one else "were")
+            singular = len(names) == 1
+            clause = text.format(is_="is" if singular else "are", was="was" if singular else "were")
             lines.append(f"{many(len(names), 'service')} {clause} ({what}): {some(names, 3)}.")
     return lines
 

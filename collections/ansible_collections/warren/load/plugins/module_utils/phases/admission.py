@@ -128,16 +128,16 @@ async def _request_if_demanded(cluster: Cluster, name: str, path: str, printed: 
 
 
 async def _refusals(client: Client) -> dict[str, WarrenError]:
-    found = {}
+    refusals = {}
     for method, fields in _PROBES.items():
         try:
             await client.call(method, message(f"{method}Request")(**fields))
         except WarrenError as error:
             if refuses_client(error):
-                found[method] = error
+                refusals[method] = error
             elif method == "ListNodes" and is_transient(error):  # the others also fail on a follower
                 raise
-    return found
+    return refusals
 
 
 async def _request(client: Client, token: str) -> t.Any:

@@ -70,17 +70,23 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         return list((await retries(lambda: cluster.read("ListServices", manager=answer.manager))).services)
 
     listed = await ConfirmedList().read(fetch)
-    own = [(service.name, service.id) for service in listed if owning_run(service.name) == options.run_id]
+    run_services = [(service.name, service.id) for service in listed if owning_run(service.name) == options.run_id]
     # The probe step has checked its canaries, and the final checks cover the deletes of the other steps.
     deleting = {service_id for event in intact(events) if event["event"] == "delete" for service_id in event["ids"]}
-    found = audit(journaled, [service for service in own if not run_id_of_canary(service[0])], SETTLE_SECONDS)
-    found = dataclasses.replace(found, lost=[name for name in found.lost if journaled[name].id not in deleting])
-    reporter.problems.extend(sentences(found))
-    verdict = "all as acknowledged" if found.kept else f"{measurements(found)['broken']} are not as acknowledged"
+    write_audit = audit(
+        journaled, [service for service in run_services if not run_id_of_canary(service[0])], SETTLE_SECONDS
+    )
+    write_audit = dataclasses.replace(
+        write_audit, lost=[name for name in write_audit.lost if journaled[name].id not in deleting]
+    )
+    reporter.problems.extend(sentences(write_audit))
+    verdict = (
+        "all as acknowledged" if write_audit.kept else f"{measurements(write_audit)['broken']} are not as acknowledged"
+    )
     reporter.progress(
         len(journaled), len(journaled), "writes", f"{len(journaled)} creates checked, {verdict}", now=True
     )
-    measured = {"manager": answer.manager, "listed": len(listed), **measurements(found)}
+    measured = {"manager": answer.manager, "listed": len(listed), **measurements(write_audit)}
     if damaged.rows():
         # An unreadable journal line may have recorded a create that was later lost, so mark the count as incomplete.
         broken = {"value": measured["broken"], "unit": "creations", "low": None, "high": None, "n": 1}

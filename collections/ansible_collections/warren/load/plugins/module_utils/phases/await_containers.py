@@ -197,27 +197,29 @@ class _ContainerTracker:
         now = time.time()
         self.records_read += len(containers)
         owns = functools.cache(self._options.owns)
-        self.records = {one.id: one for one in containers if owns(one.service_name)}
+        self.records = {record.id: record for record in containers if owns(record.service_name)}
         if new := self.records.keys() - self._known:
             self.grew_at = time.monotonic()
             self._known |= new
-            for one in (self.records[name] for name in new):
-                self.placed_at[self.slot(one)].append(nanoseconds(one.created_at))
-        for name, one in self.records.items():
-            if one.actual_state in ENDED:
-                self._ended[name] = (self.slot(one), one.error and generalise(one.error.replace(name, "<id>")))
-                self._ended_on[name] = one.node_id
-        running = {name: one for name, one in self.records.items() if is_running(one)}
+            for record in (self.records[name] for name in new):
+                self.placed_at[self.slot(record)].append(nanoseconds(record.created_at))
+        for name, record in self.records.items():
+            if record.actual_state in ENDED:
+                self._ended[name] = (self.slot(record), record.error and generalise(record.error.replace(name, "<id>")))
+                self._ended_on[name] = record.node_id
+        running = {name: record for name, record in self.records.items() if is_running(record)}
         self.running = len(running)
         self._pulled.update(
-            (one.node_id, one.image) for name, one in self.records.items() if name in running or name in self._ended
+            (record.node_id, record.image)
+            for name, record in self.records.items()
+            if name in running or name in self._ended
         )
-        newly_running = [one for name, one in running.items() if name not in self._ran]
-        self._ran.update((one.id, self.slot(one)) for one in newly_running)
-        for one in (each for each in newly_running if each.id not in self.running_at):
-            self.running_at[one.id] = now
+        newly_running = [record for name, record in running.items() if name not in self._ran]
+        self._ran.update((record.id, self.slot(record)) for record in newly_running)
+        for record in (record for record in newly_running if record.id not in self.running_at):
+            self.running_at[record.id] = now
             if self._polled_at is not None:
-                self.not_running_at[one.id] = self._polled_at
+                self.not_running_at[record.id] = self._polled_at
         self._polled_at = now
         return newly_running
 
@@ -226,7 +228,7 @@ class _ContainerTracker:
 
     def all_running(self, wanted: dict[Slot, _Expected]) -> bool:
         """Return whether every slot has all of its containers running."""
-        running = Counter(self.slot(one) for one in self.records.values() if is_running(one))
+        running = Counter(self.slot(record) for record in self.records.values() if is_running(record))
         return all(running[name] >= service.replicas for name, service in wanted.items())
 
     def reason_to_give_up(self, wanted: dict[Slot, _Expected]) -> str | None:
@@ -245,24 +247,28 @@ class _ContainerTracker:
     def starts(self, wanted: dict[Slot, _Expected], nodes: list[NodeRecord]) -> dict[str, object]:
         """Count the wanted containers that ever ran, and those that ended without running, by node and by error."""
         down = {node.id for node in nodes if node.status == "down"}  # Warren marks their containers as failed
-        failed = {one: node for one, node in self._ended_on.items() if one not in self.running_at and node not in down}
+        failed = {
+            container_id: node
+            for container_id, node in self._ended_on.items()
+            if container_id not in self.running_at and node not in down
+        }
         ran = Counter(self._ran.values())
-        errors = Counter(error for one in failed if (error := self._ended[one][1]))
+        errors = Counter(error for container_id in failed if (error := self._ended[container_id][1]))
         return {
-            "ever_running": sum(min(ran[slot], one.replicas) for slot, one in wanted.items()),
+            "ever_running": sum(min(ran[slot], demand.replicas) for slot, demand in wanted.items()),
             "failed_starts": dict(Counter(failed.values())),
             "start_errors": dict(errors.most_common(MAX_ERRORS)),
         }
 
     @property
     def placed(self) -> int:
-        return sum(one.desired_state == "running" for one in self.records.values())
+        return sum(record.desired_state == "running" for record in self.records.values())
 
     @property
     def pulling_count(self) -> int:
         """The number of containers that may be waiting for an image pull, as their node has not yet run that image."""
-        wanted = (one for one in self.records.values() if one.desired_state == "running")
-        return sum((one.node_id, one.image) not in self._pulled for one in wanted)
+        wanted = (record for record in self.records.values() if record.desired_state == "running")
+        return sum((record.node_id, record.image) not in self._pulled for record in wanted)
 
 
 class _WorkerMonitor:
@@ -301,14 +307,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     rolled_out = {row["id"]: row["rollouts"][-1][2] for row in service_histories(events) if "rollouts" in row}
     asked = time.time()
     services = await retries(observer.services)
-    await lost_writes.record_lost_writes(cluster, reporter, {one.id for one in services}, asked)
+    await lost_writes.record_lost_writes(cluster, reporter, {service.id for service in services}, asked)
     events = list(journal.read(reporter.journal.path))
     lost = set(lost_writes.lost_creates(events).values()) & asked_for.sizes.keys()
     lost_replicas = sum(asked_for.sizes.pop(name) or 0 for name in lost)
     deleted = deleted_services(events)
     for name in deleted.values():
         asked_for.sizes.pop(name, None)
-    for service in (one for one in services if options.owns(one.name)):
+    for service in (service for service in services if options.owns(service.name)):
         size = asked_for.sizes.setdefault(service.name, size_of(service))
         # The containers of a resized or updated service cannot be timed from the service's creation.
         if service.id in rolled_out:
@@ -323,7 +329,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
     def count_expected() -> int:
         given = options.expected
-        return max(0, given - lost_replicas) if given else sum(one.replicas for one in wanted.values())
+        return max(0, given - lost_replicas) if given else sum(demand.replicas for demand in wanted.values())
 
     expected = count_expected()
     sightings = _ContainerTracker(options, from_journal(events, options.owns), asked_for.sizes)
@@ -342,7 +348,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             try:
                 polled = await polls.containers()
                 begun = sightings.record_poll([record for record in polled if record.service_id not in deleted])
-                table.append(samples.lines(_sample_row(one, wanted, stamps, sightings) for one in begun))
+                table.append(samples.lines(_sample_row(record, wanted, stamps, sightings) for record in begun))
                 retries.answered()
                 changes.take(watched_records(polled, options.run_id), time.time())
                 if asked_for.any_global:
@@ -401,7 +407,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             silent=time.monotonic() - sightings.grew_at,
             now=time.time() + asked_for.leader_ahead(),
         )
-    found = {
+    measured = {
         "expected": expected,
         "lost": len(lost),
         "records": len(sightings.records),
@@ -412,13 +418,17 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         **sightings.starts(wanted, nodes or []),
         "duration": duration,
         "ended": ended,
-        "states": dict(Counter(one.actual_state for one in sightings.records.values()).most_common()),
+        "states": dict(Counter(record.actual_state for record in sightings.records.values()).most_common()),
         "scheduling_latency": censored(
             add_tick_intervals(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
         ),
         "create_to_running": _create_to_running(times),
         "placement": dict(
-            sorted(Counter(one.node_id for one in sightings.records.values() if one.desired_state == "running").items())
+            sorted(
+                Counter(
+                    record.node_id for record in sightings.records.values() if record.desired_state == "running"
+                ).items()
+            )
         ),
         "start_by_node": {node: round(seconds, 3) for node, seconds in sorted(times.slowest_by_node.items())},
         "create_to_running_resolution": number(times.resolution, "s", len(times.gaps)),
@@ -437,10 +447,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "last_running": max(sightings.running_at.values(), default=None),
     }
     probes = ProbeServices(cluster, options, reporter)
-    found["probes"] = probed = await probes.finish() if settled and not lost else None
+    measured["probes"] = probed = await probes.finish() if settled and not lost else None
     await profile_probes_if_slow(probes, probed, reporter)
     reporter.progress(running, expected, "containers", text, now=True)  # the last line is not about the probes
-    return found | _clock_caveats(found, times.impossible)
+    return measured | _clock_caveats(measured, times.impossible)
 
 
 def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
@@ -453,7 +463,7 @@ def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str,
     if impossible:
         caveat = {"complete": False, "coverage": f"the times of {many(impossible, 'container')} are impossible"}
         for name in ("scheduling_latency", "create_to_running"):
-            overrides[name] = {key: {**one, **caveat} for key, one in measurements[name].items()}
+            overrides[name] = {key: {**figure, **caveat} for key, figure in measurements[name].items()}
         rate = {
             **measurements["scheduler"]["rate"],
             "unjudged": caveat["coverage"],
@@ -472,10 +482,10 @@ def _timeline_rows(
     if not stamps:
         return []
     first = min(stamps.values())
-    sent = min((one.sent for one in wanted.values() if one.sent is not None), default=first / 1e9)
+    sent = min((demand.sent for demand in wanted.values() if demand.sent is not None), default=first / 1e9)
     created = [((stamp - first) / 1e9, wanted[name].replicas) for name, stamp in stamps.items()]
     records = sightings.records.values()
-    assigned = [(nanoseconds(one.created_at) - first) / 1e9 for one in records if one.node_id]
+    assigned = [(nanoseconds(record.created_at) - first) / 1e9 for record in records if record.node_id]
     return container_timeline(created, assigned, [at - sent for at in sightings.running_at.values()])
 
 
@@ -484,21 +494,21 @@ def _scheduler_summary(
 ) -> _SchedulerSummary:
     """Summarize the scheduler's ticks from the leader's timestamps, ignoring replacement containers."""
     first = min(stamps.values(), default=0)
-    sent = min((one.sent for one in wanted.values() if one.sent is not None), default=first / 1e9)
+    sent = min((demand.sent for demand in wanted.values() if demand.sent is not None), default=first / 1e9)
     placed = [
-        ((nanoseconds(one.created_at) - first) / 1e9, one.service_id, one.node_id)
+        ((nanoseconds(record.created_at) - first) / 1e9, record.service_id, record.node_id)
         for name, records in _by_slot(sightings).items()
         if name in stamps
-        for one in records[: wanted[name].replicas]
-        if one.node_id
+        for record in records[: wanted[name].replicas]
+        if record.node_id
     ]
-    found = scheduler_ticks(placed, [at - sent for at in sightings.running_at.values()])
+    ticks = scheduler_ticks(placed, [at - sent for at in sightings.running_at.values()])
     took = max((at for at, _service, _node in placed), default=None)
     return {
-        "ticks": found["count"],
-        "largest": found["largest"],
-        "placing": number(found["placing"], "s", len(placed)),
-        "rows": found["rows"],
+        "ticks": ticks["count"],
+        "largest": ticks["largest"],
+        "placing": number(ticks["placing"], "s", len(placed)),
+        "rows": ticks["rows"],
         "duration": number(took, "s", len(placed)),
         "rate": number(60 * len(placed) / took if took else None, "1/min", len(placed)),
     }
@@ -507,8 +517,8 @@ def _scheduler_summary(
 def _by_slot(sightings: _ContainerTracker) -> dict[Slot, list[ContainerRecord]]:
     """Group the container records by slot, oldest first."""
     records: dict[Slot, list[ContainerRecord]] = defaultdict(list)
-    for one in sorted(sightings.records.values(), key=lambda each: nanoseconds(each.created_at)):
-        records[sightings.slot(one)].append(one)
+    for record in sorted(sightings.records.values(), key=lambda record: nanoseconds(record.created_at)):
+        records[sightings.slot(record)].append(record)
     return records
 
 
@@ -591,7 +601,7 @@ def _compute_times(wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sight
     for slot, service in sorted(wanted.items()):
         first = sorted(sightings.placed_at[slot])[: service.replicas]
         stamp = stamps.get(slot)
-        times.rows += [_sample_row(one, wanted, stamps, sightings) for one in records[slot]]
+        times.rows += [_sample_row(record, wanted, stamps, sightings) for record in records[slot]]
         waited = now - service.sent if service.sent is not None else float("inf")
         if stamp is not None:
             for placed in first:
@@ -599,7 +609,11 @@ def _compute_times(wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sight
         missing = service.replicas - len(first)
         times.unscheduled += missing
         times.rows += [("", *slot, "", "", "unscheduled", "", service.sent or "", "", "")] * missing
-        ran = sorted((sightings.running_at[one.id], one.id) for one in records[slot] if one.id in sightings.running_at)
+        ran = sorted(
+            (sightings.running_at[record.id], record.id)
+            for record in records[slot]
+            if record.id in sightings.running_at
+        )
         ran = ran[: service.replicas]
         times.not_running += service.replicas - len(ran)
         if service.sent is not None:
@@ -609,10 +623,10 @@ def _compute_times(wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sight
                 times.gaps.append(max(0.0, at - before))
                 node = sightings.records[container].node_id
                 times.slowest_by_node[node] = max(at - service.sent, times.slowest_by_node.get(node, 0.0))
-            for _one in range(missing):
+            for _replica in range(missing):
                 times.add_duration(times.scheduling, waited, waited)
                 times.unscheduled_for = min(waited, times.unscheduled_for or waited)
-            for _one in range(service.replicas - len(ran)):
+            for _replica in range(service.replicas - len(ran)):
                 times.add_start_time(waited, waited, waited)
                 times.not_running_for = min(waited, times.not_running_for or waited)
     return times

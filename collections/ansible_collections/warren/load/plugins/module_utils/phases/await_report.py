@@ -105,11 +105,11 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
     ended.
     """
     groups: list[list[tuple[float, str, str]]] = []
-    for one in sorted(placed, key=lambda each: each[0]):
+    for assignment in sorted(placed, key=lambda assignment: assignment[0]):
         last = groups[-1][-1] if groups else None
-        if last is None or one[1] < last[1] or one[0] - last[0] > PAUSE:
+        if last is None or assignment[1] < last[1] or assignment[0] - last[0] > PAUSE:
             groups.append([])
-        groups[-1].append(one)
+        groups[-1].append(assignment)
     rows: list[TickRow] = [
         {
             "t": group[0][0],
@@ -121,7 +121,7 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
         }
         for group in groups[:MAX_ROWS]
     ]
-    waits = [one[0] - group[0][0] for group in groups for one in group]
+    waits = [assignment[0] - group[0][0] for group in groups for assignment in group]
     return {
         "count": len(groups),
         "largest": max((len(group) for group in groups), default=0),
@@ -140,13 +140,13 @@ def add_tick_intervals(spread: dict[str, Number], count: int, period: float | No
     and starts one period below the measured value (but not below 0). If the period is unknown, no interval is set.
     The report then says "passes" rather than "ticks", because the scheduler may not run on a timer.
     """
-    for one in spread.values():
-        if one["value"] is not None:
-            one |= {"low": None, "high": None, "effective": count, "coverage": many(count, "pass", "passes")}
+    for figure in spread.values():
+        if figure["value"] is not None:
+            figure |= {"low": None, "high": None, "effective": count, "coverage": many(count, "pass", "passes")}
             if period:
-                excess = max(0.0, one["value"] - period)
-                one |= {"low": excess, "high": None if one.get("at_least") else excess + period}
-                one["coverage"] = f"{many(count, 'tick')} of {number(period)} s"
+                excess = max(0.0, figure["value"] - period)
+                figure |= {"low": excess, "high": None if figure.get("at_least") else excess + period}
+                figure["coverage"] = f"{many(count, 'tick')} of {number(period)} s"
     return spread
 
 
@@ -159,14 +159,14 @@ def adjust_for_polling(spread: dict[str, Number], between: float | None) -> dict
     if not between:
         return spread
     digits = 1 - math.floor(math.log10(between))
-    for one in spread.values():
-        if one["value"] is not None:
-            low, high = one["low"], one["high"]
-            one["value"] = round(one["value"], digits)
-            if largest := one.get("max"):
-                one["max"] = round(largest, digits)
-            one["low"] = max(0.0, round((one["value"] if low is None else low) - between, digits))
-            one["high"] = None if high is None else round(high, digits)
+    for figure in spread.values():
+        if figure["value"] is not None:
+            low, high = figure["low"], figure["high"]
+            figure["value"] = round(figure["value"], digits)
+            if largest := figure.get("max"):
+                figure["max"] = round(largest, digits)
+            figure["low"] = max(0.0, round((figure["value"] if low is None else low) - between, digits))
+            figure["high"] = None if high is None else round(high, digits)
     return spread
 
 
@@ -185,35 +185,41 @@ def explain_missing(
     ``unscheduled`` is the number of containers that have no record. ``lost`` is the number of created services that no
     longer exist. ``silent`` is the number of seconds since the last new record, and ``now`` is a Unix time.
     """
-    wanted = [one for one in records if one.desired_state == "running" and not is_running(one)]
+    wanted = [record for record in records if record.desired_state == "running" and not is_running(record)]
     down = {node.id for node in nodes or () if node.status == "down"}
-    failed = [one for one in records if one.actual_state == "failed" and not (one.node_id in down and not one.error)]
+    failed = [
+        record
+        for record in records
+        if record.actual_state == "failed" and not (record.node_id in down and not record.error)
+    ]
     ready = None if nodes is None else ready_workers(list(nodes))
-    found = []
+    messages = []
     if lost:
-        found.append(f"{many(lost, 'acknowledged service')} cannot be found on the cluster any more.")
+        messages.append(f"{many(lost, 'acknowledged service')} cannot be found on the cluster any more.")
     if unscheduled:
-        found.append(_describe_unscheduled(unscheduled, ready, silent))
-    unassigned = sum(not one.node_id for one in wanted)
+        messages.append(_describe_unscheduled(unscheduled, ready, silent))
+    unassigned = sum(not record.node_id for record in wanted)
     if unassigned:
-        found.append(f"{many(unassigned, 'container')} with a record but no node: the scheduler did not assign them.")
-    waiting = Counter(one.node_id for one in wanted if one.node_id and one.actual_state != "failed")
+        messages.append(
+            f"{many(unassigned, 'container')} with a record but no node: the scheduler did not assign them."
+        )
+    waiting = Counter(record.node_id for record in wanted if record.node_id and record.actual_state != "failed")
     by_id = {node.id: node for node in nodes or ()}
     for name, count in waiting.most_common(MAX_NODES):
         trouble = _describe_node(by_id.get(name), nodes is not None, now)
-        found.append(f"{many(count, 'container')} on {name} not running yet{trouble}.")
+        messages.append(f"{many(count, 'container')} on {name} not running yet{trouble}.")
     if len(waiting) > MAX_NODES:
         others = sum(count for _name, count in waiting.most_common()[MAX_NODES:])
-        found.append(f"{many(others, 'container')} on {len(waiting) - MAX_NODES} other nodes not running yet.")
-    found += [
+        messages.append(f"{many(others, 'container')} on {len(waiting) - MAX_NODES} other nodes not running yet.")
+    messages += [
         _describe_down_node(node, now) for node in nodes or () if node.id not in waiting and node.status == "down"
     ][:MAX_NODES]
     if nodes and not ready:
-        found.append(
+        messages.append(
             f"None of {many(len(nodes), 'node')} is ready: if the workers have lost the leader, playbook cluster-up "
             "reconnects them."
         )
-    return found + _describe_failures(failed)
+    return messages + _describe_failures(failed)
 
 
 def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) -> str:
@@ -246,14 +252,14 @@ def _describe_down_node(node: NodeRecord, now: float) -> str:
 
 def _describe_failures(failed: list[ContainerRecord]) -> list[str]:
     """Return a message for each of the three most common container errors, and one for failures without an error."""
-    texts = Counter(generalise(one.error) for one in failed)
+    texts = Counter(generalise(record.error) for record in failed)
     silent = texts.pop("", 0)
-    found = [f"{many(count, 'container')} failed: {text}." for text, count in texts.most_common(3)]
+    messages = [f"{many(count, 'container')} failed: {text}." for text, count in texts.most_common(3)]
     if silent:
-        images = sorted({one.image for one in failed if not one.error.split() and one.image})
+        images = sorted({record.image for record in failed if not record.error.split() and record.image})
         of = f" of {images[0]}" if len(images) == 1 else ""
-        found.append(f"{many(silent, 'container')}{of} failed without an error message: see the worker's log.")
-    return found
+        messages.append(f"{many(silent, 'container')}{of} failed without an error message: see the worker's log.")
+    return messages
 
 
 # Deprecated aliases

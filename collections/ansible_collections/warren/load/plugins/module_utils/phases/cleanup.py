@@ -167,9 +167,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         text = "the services are kept, and the cluster is released for other runs"
         reporter.progress(0, 0, "records", text, now=True)
         return {"services_vanished": vanished, **read, **(checks.measurements() if counting else {})}
-    found = _initial_counts(cleanup, options)
+    initial = _initial_counts(cleanup, options)
     if cleanup.left and not options.check_mode:
-        reporter.event("cleanup", services=found["services_found"], containers=found["containers_found"])
+        reporter.event("cleanup", services=initial["services_found"], containers=initial["containers_found"])
         reporter.extend()  # on an overloaded manager, the final checks can take the whole deadline
         reporter.allow_extra(SECONDS_PER_RECORD * len(cleanup.containers))
         measuring = cleanup.deletes.measuring() if counting else contextlib.nullcontext()
@@ -186,9 +186,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.event("cleaned", services_left=left["services_left"], containers_left=left["containers_left"])
     # Whether deleted services leave container records behind is unknown until Warren's reconciler has run.
     unknown = options.discard and cleanup.leftovers.waiting and cleanup.leftovers.left_behind
-    fates = (UNDECIDED if unknown and one == UNTOUCHED else one for one in cleanup.leftovers.fates().values())
+    fates = (UNDECIDED if unknown and fate == UNTOUCHED else fate for fate in cleanup.leftovers.fates().values())
     return {
-        **found,
+        **initial,
         **left,
         **read,
         "services_vanished": vanished,
@@ -206,13 +206,13 @@ async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, repor
     if not (options.read_back and options.run_id) or cannot_delete or cleanup.hung or reporter.stopped():
         return {}
     reporter.extend()
-    found = await read_back.check(cluster, options.run_id, reporter, options.read_back, **options.canary_options)
-    if not (found["removed"] or options.discard):
+    outcome = await read_back.check(cluster, options.run_id, reporter, options.read_back, **options.canary_options)
+    if not (outcome["removed"] or options.discard):
         if options.claim_only:
             reporter.problems.append("some canary services could not be deleted; cleanup.yml removes them")
         else:
             await _remove(cleanup, options, reporter)
-    return {"read_back": found}
+    return {"read_back": outcome}
 
 
 async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
@@ -249,7 +249,7 @@ def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks
     history = History(events, checks.spread.listed if checks.spread else None)
     return {
         "time": now,
-        "running": [one.id for one in cleanup.containers_left.values() if is_running(one)],
+        "running": [record.id for record in cleanup.containers_left.values() if is_running(record)],
         "services": service_histories(events),
         "records": container_times(events),
         "excused": history.excused_periods(),
@@ -297,8 +297,8 @@ async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporte
 
 
 def _why_records_are_left(cleanup: Cleanup) -> list[str]:
-    left = [one for one in cleanup.containers_left.values() if one.id not in cleanup.stuck]
-    tried = [one for one in left if one.id in cleanup.failed_once or one.desired_state != "running"]
+    left = [record for record in cleanup.containers_left.values() if record.id not in cleanup.stuck]
+    tried = [record for record in left if record.id in cleanup.failed_once or record.desired_state != "running"]
     untried = len(left) - len(tried)
     return why_left(tried) + [f"the purge had not reached {many(untried, 'container record')}"] * bool(untried)
 
@@ -309,11 +309,11 @@ def _initial_counts(cleanup: Cleanup, options: Options) -> dict[str, int]:
     When a single run is cleaned up, its probe services are not counted.
     """
     probes = cleanup.probes if options.one_run else set()
-    records = (one for one in cleanup.containers_left.values() if one.id not in probes)
+    records = (record for record in cleanup.containers_left.values() if record.id not in probes)
     return {
         "services_found": len(cleanup.services.keys() - probes),
         "containers_found": len(cleanup.containers.keys() - probes),
-        "orphans_found": sum(one.service_id not in cleanup.services_left for one in records),
+        "orphans_found": sum(record.service_id not in cleanup.services_left for record in records),
     }
 
 
@@ -324,7 +324,7 @@ def _final_counts(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
     service that still exists after Warren acknowledged its deletion is always a leftover.
     """
     names = [service.name for service in cleanup.services.values()]
-    names += [one.service_name for one in cleanup.containers.values()]
+    names += [record.service_name for record in cleanup.containers.values()]
     probes = (cleanup.probes if options.one_run else set()) - cleanup.services_left - cleanup.containers_left.keys()
     by_warren, records = cleanup.leftovers.removed_by_warren, len(cleanup.containers_left)
     why = [] if options.discard or options.check_mode else _why_records_are_left(cleanup)

@@ -116,7 +116,7 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
     services = [service for service in everything if run_id_of_claim(service.name) is None]
     connection = cluster.resolved.get(leader or "") or next(iter(cluster.resolved.values()))
     service_ids = {service.id for service in services}
-    found: ClusterView = {
+    state: ClusterView = {
         "leader": leader,
         "unlisted_leader": unlisted,
         "managers": managers,
@@ -133,7 +133,7 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         "nodes": dict(Counter(node.status for node in nodes)),
         "node_list": _node_rows(nodes, containers),
         "_registered": {node.id: str(nanoseconds(node.created_at)) for node in nodes},
-        "orphans": sum(one.service_id not in service_ids for one in containers),
+        "orphans": sum(container.service_id not in service_ids for container in containers),
         "services": len(services),
         "services_foreign": (foreign := foreign_service_names(services)),
         "_foreign_images": sorted({service.image for service in services if service.name in foreign}),
@@ -141,20 +141,20 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         "claims": [dataclasses.asdict(claim) for claim in claims],
         "time": leaders_time(nodes),
         "container_records": len(containers),
-        "containers": dict(Counter(one.actual_state for one in containers)),
+        "containers": dict(Counter(container.actual_state for container in containers)),
         "ended": _ended_containers(containers, {service.id for service in services}),
     }
     if tell_containers:
-        found["container_ids"] = _container_ids_by_run(containers)
-    return untrusted.clean(found)
+        state["container_ids"] = _container_ids_by_run(containers)
+    return untrusted.clean(state)
 
 
 def _container_ids_by_run(containers: list[ContainerRecord]) -> dict[str, list[str]]:
     """Group container ids by run id. Containers that belong to no run are listed under an empty string."""
-    found: dict[str, list[str]] = {}
-    for one in containers:
-        found.setdefault(owning_run(one.service_name) or "", []).append(one.id)
-    return found
+    ids_by_run: dict[str, list[str]] = {}
+    for container in containers:
+        ids_by_run.setdefault(owning_run(container.service_name) or "", []).append(container.id)
+    return ids_by_run
 
 
 def _ended_containers(containers: list[ContainerRecord], services: set[str]) -> dict[str, float]:
@@ -163,9 +163,11 @@ def _ended_containers(containers: list[ContainerRecord], services: set[str]) -> 
     Containers of deleted services are ignored.
     """
     now = time.time()
-    ended = [one for one in containers if one.actual_state in ENDED and one.service_id in services]
-    ages = {one.id: round(now - nanoseconds(one.created_at) / 1e9, 1) for one in ended}
-    return dict(sorted(ages.items(), key=lambda each: each[1])[:MAX_ENDED_CONTAINERS])
+    ended = [
+        container for container in containers if container.actual_state in ENDED and container.service_id in services
+    ]
+    ages = {container.id: round(now - nanoseconds(container.created_at) / 1e9, 1) for container in ended}
+    return dict(sorted(ages.items(), key=lambda id_and_age: id_and_age[1])[:MAX_ENDED_CONTAINERS])
 
 
 def _node_rows(nodes: list[NodeRecord], containers: list[ContainerRecord]) -> list[NodeRow]:
@@ -178,7 +180,7 @@ def _node_rows(nodes: list[NodeRecord], containers: list[ContainerRecord]) -> li
     rows: list[NodeRow] = []
     for node in nodes:
         beat = node.last_heartbeat.seconds + node.last_heartbeat.nanos / 1e9
-        own = [one for one in containers if one.node_id == node.id]
+        on_node = [container for container in containers if container.node_id == node.id]
         rows.append(
             {
                 "name": node.id,
@@ -186,8 +188,8 @@ def _node_rows(nodes: list[NodeRecord], containers: list[ContainerRecord]) -> li
                 "status": node.status,
                 "address": node.address,
                 "heartbeat_age": round(now - beat, 1) if beat else None,
-                "containers": dict(Counter(one.actual_state for one in own)),
-                "held": sum(one.desired_state == "running" for one in own),
+                "containers": dict(Counter(container.actual_state for container in on_node)),
+                "held": sum(container.desired_state == "running" for container in on_node),
             }
         )
     return rows
@@ -208,15 +210,15 @@ async def _manager_view(cluster: Cluster, name: str) -> ClusterInfo | None:
         return None
 
 
-def _unmet_condition(found: ClusterView, wait_for: WaitFor) -> str | None:
+def _unmet_condition(state: ClusterView, wait_for: WaitFor) -> str | None:
     """Describe the first condition of ``wait_for`` that is not met, or return None if all are met."""
-    if wait_for.get("leader", True) and found["leader"] is None:
-        return found["unlisted_leader"] or "it has no leader"
+    if wait_for.get("leader", True) and state["leader"] is None:
+        return state["unlisted_leader"] or "it has no leader"
     managers, ready_workers_wanted = wait_for.get("managers"), wait_for.get("ready_workers")
-    if managers is not None and len(found["voters"]) < managers:
-        return f"it counts {len(found['voters'])} of {managers} managers ({', '.join(found['voters']) or 'none'})"
-    if ready_workers_wanted is not None and len(found["workers_ready"]) < ready_workers_wanted:
-        return f"{len(found['workers_ready'])} of {ready_workers_wanted} workers are ready"
+    if managers is not None and len(state["voters"]) < managers:
+        return f"it counts {len(state['voters'])} of {managers} managers ({', '.join(state['voters']) or 'none'})"
+    if ready_workers_wanted is not None and len(state["workers_ready"]) < ready_workers_wanted:
+        return f"{len(state['workers_ready'])} of {ready_workers_wanted} workers are ready"
     return None
 
 
@@ -238,27 +240,27 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         await query.pause(PAUSE)
 
 
-async def _leader_ahead(cluster: Cluster, found: ClusterView, query: Query) -> float:
+async def _leader_ahead(cluster: Cluster, state: ClusterView, query: Query) -> float:
     """Return how many seconds the leader's clock is ahead of this host's, or 0 if nothing shows a difference.
 
     The latest heartbeat looks too old if the workers are silent, or if the clocks differ. Only the next one can tell.
     """
-    age = min((node["heartbeat_age"] for node in found["node_list"] if node["heartbeat_age"] is not None), default=0.0)
-    if found["leader"] and found["workers_ready"] and not -PAUSE <= age <= HEARTBEAT + PAUSE:
+    age = min((node["heartbeat_age"] for node in state["node_list"] if node["heartbeat_age"] is not None), default=0.0)
+    if state["leader"] and state["workers_ready"] and not -PAUSE <= age <= HEARTBEAT + PAUSE:
         end = time.monotonic() + HEARTBEAT + PAUSE
         with contextlib.suppress(WarrenError):
             while time.monotonic() < end and not query.stopped():
                 await query.pause(PAUSE)
-                if (latest := leaders_time(await Observer(cluster).nodes())) != found["time"]:
+                if (latest := leaders_time(await Observer(cluster).nodes())) != state["time"]:
                     return max(-age, round(latest - time.time(), 1))
     return max(0.0, -age)
 
 
-def _correct_ages(found: ClusterView, leader_ahead: float) -> None:
+def _correct_ages(state: ClusterView, leader_ahead: float) -> None:
     """Correct the ages that read_state() took from the leader's timestamps and this host's clock."""
-    found["_leader_ahead"] = leader_ahead
-    found["ended"] = {name: round(age + leader_ahead, 1) for name, age in found["ended"].items()}
-    for node in found["node_list"]:
+    state["_leader_ahead"] = leader_ahead
+    state["ended"] = {name: round(age + leader_ahead, 1) for name, age in state["ended"].items()}
+    for node in state["node_list"]:
         if node["heartbeat_age"] is not None:
             node["heartbeat_age"] = round(node["heartbeat_age"] + leader_ahead, 1)
 
@@ -266,11 +268,11 @@ def _correct_ages(found: ClusterView, leader_ahead: float) -> None:
 async def _wait_until_ready(cluster: Cluster, options: Options, query: Query) -> ClusterView:
     """Poll until the cluster meets ``wait_for``, and return its state. Raise ValueError on timeout."""
     while True:
-        found = await read_state(cluster, min(LEADER_QUERY_TIMEOUT, options.timeout), options.tell_containers)
-        lacking = _unmet_condition(found, options.wait_for) if options.wait_for is not None else None
+        state = await read_state(cluster, min(LEADER_QUERY_TIMEOUT, options.timeout), options.tell_containers)
+        lacking = _unmet_condition(state, options.wait_for) if options.wait_for is not None else None
         if lacking is None:
-            _correct_ages(found, await _leader_ahead(cluster, found, query))
-            return {**found, "retries": dict(query.retries)}
+            _correct_ages(state, await _leader_ahead(cluster, state, query))
+            return {**state, "retries": dict(query.retries)}
         if query.stopped():
             raise ValueError(f"the cluster is not ready after {options.timeout:g} s: {lacking}")
         await query.pause(PAUSE)

@@ -57,12 +57,12 @@ class Target:
 
     def start(self, records: Iterable[ContainerRecord]) -> None:
         """Record the service's state before the resize or update request is sent."""
-        self.original = self.available = frozenset(one.id for one in records if is_running(one))
+        self.original = self.available = frozenset(record.id for record in records if is_running(record))
         self.fewest = self.fewest_bound = len(self.original)
 
     def update(self, records: Sequence[ContainerRecord], since: float, now: float) -> None:
         """Update the state from the poll at ``now``. ``since`` is the time of the previous poll."""
-        available = frozenset(one.id for one in records if is_running(one))
+        available = frozenset(record.id for record in records if is_running(record))
         ready = self.available | self.starting if now - since <= MAX_HANDOVER_SECONDS else self.available
         throughout = min(len(available & ready), len(self.available))
         self.fewest, self.fewest_bound = min(self.fewest, len(available)), min(self.fewest_bound, throughout)
@@ -70,13 +70,15 @@ class Target:
         self.downtime_bound += 0.0 if throughout else now - since
         self.available = available
         self._classify_stopped(records)
-        wanted = [one for one in records if one.desired_state == "running" and one.actual_state not in ENDED]
-        self.starting = frozenset(one.id for one in wanted) - available
-        self.updated = sum(is_running(one) and self._is_current(one) for one in wanted)
+        wanted = [
+            record for record in records if record.desired_state == "running" and record.actual_state not in ENDED
+        ]
+        self.starting = frozenset(record.id for record in wanted) - available
+        self.updated = sum(is_running(record) and self._is_current(record) for record in wanted)
         self.stopping = sum(
-            one.desired_state != "running" and one.actual_state == "running"
-            for one in records
-            if one.id in self.retired
+            record.desired_state != "running" and record.actual_state == "running"
+            for record in records
+            if record.id in self.retired
         )
         done = self.updated == len(wanted) == self.replicas
         self.outdated = len(wanted) == len(available) == self.replicas and available != self.original and not done
@@ -87,13 +89,18 @@ class Target:
 
     def _classify_stopped(self, records: Sequence[ContainerRecord]) -> None:
         """Record which containers Warren stopped as part of the rollout (``retired``), and which crashed (``died``)."""
-        for one in records:
-            crashed = one.actual_state == "failed" or (one.actual_state in ENDED and one.desired_state == "running")
-            if crashed and one.id not in self.retired:
-                self.died.add(one.id)
+        for record in records:
+            crashed = record.actual_state == "failed" or (
+                record.actual_state in ENDED and record.desired_state == "running"
+            )
+            if crashed and record.id not in self.retired:
+                self.died.add(record.id)
         surplus = len(self.original) if self.image else max(0, self.before - self.replicas)
         stopped = (
-            self.original - self.died - self.retired - {one.id for one in records if one.desired_state == "running"}
+            self.original
+            - self.died
+            - self.retired
+            - {record.id for record in records if record.desired_state == "running"}
         )
         self.retired.update(sorted(stopped)[: surplus - len(self.retired)])
 
@@ -101,14 +108,14 @@ class Target:
 def by_service(records: Iterable[ContainerRecord]) -> dict[str, list[ContainerRecord]]:
     """Group container records by service id."""
     grouped: dict[str, list[ContainerRecord]] = defaultdict(list)
-    for one in records:
-        grouped[one.service_id].append(one)
+    for record in records:
+        grouped[record.service_id].append(record)
     return grouped
 
 
 def time_to_converge(targets: Sequence[Target], waited: float) -> Bounded:
     """Return the seconds until the last service converged. If any never did, return ``waited`` as a lower bound."""
-    times = [one.converged for one in targets if one.converged]
+    times = [target.converged for target in targets if target.converged]
     if len(times) < len(targets):
         return {**_bounded_measurement(waited, "s", waited, None), "at_least": True}
     earliest, latest = max(times)
@@ -117,22 +124,24 @@ def time_to_converge(targets: Sequence[Target], waited: float) -> Bounded:
 
 def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
     """Return the worst availability of any service. The bounds allow for outages that fell between two polls."""
-    fewest = min(one.fewest for one in targets)
-    missing = max(min(one.before, one.replicas) - one.fewest for one in targets)
-    missing_bound = max(min(one.before, one.replicas) - one.fewest_bound for one in targets)
-    down, downtime = sum(not one.fewest for one in targets), max(one.downtime for one in targets)
-    found = {
+    fewest = min(target.fewest for target in targets)
+    missing = max(min(target.before, target.replicas) - target.fewest for target in targets)
+    missing_bound = max(min(target.before, target.replicas) - target.fewest_bound for target in targets)
+    down, downtime = sum(not target.fewest for target in targets), max(target.downtime for target in targets)
+    figures = {
         "fewest_available": _bounded_measurement(
-            fewest, "containers", min(one.fewest_bound for one in targets), fewest
+            fewest, "containers", min(target.fewest_bound for target in targets), fewest
         ),
         "most_unavailable": _bounded_measurement(max(0, missing), "containers", max(0, missing), max(0, missing_bound)),
-        "services_down": _bounded_measurement(down, "services", down, sum(not one.fewest_bound for one in targets)),
-        "downtime": _bounded_measurement(downtime, "s", downtime, max(one.downtime_bound for one in targets)),
+        "services_down": _bounded_measurement(
+            down, "services", down, sum(not target.fewest_bound for target in targets)
+        ),
+        "downtime": _bounded_measurement(downtime, "s", downtime, max(target.downtime_bound for target in targets)),
     }
-    if unfinished := sum(one.converged is None for one in targets):
+    if unfinished := sum(target.converged is None for target in targets):
         partial = {"complete": False, "coverage": f"{unfinished} of {len(targets)} services did not finish"}
-        return {name: one | partial for name, one in found.items()}
-    return found
+        return {name: figure | partial for name, figure in figures.items()}
+    return figures
 
 
 def _bounded_measurement(value: float, unit: str, low: float, high: float | None) -> Bounded:

@@ -254,8 +254,8 @@ def _summarize_times(times: list[float], sent: int) -> dict[str, Number]:
     """
     spread = summary(times, "ms")
     if 0 < len(times) < sent:
-        for one in spread.values():
-            one |= {"complete": False, "coverage": f"{len(times)} of {sent} creates"}
+        for figure in spread.values():
+            figure |= {"complete": False, "coverage": f"{len(times)} of {sent} creates"}
     return spread
 
 

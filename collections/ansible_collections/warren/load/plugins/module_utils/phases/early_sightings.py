@@ -57,8 +57,8 @@ class PollResults:
 def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]) -> PollResults:
     """Rebuild the poll results from journal events, for the services whose name ``owns`` accepts."""
     seen = PollResults()
-    for event in (one for one in events if one.get("event") == EVENT):
-        for container in (one for name, ids in event["running"].items() if owns(name) for one in ids):
+    for event in (event for event in events if event.get("event") == EVENT):
+        for container in (container_id for name, ids in event["running"].items() if owns(name) for container_id in ids):
             seen.running_at[container] = event["at"]
             if seen.polled_at is not None:
                 seen.not_running_at[container] = seen.polled_at
@@ -124,10 +124,14 @@ class Poller:
         records = decode_reply("ListContainers", reply).containers
         running: dict[str, list[str]] = {}
         for start in range(0, len(records), RECORDS_PER_BATCH):
-            for one in records[start : start + RECORDS_PER_BATCH]:
-                if one.id not in self._known and is_running(one) and run_id_of(one.service_name) == self._run_id:
-                    self._known.add(one.id)
-                    running.setdefault(one.service_name, []).append(one.id)
+            for record in records[start : start + RECORDS_PER_BATCH]:
+                if (
+                    record.id not in self._known
+                    and is_running(record)
+                    and run_id_of(record.service_name) == self._run_id
+                ):
+                    self._known.add(record.id)
+                    running.setdefault(record.service_name, []).append(record.id)
             await asyncio.sleep(0)
         self._reporter.event(EVENT, at=at, running=running)
         self._running.update({name: len(ids) for name, ids in running.items()})

@@ -52,9 +52,9 @@ def _compare(listed: list[ServiceRecord], asked: float, options: Options) -> dic
     file = Path(options.run_dir, f"{options.step}.services")
     now = {
         # An update to the same image changes nothing but the timestamp, and yet replaces the containers.
-        one.id: [one.replicas, one.image, 0 if options.rewritten else nanoseconds(one.updated_at)]
-        for one in listed
-        if run_id_of(one.name) == options.run_id
+        service.id: [service.replicas, service.image, 0 if options.rewritten else nanoseconds(service.updated_at)]
+        for service in listed
+        if run_id_of(service.name) == options.run_id
     }
     if not options.ended:
         file.write_text(json.dumps({"since": asked, "services": now}), encoding="utf-8")
@@ -63,7 +63,9 @@ def _compare(listed: list[ServiceRecord], asked: float, options: Options) -> dic
         raise ValueError("the services were not listed before the step")
     before = json.loads(file.read_text(encoding="utf-8"))
     file.unlink()
-    edited = sorted(one for one, state in before["services"].items() if now.get(one, state) != state)
+    edited = sorted(
+        service_id for service_id, state in before["services"].items() if now.get(service_id, state) != state
+    )
     with contextlib.closing(Journal(Path(options.run_dir, "journal.jsonl"))) as journal:
         journal.write(
             USER_TASKS_PHASE, {"event": EDITED, "step": options.step, "since": before["since"], "ids": edited}

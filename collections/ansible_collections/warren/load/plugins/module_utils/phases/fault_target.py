@@ -110,13 +110,13 @@ def choose(found: ClusterView, options: Options) -> Choice:
     return choice
 
 
-def _choose_managers(found: ClusterView, options: Options) -> Choice:
-    leader, voters = found["leader"], list(found["voters"])
+def _choose_managers(view: ClusterView, options: Options) -> Choice:
+    leader, voters = view["leader"], list(view["voters"])
     if leader is None:
         raise ValueError(
             "the cluster has no leader, so a fault cannot be measured: check that a majority of the managers is running"
         )
-    answering = [row["name"] for row in found["managers"] if row["reachable"] and row["name"] not in options.gone]
+    answering = [row["name"] for row in view["managers"] if row["reachable"] and row["name"] not in options.gone]
     followers = sorted(name for name in answering if name != leader and name in voters and name not in options.hit)
     alone = len(voters) == 1
     if options.role == "follower" and len(followers) < options.count:
@@ -128,7 +128,7 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
     targets = [leader] if options.role == "leader" else followers[: options.count]
     refusals, notes = [], []
     fatal, silent = options.kind in FATAL, options.kind in UNRESPONSIVE_KINDS
-    cannot_join = found["dialect"] == Dialect.CONTAINERS.value and options.assumes(MANAGER_JOIN)
+    cannot_join = view["dialect"] == Dialect.CONTAINERS.value and options.assumes(MANAGER_JOIN)
     if alone and fatal:
         refusals.append(
             f"The cluster has one manager, {leader}: no other manager can take over, and a killed one stays down; "
@@ -138,17 +138,17 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
     left = len([name for name in answering if name in voters and name not in targets])
     majority = len(voters) // 2 + 1
     if not alone and silent and left < majority:
-        said = (
+        problem = (
             f"Fault `{options.kind}` hits {all_of(targets)}, which leaves {left} of {len(voters)} managers, but "
             f"electing a leader needs {majority}"
         )
         if fatal:
             refusals.append(
-                f"{said}: the cluster would never accept writes again, because killed managers remain voters; start "
+                f"{problem}: the cluster would never accept writes again, because killed managers remain voters; start "
                 f"more managers, or {ANYWAY}."
             )
         else:
-            notes.append(f"{said}: nothing is written until the fault is undone.")
+            notes.append(f"{problem}: nothing is written until the fault is undone.")
     if fatal and not alone and cannot_join and options.assumes(MANAGER_RESTART):
         refusals.append(
             f"{all_of(targets)} could not be restarted after the fault: set warren_load_fault to `pause`, or "
@@ -157,9 +157,9 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
     return Choice(targets, refusals, notes)
 
 
-def _choose_workers(found: ClusterView, options: Options) -> Choice:
-    ready = set(found["workers_ready"]) - set(options.gone)
-    held = {row["name"]: row["held"] for row in found["node_list"] if row["name"] in ready}
+def _choose_workers(view: ClusterView, options: Options) -> Choice:
+    ready = set(view["workers_ready"]) - set(options.gone)
+    held = {row["name"]: row["held"] for row in view["node_list"] if row["name"] in ready}
     # Prefer the worker with the most containers, to maximize the effect. Break ties by name, for repeatability.
     ranked = sorted(held.keys() - set(options.hit), key=lambda name: (-held[name], name))
     if len(ranked) < options.count:
@@ -189,21 +189,21 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     if options.beside:
         await _wait_until_due(Path(options.beside), options.after)
     async with await open_cluster() as cluster:
-        found = await cluster_info.read_state(cluster, LEADER_PATIENCE)
+        view = await cluster_info.read_state(cluster, LEADER_PATIENCE)
         end = time.monotonic() + PLACEMENT_PATIENCE
-        while _awaits_placement(found, options) and time.monotonic() < end:
+        while _awaits_placement(view, options) and time.monotonic() < end:
             await asyncio.sleep(PLACEMENT_POLL_INTERVAL)
-            found = await cluster_info.read_state(cluster, LEADER_PATIENCE)
-    choice = choose(found, options)
+            view = await cluster_info.read_state(cluster, LEADER_PATIENCE)
+    choice = choose(view, options)
     if choice.refusals:
         raise ValueError(choice.refusals[0].rstrip("."))
     return {
         "targets": choice.targets,
         "notes": choice.notes,
-        "leader": found["leader"],
-        "voters": found["voters"],
-        "workers_ready": found["workers_ready"],
-        "held": {row["name"]: row["held"] for row in found["node_list"] if row["name"] in choice.targets},
+        "leader": view["leader"],
+        "voters": view["voters"],
+        "workers_ready": view["workers_ready"],
+        "held": {row["name"]: row["held"] for row in view["node_list"] if row["name"] in choice.targets},
     }
 
 

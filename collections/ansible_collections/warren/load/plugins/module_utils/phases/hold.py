@@ -163,14 +163,16 @@ class _Hold:
     async def begin(self) -> None:
         """Find the run's services, and start the clock. Raise ValueError if there are none."""
         ours = [
-            one for one in await self._retries(self._observer.services) if run_id_of(one.name) == self._options.run_id
+            service
+            for service in await self._retries(self._observer.services)
+            if run_id_of(service.name) == self._options.run_id
         ]
         if not ours:
             raise ValueError(
                 f"run_id: run {self._options.run_id} has no services on the cluster; create them first, under the "
                 "same run id"
             )
-        for service in sorted(ours, key=lambda one: index_of(one.name)):
+        for service in sorted(ours, key=lambda service: index_of(service.name)):
             self.live[service.name] = size_of(service)
         await self._retries(self._poll_nodes)
         self._ready_since = dict.fromkeys(self._ready_since, -math.inf)
@@ -200,7 +202,7 @@ class _Hold:
         sizes = dict(self.live)  # copy the dict, because churn may change it during the poll
         orphans, asked = set(self.orphans), time.time()
         try:
-            listed = {one.name for one in await self._observer.services()}
+            listed = {service.name for service in await self._observer.services()}
             records = await self._observer.containers()
             await self._poll_nodes()
         except WarrenError as error:
@@ -217,13 +219,18 @@ class _Hold:
         # A node that has just joined gets as long to start its containers as a new service.
         nodes = {node for node, since in self._ready_since.items() if now - since >= GRACE_PERIOD}
         live = {name: len(nodes) if size is None else size for name, size in sizes.items()}
-        up = {one.id: (one.service_name, one.node_id) for one in ours if is_running(one)}
+        up = {record.id: (record.service_name, record.node_id) for record in ours if is_running(record)}
         running = _count_running(up.values(), sizes, nodes)
         # Until the cluster has recovered from a fault, the containers that ran on the worker it hit are not missed.
-        hit = {node for one in read_episodes(self._reporter.run_dir) if asked <= one.recovered for node in one.nodes}
-        self._ran = up | {one: place for one, place in self._ran.items() if place[1] in hit}
+        hit = {
+            node
+            for episode in read_episodes(self._reporter.run_dir)
+            if asked <= episode.recovered
+            for node in episode.nodes
+        }
+        self._ran = up | {container_id: place for container_id, place in self._ran.items() if place[1] in hit}
         counted = _count_running(self._ran.values(), sizes, nodes)
-        for gone in orphans - {one.id for one in ours}:
+        for gone in orphans - {record.id for record in ours}:
             self.removal = max(self.removal, now - self.orphans.pop(gone))
             self.fates[REMOVED] += 1
         self.marked = (self.marked - orphans) | (orphans & _marked(ours))
@@ -259,7 +266,10 @@ class _Hold:
 
         def fault_end() -> float:
             episodes = read_episodes(self._reporter.run_dir)
-            return max((one.ended for one in episodes if one.nodes & self._cluster.managers.keys()), default=-math.inf)
+            return max(
+                (episode.ended for episode in episodes if episode.nodes & self._cluster.managers.keys()),
+                default=-math.inf,
+            )
 
         if asked > fault_end():
             return False
@@ -348,7 +358,7 @@ class _Hold:
         if self._options.purge:
             await self._purge(purge)
         else:
-            self.orphans |= {one.id: time.monotonic() for one in _orphans(purge) if one.id not in self.orphans}
+            self.orphans |= {record.id: time.monotonic() for record in _orphans(purge) if record.id not in self.orphans}
             self.marked |= _marked(_orphans(purge))
             self.fates[REMOVED] += len(purge.leftovers.removed_by_warren)
         left = {purge.services[service_id].name for service_id in purge.services_left}
@@ -356,7 +366,7 @@ class _Hold:
         self.deleted += len(self.gone)
         self.rest &= left
         if self._options.purge:
-            self.rest.update(one.service_name for one in _orphans(purge))
+            self.rest.update(record.service_name for record in _orphans(purge))
 
     async def _purge(self, purge: Cleanup) -> None:
         """Purge the deleted services' records.
@@ -371,7 +381,11 @@ class _Hold:
         self.purge_time = time.monotonic() - began
         self.leaving.update(dict.fromkeys(names, began + min(self.purge_time, PURGE_GRACE)))
         fates = purge.leftovers.fates(earlier=True)
-        self.fates.update(fates[one] for one in fates if purge.containers[one].service_name not in self.rest)
+        self.fates.update(
+            fates[container_id]
+            for container_id in fates
+            if purge.containers[container_id].service_name not in self.rest
+        )
         self.purged += purge.purged
 
     async def _create_replacements(self) -> None:
@@ -437,18 +451,18 @@ class _Hold:
 def _count_running(places: Iterable[tuple[str, str]], sizes: Sizes, nodes: set[str]) -> collections.Counter[str]:
     """Count containers, given as (service, node), by service. A global service counts once on each of ``nodes``."""
     places = list(places)
-    found = collections.Counter(name for name, _node in places if sizes.get(name) is not None)
-    found.update(name for name, node in set(places) if sizes.get(name, 0) is None and node in nodes)
-    return found
+    counts = collections.Counter(name for name, _node in places if sizes.get(name) is not None)
+    counts.update(name for name, node in set(places) if sizes.get(name, 0) is None and node in nodes)
+    return counts
 
 
 def _marked(records: Iterable[ContainerRecord]) -> set[str]:
-    return {one.id for one in records if one.desired_state != "running"}
+    return {record.id for record in records if record.desired_state != "running"}
 
 
 def _orphans(purge: Cleanup) -> list[ContainerRecord]:
     """Return the remaining container records of deleted services."""
-    return [one for one in purge.containers_left.values() if one.service_id not in purge.services_left]
+    return [record for record in purge.containers_left.values() if record.service_id not in purge.services_left]
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:

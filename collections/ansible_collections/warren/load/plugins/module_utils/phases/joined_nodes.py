@@ -65,7 +65,7 @@ async def _absent_managers(cluster: Cluster, options: Options, query: Query) -> 
                 if isinstance(error, Unreachable) and error.refused:
                     ended.add(name)
                 continue
-            if info.leader_addr and any(one.id == name and one.suffrage == "Voter" for one in info.servers):
+            if info.leader_addr and any(server.id == name and server.suffrage == "Voter" for server in info.servers):
                 absent.remove(name)
         if absent == ended or query.stopped():
             return absent

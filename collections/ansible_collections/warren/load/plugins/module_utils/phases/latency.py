@@ -159,7 +159,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         calls.excused, excused = touched(recording, episodes, manager, cluster.managers)
         recording = recording.only(lambda index: index not in calls.excused) if calls.excused else recording
     count = options.calls - len(calls.excused)
-    found = {
+    measured = {
         **describe_mix(calls),
         "manager": manager,
         "started": started,
@@ -186,7 +186,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     }
     if planned:
         await profile_if_slow(client, calls, recording, rate, probes, probed, options, reporter)
-    return add_scheduler_ticks(found)
+    return add_scheduler_ticks(measured)
 
 
 async def _send(

@@ -70,8 +70,8 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     retries = Retries(query, patient=False)
     try:
         async with await retries(open_cluster) as cluster:
-            found = await retries(lambda: read_state(cluster, options.leader_timeout))
-            fit = await _check_and_claim(cluster, found, options, retries)
+            view = await retries(lambda: read_state(cluster, options.leader_timeout))
+            fit = await _check_and_claim(cluster, view, options, retries)
             return {**fit, "retries": dict(query.retries)}
     except Unreachable as error:
         if error.method:
@@ -81,29 +81,29 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
 
 
 async def _check_and_claim(
-    cluster: Cluster, found: ClusterView, options: Options, retries: Retries
+    cluster: Cluster, view: ClusterView, options: Options, retries: Retries
 ) -> dict[str, object]:
     """Run all checks, reserve the cluster if they pass, and return the cluster's state with any warnings."""
-    if found["unlisted_leader"]:
-        raise UnlistedLeader(found["unlisted_leader"])
-    if found["leader"] is None:
-        raise NoLeader(no_leader_message(found, options.leader_timeout))
+    if view["unlisted_leader"]:
+        raise UnlistedLeader(view["unlisted_leader"])
+    if view["leader"] is None:
+        raise NoLeader(no_leader_message(view, options.leader_timeout))
     claimant = options.claimant()
     if claimant:
-        claimant.check((Claim(**claim) for claim in found["claims"]), found["time"])
+        claimant.check((Claim(**claim) for claim in view["claims"]), view["time"])
     for method in options.methods:
         if not await is_implemented(cluster, method):
             raise ValueError(unsupported_message(method))
-    if any(node["role"] == WITHDRAWN for node in found["node_list"]) and (
+    if any(node["role"] == WITHDRAWN for node in view["node_list"]) and (
         services := displaced_services(await retries(Observer(cluster).nodes))
     ):
         raise ValueError(
             f"{failure_text(services)}. The hollow workers now take no containers: run again when that service has "
             "all its replicas, after cluster-down.yml if cluster-up.yml started them"
         )
-    if reasons := refusals(found, options):
+    if reasons := refusals(view, options):
         raise ValueError("\n".join(reasons))
     if claimant and not options.check_mode:
-        await claimant.take(cluster, found["time"], retries)
-    del found["claims"]  # any remaining reservations belong to finished runs, so omit them from the result
-    return {**found, "memory": memory_needed(found, options), "findings": findings(found, options, options.run_id)}
+        await claimant.take(cluster, view["time"], retries)
+    del view["claims"]  # any remaining reservations belong to finished runs, so omit them from the result
+    return {**view, "memory": memory_needed(view, options), "findings": findings(view, options, options.run_id)}

@@ -236,7 +236,9 @@ async def _poll(
     cluster: Cluster, options: Options, reporter: Reporter, sending_canaries: Callable[[], bool]
 ) -> dict[str, t.Any]:
     managers = [manager for name, manager in cluster.managers.items() if name in cluster.resolved]
-    views = LeaderTracker({one.raft_address: one.name for one in cluster.managers.values() if one.raft_address})
+    views = LeaderTracker(
+        {manager.raft_address: manager.name for manager in cluster.managers.values() if manager.raft_address}
+    )
     encoded = requests(options.run_id, [])
     streams = [(manager.name, method) for manager in managers for method in STREAMS]
     width = len(streams)
@@ -343,32 +345,32 @@ def _measurements(
         would make the cluster appear to have recovered.
         """
         known = [
-            (one, max(timing_uncertainty(sent, one, until) for sent in streams_sent))
-            for one in outages(answers, 0.0, until, options.least_outage)
+            (outage, max(timing_uncertainty(sent, outage, until) for sent in streams_sent))
+            for outage in outages(answers, 0.0, until, options.least_outage)
         ]
-        found = [
-            (one, within)
-            for one, within in known
-            if within < one.seconds(until) / 2
-            or (one.end is None and one.seconds(until) - within > options.least_outage)
+        counted = [
+            (outage, within)
+            for outage, within in known
+            if within < outage.seconds(until) / 2
+            or (outage.end is None and outage.seconds(until) - within > options.least_outage)
         ]
-        longest, within = max(found, key=lambda entry: entry[0].seconds(until), default=(None, poll_resolution))
+        longest, within = max(counted, key=lambda entry: entry[0].seconds(until), default=(None, poll_resolution))
         seconds = longest.seconds(until) if longest else 0.0
         return {
             "outages": [
                 {
-                    "start": _round_time(began + one.start),
-                    "end": None if one.end is None else _round_time(began + one.end),
-                    "seconds": round(one.seconds(until), 3),
+                    "start": _round_time(began + outage.start),
+                    "end": None if outage.end is None else _round_time(began + outage.end),
+                    "seconds": round(outage.seconds(until), 3),
                     "within": round(within, 3),
                 }
-                for one, within in found[:MAX_RESULT_ROWS]
+                for outage, within in counted[:MAX_RESULT_ROWS]
             ],
-            "outage_count": len(found),
+            "outage_count": len(counted),
             "longest_outage": number(
-                seconds, "s", len(found), max(0.0, seconds - 2 * within), seconds if longest else options.least_outage
+                seconds, "s", len(counted), max(0.0, seconds - 2 * within), seconds if longest else options.least_outage
             ),
-            "recovered": not any(one.end is None for one, _within in found),
+            "recovered": not any(outage.end is None for outage, _within in counted),
         }
 
     rows = []

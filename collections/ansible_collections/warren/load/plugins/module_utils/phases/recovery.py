@@ -214,23 +214,23 @@ class RecoveryTracker:
         self.ready_most = max(self.ready_most, len(self.ready))
         if self.ready:
             self.ready_at = now
-        active = {one.id for one in self.records.values() if is_active(one)}
-        self.records = {one.id: one for one in containers if run_id_of(one.service_name) == self._run_id}
+        active = {record.id for record in self.records.values() if is_active(record)}
+        self.records = {record.id: record for record in containers if run_id_of(record.service_name) == self._run_id}
         self.ever.update(self.records)
-        self.ran.update(one.id for one in self.records.values() if is_running(one))
+        self.ran.update(record.id for record in self.records.values() if is_running(record))
         if first:
-            self.ended_before = {one.id for one in self.records.values() if not is_active(one)}
+            self.ended_before = {record.id for record in self.records.values() if not is_active(record)}
         new = set() if first else self.records.keys() - self.first_seen.keys()
-        self.stopped |= (active | new) - {one.id for one in self.records.values() if is_active(one)}
+        self.stopped |= (active | new) - {record.id for record in self.records.values() if is_active(record)}
         for name in self.running_at.keys() - self.records.keys():
             del self.running_at[name]
-        for one in self.records.values():
-            self.first_seen.setdefault(one.id, now)
-            self.absent_at.setdefault(one.id, self._last_poll_start)
-            if is_running(one) and one.node_id in self.ready:
-                self.running_at.setdefault(one.id, now)
+        for record in self.records.values():
+            self.first_seen.setdefault(record.id, now)
+            self.absent_at.setdefault(record.id, self._last_poll_start)
+            if is_running(record) and record.node_id in self.ready:
+                self.running_at.setdefault(record.id, now)
             else:
-                self.running_at.pop(one.id, None)
+                self.running_at.pop(record.id, None)
         self._last_poll_start = asked
         shown = (len(self.records), len(self.running_at), tuple(sorted(self.ready)))
         if shown != self._last_state:
@@ -277,11 +277,11 @@ class RecoveryTracker:
 
     def running_by_slot(self, lost: frozenset[str], sizes: Sizes) -> dict[Slot, list[float]]:
         """Return the sorted start times of each slot's running containers, excluding those on ``lost`` nodes."""
-        found: dict[Slot, list[float]] = defaultdict(list)
+        starts: dict[Slot, list[float]] = defaultdict(list)
         for name, since in self.running_at.items():
             if self.records[name].node_id not in lost:
-                found[slot_of(self.records[name], sizes)].append(since)
-        return {slot: sorted(times) for slot, times in found.items()}
+                starts[slot_of(self.records[name], sizes)].append(since)
+        return {slot: sorted(times) for slot, times in starts.items()}
 
     def down(self, lost: frozenset[str]) -> dict[str, float]:
         """Return the recovery time of each node that went down, as a Unix time, or infinity if it is still down."""
@@ -299,20 +299,20 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         folder = _marker_folder(options, reporter)
         restarts = RestartWatch(cluster, options.run_id, folder) if options.restarts else None
         async with restarts or contextlib.nullcontext():
-            found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over, restarts)
+            measured = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over, restarts)
         if episode := fault_marks.read_episode(folder):
-            until = time.time() if found["settled"] else None
+            until = time.time() if measured["settled"] else None
             # After a short fault, the longest silence may be an ordinary one from before it.
-            back = {node: None if at is None else max(at, episode.ended) for node, at in found["back"].items()}
+            back = {node: None if at is None else max(at, episode.ended) for node, at in measured["back"].items()}
             # A worker that was spared, or only slowed, may not have been heard from yet when the step ends.
             heard = {node: at or (until if node in sightings.ready else None) for node, at in back.items()}
             shared.write(reporter.phase, {"event": BACK, "since": episode.began, "at": heard})
             for node in sorted(episode.nodes & sightings.status.keys()):
                 period = {"since": episode.began, "back": back.get(node), "until": until}
                 shared.write(reporter.phase, {"event": HIT_EVENT, "node": node, **period})
-            if found["settled"]:
+            if measured["settled"]:
                 (folder / fault_marks.RECOVERED).touch()
-        return found
+        return measured
 
 
 def _marker_folder(options: Options, reporter: Reporter) -> Path:
@@ -344,8 +344,8 @@ async def _watch(
         try:
             if connected:
                 if options.steady and not looks:
-                    ours = (one for one in await polls.services() if run_id_of(one.name) == options.run_id)
-                    sizes = {one.name: size_of(one) for one in ours}
+                    ours = (service for service in await polls.services() if run_id_of(service.name) == options.run_id)
+                    sizes = {service.name: size_of(service) for service in ours}
                 asked, nodes, records = time.time(), await polls.nodes(), await polls.containers()
                 sightings.take(asked, nodes, [record for record in records if record.service_id not in deleted])
                 now = time.time()
@@ -444,31 +444,37 @@ def _expected_sizes(folder: Path, run_id: str) -> Sizes:
 def _measurements(sightings: RecoveryTracker, sizes: Sizes, over: FaultProgress) -> _Effects:
     down, wanted = sightings.down(over.lost), _needed(sizes, sightings, over)
     records: dict[Slot, list[ContainerRecord]] = defaultdict(list)
-    for one in sightings.ever.values():
-        if one.id not in sightings.ended_before:
-            records[slot_of(one, sizes)].append(one)
+    for record in sightings.ever.values():
+        if record.id not in sightings.ended_before:
+            records[slot_of(record, sizes)].append(record)
     touched, on_lost, replacements = set(), 0, []
     began = min(over.hit.values(), default=0.0)
     # Only replicas can run elsewhere. The container of a global service waits for its node.
     for name, replicas in slots(sizes, ()).items():
         # Sort records by when a poll first saw them, because their timestamps may come from different leaders' clocks.
-        ordered = sorted(records[name], key=lambda one: (sightings.first_seen[one.id], nanoseconds(one.created_at)))
-        extra = (sightings.first_seen[one.id] for one in ordered[replicas:])
+        ordered = sorted(
+            records[name], key=lambda record: (sightings.first_seen[record.id], nanoseconds(record.created_at))
+        )
+        extra = (sightings.first_seen[record.id] for record in ordered[replicas:])
         replacements += [seen for seen in extra if seen >= began]
         # Only containers placed before their node came back were affected by the fault.
-        affected = [one for one in ordered if sightings.first_seen[one.id] < down.get(one.node_id, 0.0)]
+        affected = [record for record in ordered if sightings.first_seen[record.id] < down.get(record.node_id, 0.0)]
         if affected:
             touched.add(name)
-        on_lost += sum(sightings.absent_at[one.id] >= over.hit.get(one.node_id, math.inf) for one in affected)
+        on_lost += sum(sightings.absent_at[record.id] >= over.hit.get(record.node_id, math.inf) for record in affected)
     running = sightings.running_by_slot(over.lost, sizes)
     all_restored = all(len(running.get(name, [])) >= wanted[name] for name in touched)
-    bystanders = {one for one in sightings.stopped if sightings.ever[one].node_id not in over.hit}
+    bystanders = {
+        container_id for container_id in sightings.stopped if sightings.ever[container_id].node_id not in over.hit
+    }
     restore_times = [running[name][wanted[name] - 1] for name in touched] if all_restored else []
     return {
         "expected": sum(wanted.values()),
         "running": sum(min(len(running.get(name, [])), replicas) for name, replicas in wanted.items()),
         "records": len(sightings.records),
-        "states": dict(Counter(f"{one.desired_state}/{one.actual_state}" for one in sightings.records.values())),
+        "states": dict(
+            Counter(f"{record.desired_state}/{record.actual_state}" for record in sightings.records.values())
+        ),
         "lost": sorted(over.lost),
         "touched": len(touched),
         "replaced": len(replacements),

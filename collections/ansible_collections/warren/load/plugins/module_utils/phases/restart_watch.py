@@ -83,21 +83,21 @@ class CatchUp(t.TypedDict):
 def state_of(
     run_id: str, nodes: Iterable[NodeRecord], services: Iterable[ServiceRecord], containers: Iterable[ContainerRecord]
 ) -> State:
-    found = {
+    state = {
         Key("service", service.id, service.name): Version(
             (service.image, service.replicas, service.mode, dict(service.env))
         )
         for service in services
         if run_id_of(service.name) == run_id
     }
-    found |= {
+    state |= {
         Key("container", record.id, record.service_name): Version(
             (record.image,), record.actual_state != "pending", is_active(record)
         )
         for record in containers
         if run_id_of(record.service_name) == run_id
     }
-    return found | {Key("node", node.id, node.id): Version() for node in nodes}
+    return state | {Key("node", node.id, node.id): Version() for node in nodes}
 
 
 class RestartWatch:
@@ -150,7 +150,7 @@ class RestartWatch:
         return fault_marks.marked_nodes(self._folder, fault_marks.HIT).keys() & self._cluster.managers.keys()
 
     async def _follow(self, name: str) -> None:
-        found = self.results[name] = CatchUp(
+        catch_up = self.results[name] = CatchUp(
             manager=name,
             result="undecided",
             behind_at=None,
@@ -165,27 +165,29 @@ class RestartWatch:
         while True:
             asked, refuses = time.time(), False
             try:
-                own, answered = await self._read(name), time.time()
+                served, answered = await self._read(name), time.time()
             except WarrenError as error:
-                found["error"], refuses, answered = str(error), isinstance(error, NotLeader), asked
+                catch_up["error"], refuses, answered = str(error), isinstance(error, NotLeader), asked
             else:
                 wanted = await self._still_wanted(name, wanted)
-                lacking = [key for key, version in wanted.items() if not (key in own and own[key].covers(version))]
-                found.update(
-                    {"records": len(wanted), "lacking": len(lacking), "example": _example(lacking, own), "error": ""}
+                lacking = [
+                    key for key, version in wanted.items() if not (key in served and served[key].covers(version))
+                ]
+                catch_up.update(
+                    {"records": len(wanted), "lacking": len(lacking), "example": _example(lacking, served), "error": ""}
                 )
                 if not lacking:
                     if wanted:  # or else nothing could have been missing
-                        found["result"], found["served_at"] = "served", answered
+                        catch_up["result"], catch_up["served_at"] = "served", answered
                     return
                 if len(lacking) < fewest:
                     fewest, progressed_at = len(lacking), answered
-            found["behind_at"], episode = asked, fault_marks.read_episode(self._folder)
+            catch_up["behind_at"], episode = asked, fault_marks.read_episode(self._folder)
             if episode and name in episode.lost:  # the fault's evidence says why it has no process
                 return
             if episode and asked - max(episode.ended, progressed_at) >= STALL_TIMEOUT:
                 by_design = refuses and wanted is None and len(self._cluster.managers) > 1
-                found["result"] = "refuses reads" if by_design else "failed"
+                catch_up["result"] = "refuses reads" if by_design else "failed"
                 return
             await asyncio.sleep(max(POLL_INTERVAL, PAUSE_FACTOR * (answered - asked)))
 
@@ -224,6 +226,6 @@ class RestartWatch:
                 return state_of(self._run_id, nodes, services, (await client.call("ListContainers")).containers)
 
 
-def _example(lacking: list[Key], own: State) -> Example | None:
-    key = min(lacking, key=lambda key: (key in own, KINDS.index(key.kind), key.name, key.id), default=None)
-    return None if key is None else Example(kind=key.kind, id=key.id, name=key.name, outdated=key in own)
+def _example(lacking: list[Key], served: State) -> Example | None:
+    key = min(lacking, key=lambda key: (key in served, KINDS.index(key.kind), key.name, key.id), default=None)
+    return None if key is None else Example(kind=key.kind, id=key.id, name=key.name, outdated=key in served)

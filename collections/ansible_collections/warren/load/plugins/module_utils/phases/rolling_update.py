@@ -56,13 +56,19 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Update the services, and return the ``rolling_update`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     services = await rollout.wait_for_services()
-    targets = [Target(one.id, rollout.size(one), rollout.size(one), options.image_after(one.image)) for one in services]
+    targets = [
+        Target(service.id, rollout.size(service), rollout.size(service), options.image_after(service.image))
+        for service in services
+    ]
     request = message("UpdateServiceImageRequest")
     measured = await rollout.run(
-        targets, UPDATE, lambda one: request(id=one.id, image=one.image, strategy="rolling"), options.stop_timeout
+        targets,
+        UPDATE,
+        lambda target: request(id=target.id, image=target.image, strategy="rolling"),
+        options.stop_timeout,
     )
     return measured | {
-        "images": sorted({one.image for one in targets}),
+        "images": sorted({target.image for target in targets}),
         "old_image": sum(target.outdated for target in targets),
-        "same_image": any(options.image_after(one.image) == one.image for one in services),
+        "same_image": any(options.image_after(service.image) == service.image for service in services),
     }

@@ -75,7 +75,7 @@ class Rollout:
         Raise ValueError on timeout.
         """
         listed = await self._retries(self._observer.services)
-        ours = [one for one in listed if run_id_of(one.name) == self._run_id and index_of(one.name)]
+        ours = [service for service in listed if run_id_of(service.name) == self._run_id and index_of(service.name)]
         if not ours:
             raise ValueError(
                 f"run_id: run {self._run_id} has no services on the cluster; create them first, under the same run id"
@@ -88,7 +88,7 @@ class Rollout:
             await self._retries(self._poll)
             if None in map(size_of, ours):
                 self._nodes = len(ready_workers(await self._retries(self._observer.nodes)))
-            waiting = sum(sum(map(is_running, self._records[one.id])) != self.size(one) for one in ours)
+            waiting = sum(sum(map(is_running, self._records[service.id])) != self.size(service) for service in ours)
             if not waiting:
                 return [service for service in ours if service.id not in bystanders]
             text = f"{waiting} of {many(len(ours), 'service')} are not running their desired number of replicas"
@@ -108,7 +108,7 @@ class Rollout:
             target.start(self._records[target.id])
         field = "replicas" if method == SCALE else "image"
         baseline = Baseline(self._services, [target.id for target in targets], field)
-        self._reporter.event("rollout", replicas={one.id: one.replicas for one in targets})
+        self._reporter.event("rollout", replicas={target.id: target.replicas for target in targets})
         self._origin, started, self._resolution = time.monotonic(), time.time(), 0.0
         self._busy_at = self._origin
         pending = iter(targets)
@@ -118,7 +118,7 @@ class Rollout:
         finally:
             sending.cancel()
             await asyncio.gather(sending, return_exceptions=True)
-        converged = [one.id for one in targets if one.converged]
+        converged = [target.id for target in targets if target.converged]
         self._reporter.event("rolled-out", converged=converged)
         if any(isinstance(error, Unimplemented) for error in self._refused.values()):
             raise ValueError(unsupported_message(method))
@@ -126,18 +126,18 @@ class Rollout:
         await baseline.compare(self._observer, self._reporter)
         return {
             "services": len(targets),
-            "before": sum(one.before for one in targets),
-            "desired": sum(one.replicas for one in targets),
-            "running": sum(len(one.available) for one in targets),
-            "updated": sum(one.updated for one in targets),
+            "before": sum(target.before for target in targets),
+            "desired": sum(target.replicas for target in targets),
+            "running": sum(len(target.available) for target in targets),
+            "updated": sum(target.updated for target in targets),
             "unconverged": len(targets) - len(converged),
             "refused": len(self._refused),
             "causes": most_frequent(Counter(map(str, self._refused.values()))),
             "request_time": summary(self._request_times, "ms"),
             "time": time_to_converge(targets, max(0.0, self._polled - self._origin)),
             **availability(targets),
-            "retired": sum(len(one.retired) for one in targets),
-            "not_stopped": sum(one.stopping for one in targets),
+            "retired": sum(len(target.retired) for target in targets),
+            "not_stopped": sum(target.stopping for target in targets),
             "resolution": number(self._resolution, "s"),
             "started": started,
             "duration": duration,
@@ -162,20 +162,22 @@ class Rollout:
     ) -> None:
         reporter = self._reporter
         with reporter.table(COLUMNS) as table:
-            counts = [len(one.original) for one in targets]
+            counts = [len(target.original) for target in targets]
             table.append(samples.lines([(started, 0.0, sum(counts), sum(counts), 0, 0, min(counts))]))
             while True:
                 await self._pause()
                 if await self._observe(targets):
                     table.append(samples.lines([(started, self._polled - self._origin, *_totals(targets))]))
-                accepted = [one for one in targets if one.id not in self._refused]
-                ends = [one.converged[1] for one in accepted if one.converged]
+                accepted = [target for target in targets if target.id not in self._refused]
+                ends = [target.converged[1] for target in accepted if target.converged]
                 done = sending.done() and len(ends) == len(accepted)
                 if done or not sending.done():
                     self._busy_at = time.monotonic()
                 reason = reporter.stopped() or self._retries.gone() or self._stall_reason()
                 waited = time.monotonic() - self._origin - max(ends, default=0.0)
-                over = bool(reason) or (done and (waited > stop_timeout or not any(one.stopping for one in targets)))
+                over = bool(reason) or (
+                    done and (waited > stop_timeout or not any(target.stopping for target in targets))
+                )
                 desired, running, _updated, stopping, _fewest = _totals(targets)
                 text = f"{len(ends)} of {len(targets)} services done, {running} of {desired} replicas available"
                 reporter.progress(len(ends), len(targets), "rollouts", f"{text}, {stopping} stopping", now=over)
@@ -219,9 +221,9 @@ class Rollout:
         watched = watched_records(await self._observer.containers(), self._run_id)
         self._polled = time.monotonic()
         self._changes.take(watched, time.time())
-        records = [one for one in watched if run_id_of(one.service_name)]
+        records = [record for record in watched if run_id_of(record.service_name)]
         self._records = by_service(records)
-        self._states = {(one.id, one.desired_state, one.actual_state) for one in records}
+        self._states = {(record.id, record.desired_state, record.actual_state) for record in records}
         # A pending container counts as activity, because its node may be pulling the image.
         if self._states != previous or any(state[1:] == ("running", "pending") for state in self._states):
             self._busy_at = self._polled
@@ -242,11 +244,11 @@ def _totals(targets: Sequence[Target]) -> tuple[int, int, int, int, int]:
 
     The first four are sums over all services. The last is the lowest number of running replicas in any one service.
     """
-    available = [len(one.available) for one in targets]
+    available = [len(target.available) for target in targets]
     return (
-        sum(one.replicas for one in targets),
+        sum(target.replicas for target in targets),
         sum(available),
-        sum(one.updated for one in targets),
-        sum(one.stopping for one in targets),
+        sum(target.updated for target in targets),
+        sum(target.stopping for target in targets),
         min(available),
     )

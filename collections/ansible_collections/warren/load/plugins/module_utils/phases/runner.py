@@ -300,8 +300,8 @@ def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bo
 
     async def body(_stop: Stop) -> Mapping[str, object]:
         with call_times.recording() as calls:
-            found = await query(lambda: connect(params, may_pin=may_pin), options_of(kind, params))
-        return {**found, "rpcs": calls.counts()} if params.get("run_id") else found
+            result = await query(lambda: connect(params, may_pin=may_pin), options_of(kind, params))
+        return {**result, "rpcs": calls.counts()} if params.get("run_id") else result
 
     module.exit_json(**{"changed": False, **_guarded(module, body)})
 

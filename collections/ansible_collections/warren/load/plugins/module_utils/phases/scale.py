@@ -59,15 +59,19 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
     initial = {event.get("service"): event.get("replicas") for event in creates}
     targets = [
-        Target(one.id, one.replicas, target_replicas(options.to, one.replicas, initial.get(one.name) or one.replicas))
-        for one in await rollout.wait_for_services()
-        if one.mode != GLOBAL
+        Target(
+            service.id,
+            service.replicas,
+            target_replicas(options.to, service.replicas, initial.get(service.name) or service.replicas),
+        )
+        for service in await rollout.wait_for_services()
+        if service.mode != GLOBAL
     ]
-    if all(one.replicas == one.before for one in targets):
+    if all(target.replicas == target.before for target in targets):
         raise ValueError(
             f"to: resizing to {options.to} changes no service's number of replicas, so there is nothing to measure"
         )
     request = message("UpdateServiceRequest")
     return await rollout.run(
-        targets, SCALE, lambda one: request(id=one.id, replicas=one.replicas), options.stop_timeout
+        targets, SCALE, lambda target: request(id=target.id, replicas=target.replicas), options.stop_timeout
     )

@@ -87,13 +87,13 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if reporter.stopped():
         reporter.end_early()
     listed = await cleanup.retries(observer.services)
-    services, left = {one.id for one in listed}, sum(options.owns(one.name) for one in listed)
-    records = [one for one in await cleanup.retries(observer.containers) if options.owns(one.service_name)]
-    cleanup.leftovers.observe({one.id: one for one in records}, services)
+    services, left = {service.id for service in listed}, sum(options.owns(service.name) for service in listed)
+    records = [record for record in await cleanup.retries(observer.containers) if options.owns(record.service_name)]
+    cleanup.leftovers.observe({record.id: record for record in records}, services)
     orphans = {
-        one.id: UNTOUCHED if one.desired_state == "running" else MARKED
-        for one in records
-        if one.service_id not in services
+        record.id: UNTOUCHED if record.desired_state == "running" else MARKED
+        for record in records
+        if record.service_id not in services
     }
     deleted = len(cleanup.services) - left
     text = f"{deleted} services deleted, {len(records)} container records left"
@@ -106,8 +106,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "records_left": len(records),
         "orphans": len(orphans),
         "fates": count_fates((orphans | cleanup.leftovers.fates()).values()),
-        "running": sum(is_running(one) for one in records),
-        "states": dict(Counter(one.actual_state for one in records).most_common()),
+        "running": sum(is_running(record) for record in records),
+        "states": dict(Counter(record.actual_state for record in records).most_common()),
         **cleanup.deletes.measurements(),
         **checks.measurements(),
         "duration": time.monotonic() - started,

@@ -202,11 +202,16 @@ class _Loop:
     def to_measurements(self) -> dict[str, t.Any]:
         """Return this closed loop's measurements, without the metrics that only apply to an open loop."""
         made = len(self.recording) if self.name == "wider" else len(self.calls.plan)
-        found = summarize_calls(self.recording, made, timeout=0.0, planned=False)
+        measured = summarize_calls(self.recording, made, timeout=0.0, planned=False)
         for name in ("rate_achieved", "response_time", "server_time", "send_lag", "withheld"):
-            del found[name]
+            del measured[name]
         waited = None if self.share.waited is None else number(self.share.waited, "%")
-        return {**found, "rate": self.rate, "generator_cpu": number(self.share.used, "%"), "generator_waited": waited}
+        return {
+            **measured,
+            "rate": self.rate,
+            "generator_cpu": number(self.share.used, "%"),
+            "generator_waited": waited,
+        }
 
 
 def _find_bottleneck(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict[str, str]:
@@ -301,8 +306,8 @@ class _ThroughputTest:
     async def run_parallel_clients(self) -> _Loop:
         """Run a closed loop with ``clients`` connections, each sending one call at a time."""
         options = self._options
-        each = options.calls_each
-        calls = self._calls(options.clients * each)
+        calls_each = options.calls_each
+        calls = self._calls(options.clients * calls_each)
         async with contextlib.AsyncExitStack() as stack:
             senders = []
             for _client in range(options.clients):
@@ -311,13 +316,13 @@ class _ThroughputTest:
 
             def closed(send: Way, first: int) -> Awaitable[Recording]:
                 keep = self._sample_writer(lambda index: calls.plan[first + index], "parallel")
-                return self._run_closed_loop(lambda index: send(first + index), each, 1, progress, keep)
+                return self._run_closed_loop(lambda index: send(first + index), calls_each, 1, progress, keep)
 
             progress = self._progress_callback(f"{options.clients} clients")
             started = time.monotonic()
-            loops = [closed(send, each * client) for client, send in enumerate(senders)]
+            loops = [closed(send, calls_each * client) for client, send in enumerate(senders)]
             with Share() as share:
-                recording = merged(await asyncio.gather(*loops), each, time.monotonic() - started)
+                recording = merged(await asyncio.gather(*loops), calls_each, time.monotonic() - started)
         await self._check(recording, calls.plan.__getitem__, "parallel")
         calls.tally(recording)
         self._add_to_progress(recording)
@@ -328,7 +333,7 @@ class _ThroughputTest:
 
         Each loop lasts one scheduler tick, so that it includes the server's background work.
         """
-        found: list[_Loop] = []
+        loops: list[_Loop] = []
         seconds = SCHEDULER_TICK / self._options.clock_factor
         outstanding, grew = max(self._options.concurrency, self._options.clients), False
         for _step in range(STEPS):
@@ -336,12 +341,12 @@ class _ThroughputTest:
                 break
             self._total += round(best.achieved_rate() * seconds)
             outstanding *= CONCURRENCY_FACTOR
-            found.append(await self.run_concurrent_calls("wider", outstanding, seconds))
-            grew = found[-1].achieved_rate() > GROWTH * best.achieved_rate()
+            loops.append(await self.run_concurrent_calls("wider", outstanding, seconds))
+            grew = loops[-1].achieved_rate() > GROWTH * best.achieved_rate()
             if not grew:
                 break
-            best = found[-1]
-        return found, grew
+            best = loops[-1]
+        return loops, grew
 
     async def run_open_loop(self, offsets: list[float], rate: float, probes: ProbeServices) -> dict[str, t.Any]:
         """Run the open loop on one connection, with calls due at ``offsets``, and return its measurements."""

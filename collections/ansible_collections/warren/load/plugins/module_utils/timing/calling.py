@@ -150,7 +150,7 @@ async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, l
     # One wrong service list must not fail the phase, or make UpdateService write a wrong replica count.
     for _attempt in range(TRIES):
         services = (await client.call("ListServices")).services
-        encoded = requests(run_id, [one for one in services if run_id_of(one.name) == run_id])
+        encoded = requests(run_id, [service for service in services if run_id_of(service.name) == run_id])
         lacking = [name for name in mix if not encoded[name]]
         if not lacking and ("UpdateService" not in mix or encoded["UpdateService"] in updates):
             break
@@ -229,8 +229,10 @@ class Calls:
         Pass ``judged=True`` if an objective already checks these calls for errors.
         """
         for recording, name in itertools.product(recordings, self.mix):
-            own = recording if len(self.mix) == 1 else recording.only(functools.partial(self._is_call_of, name))
-            tally(name, own, judged=judged)
+            method_calls = (
+                recording if len(self.mix) == 1 else recording.only(functools.partial(self._is_call_of, name))
+            )
+            tally(name, method_calls, judged=judged)
 
     def _is_call_of(self, name: str, index: int) -> bool:
         return self.plan[index % len(self.plan)] == name
@@ -251,7 +253,7 @@ class Calls:
 
         ``seconds`` is the planned duration of an open loop, or None for a closed loop.
         """
-        found = []
+        rows = []
         counts = Counter(name for index, name in enumerate(self.plan) if index not in self.excused)
         for name in self.mix:
             method_calls = recording.only(lambda index, name=name: self.plan[index] == name)  # type: ignore[misc]
@@ -262,8 +264,8 @@ class Calls:
                     method_calls, counts[name], _covered_seconds(recording, seconds), options, stalls, excused
                 )
             row = {"method": name, "write": name in WRITES} | {key: times[key] for key in _BREAKDOWN_KEYS}
-            found.append(row | ({"slow_spans": slow_spans(method_calls)} if len(self.mix) > 1 else {}))
-        return found
+            rows.append(row | ({"slow_spans": slow_spans(method_calls)} if len(self.mix) > 1 else {}))
+        return rows
 
     def by_rate(
         self, recording: Recording, options: CallOptions, rate: float, offsets: Sequence[float], stalls: Stalls
@@ -272,7 +274,7 @@ class Calls:
 
         The list is reported as ``latency.rates``. It is empty if the rate is constant.
         """
-        found = []
+        rows = []
         spans = parts(options.arrivals, rate, schedule_duration(options.arrivals, rate, len(offsets)))
         for name, span in itertools.product(self.mix, spans):
             due = range(bisect.bisect_left(offsets, span.begin), bisect.bisect_left(offsets, span.end))
@@ -281,8 +283,8 @@ class Calls:
                 recording.only(wanted.__contains__), len(wanted), timeout=options.timeout, stalls=stalls
             )
             row = {"method": name, "low": span.low, "high": span.high, "seconds": span.end - span.begin}
-            found.append(row | {key: times[key] for key in _BREAKDOWN_KEYS})
-        return found
+            rows.append(row | {key: times[key] for key in _BREAKDOWN_KEYS})
+        return rows
 
     def rows(self, recording: Recording) -> list[tuple[object, ...]]:
         """Return ``(intended, sent, done, failure, method)`` for every call. Deprecated: use samples.calls_into()."""
@@ -290,7 +292,7 @@ class Calls:
 
     async def settle(self, reporter: Reporter, *recordings: Recording) -> None:
         """Wait until any unanswered write can no longer take effect, so that it is not applied after the cleanup."""
-        if any(one.failed for one in recordings) and any(name in WRITES for name in self.mix):
+        if any(recording.failed for recording in recordings) and any(name in WRITES for name in self.mix):
             await reporter.pause(ENQUEUE_TIMEOUT + ENQUEUE_SLACK)
 
 
@@ -321,23 +323,23 @@ def summarize_open_loop(
     ends = [start + wait / 1e3 for start, wait in zip(starts, waits, strict=True)]
     cycle = server_stalls.cycle(server_stalls.stalls(starts, ends), seconds, periods(options.clock_factor))
     regular = cycle.calls if cycle is not None and cycle.steady else ()
-    found = summarize_calls(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
+    measured = summarize_calls(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
     # Divide by at least the planned duration, because the last call is sent before the schedule ends.
     if recording.sending:
-        found["rate_achieved"] = number(
-            found["ok"] / max(max(recording.sending, seconds) - excused, 1e-6), "1/s", found["ok"]
+        measured["rate_achieved"] = number(
+            measured["ok"] / max(max(recording.sending, seconds) - excused, 1e-6), "1/s", measured["ok"]
         )
     seconds = max(0.0, seconds - excused)
     enough = seconds >= TOLERANCE * options.window
     coverage = f"over {seconds:.3g} s" + ("" if enough else f" of the {options.window:g} s required")
     for tail in ("p99", "p999"):
-        if found["response_time"][tail]["value"] is not None:
-            found["response_time"][tail] |= {"coverage": coverage, "complete": enough}
+        if measured["response_time"][tail]["value"] is not None:
+            measured["response_time"][tail] |= {"coverage": coverage, "complete": enough}
     if options.arrivals in RISING:
-        for one in found["response_time"].values():
-            one["unjudged"] = "the call rate was rising, but the limit is for a constant rate"
+        for figure in measured["response_time"].values():
+            figure["unjudged"] = "the call rate was rising, but the limit is for a constant rate"
     return {
-        **found,
+        **measured,
         "window": {"seconds": seconds, "needed": options.window, "enough": enough, "sees": coverage},
         "stalls": None if cycle is None else _stall_summary(cycle, waits),
         "slow_spans": slow_spans(recording),
@@ -362,7 +364,7 @@ def slow_spans(recording: Recording) -> list[SlowSpan]:
 def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[SlowCall]:
     """Return the few calls with the longest response times. ``method`` maps a call's index to its method name."""
     columns = (recording.index, recording.intended, recording.done, recording.outcome)
-    found = heapq.nlargest(SLOWEST, zip(*columns, strict=True), key=lambda call: call[2] - call[1])
+    slowest = heapq.nlargest(SLOWEST, zip(*columns, strict=True), key=lambda call: call[2] - call[1])
     return [
         {
             "due": round(recording.origin + intended, 3),
@@ -370,7 +372,7 @@ def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[Sl
             "method": method(index),
             "error": recording.texts[position],
         }
-        for index, intended, done, position in found
+        for index, intended, done, position in slowest
     ]
 
 

@@ -51,7 +51,9 @@ async def reconnecting(run_dir: Path, manager: str, reconnect: Callable[[], None
     """
 
     def ended() -> int:
-        return sum(manager in one.nodes and one.end_on(manager) < math.inf for one in read_episodes(run_dir))
+        return sum(
+            manager in episode.nodes and episode.end_on(manager) < math.inf for episode in read_episodes(run_dir)
+        )
 
     async def watch() -> None:
         seen = ended()
@@ -78,23 +80,26 @@ def touched(
     manager had moved the leadership. A fault on another node touches no call.
     """
     periods = [
-        (one.began - recording.origin, one.end_on(manager) + RECONNECT_TIME - recording.origin)
-        for one in episodes
-        if manager in one.nodes
+        (episode.began - recording.origin, episode.end_on(manager) + RECONNECT_TIME - recording.origin)
+        for episode in episodes
+        if manager in episode.nodes
     ]
-    moved = min((one.began for one in episodes if one.nodes & set(managers)), default=math.inf) - recording.origin
+    moved = (
+        min((episode.began for episode in episodes if episode.nodes & set(managers)), default=math.inf)
+        - recording.origin
+    )
     calls = [(index, due, due, "") for index, due in recording.unanswered]
     calls += [
         (index, due, done, error)
         for index, (due, _sent, done, error) in zip(recording.index, recording.rows(), strict=True)
     ]
-    found = {
+    affected = {
         index
         for index, due, done, error in calls
         if any(since <= done and due <= until for since, until in periods)
         or (len(managers) > 1 and done >= moved and ABOUT_LEADER in facts_of(error))
     }
-    return found, sum(max(0.0, min(until, recording.sending) - max(since, 0.0)) for since, until in periods)
+    return affected, sum(max(0.0, min(until, recording.sending) - max(since, 0.0)) for since, until in periods)
 
 
 def around_faults(recording: Recording, episodes: Sequence[Episode]) -> list[AroundFault]:
@@ -102,17 +107,17 @@ def around_faults(recording: Recording, episodes: Sequence[Episode]) -> list[Aro
 
     A killed node does not come back, so that fault counts as lasting until the cluster has recovered.
     """
-    ends = [one.recovered if one.lost else one.ended + RECONNECT_TIME for one in episodes]
-    earlier, later = [-math.inf, *ends], [*(one.began for one in episodes[1:]), math.inf]
+    ends = [episode.recovered if episode.lost else episode.ended + RECONNECT_TIME for episode in episodes]
+    previous_ends, next_starts = [-math.inf, *ends], [*(episode.began for episode in episodes[1:]), math.inf]
     return [
         {
-            "began": round(one.began, 3),
-            "before": _calls(recording, since, one.began),
-            "during": _calls(recording, one.began, end),
+            "began": round(episode.began, 3),
+            "before": _calls(recording, since, episode.began),
+            "during": _calls(recording, episode.began, end),
             "after": _calls(recording, end, until),
         }
-        for one, since, end, until in zip(episodes, earlier, ends, later, strict=False)
-        if one.began <= recording.origin + recording.sending and end >= recording.origin
+        for episode, since, end, until in zip(episodes, previous_ends, ends, next_starts, strict=False)
+        if episode.began <= recording.origin + recording.sending and end >= recording.origin
     ]
 
 

@@ -81,8 +81,8 @@ def requests(run_id: str, services: Sequence[ServiceRecord]) -> dict[str, list[b
     """
     get, update = message("GetServiceRequest"), message("UpdateServiceRequest")
     special = {
-        "GetService": [get(name=one.name).SerializeToString() for one in services],
-        "UpdateService": [update(id=one.id, replicas=one.replicas).SerializeToString() for one in services],
+        "GetService": [get(name=service.name).SerializeToString() for service in services],
+        "UpdateService": [update(id=service.id, replicas=service.replicas).SerializeToString() for service in services],
         "DeleteSecret": [message("DeleteSecretRequest")(id=f"wl-{run_id}-no-secret").SerializeToString()],
     }
     return {name: special.get(name, [b""]) for name in METHODS}

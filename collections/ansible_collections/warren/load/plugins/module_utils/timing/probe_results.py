@@ -76,16 +76,18 @@ def probe_times(count: int, seconds: float, seed: int) -> list[float]:
 
 def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
     """Summarize the probes' create rate and scheduling latency. The ``latency`` module documents the fields."""
-    created = [one for one in probes if one.id]
+    created = [probe for probe in probes if probe.id]
     waits, placements, unplaced = [], [], []
-    for one in created:
-        if one.placed is None:
-            if one.polled is not None:
-                waits.append(one.minimum_wait)
-                unplaced.append(one.minimum_wait)
-        elif one.created and 0 <= one.placed - one.created <= (one.polled or math.inf) - one.sent + CLOCK_SLACK:
-            waits.append(one.placed - one.created)
-            placements.append((one.placed, waits[-1]))
+    for probe in created:
+        if probe.placed is None:
+            if probe.polled is not None:
+                waits.append(probe.minimum_wait)
+                unplaced.append(probe.minimum_wait)
+        elif (
+            probe.created and 0 <= probe.placed - probe.created <= (probe.polled or math.inf) - probe.sent + CLOCK_SLACK
+        ):
+            waits.append(probe.placed - probe.created)
+            placements.append((probe.placed, waits[-1]))
     latency = censored(summary(waits, "s"), min(unplaced, default=None))
     if waits and not unplaced:
         # With 97.5 % confidence, the true maximum wait is at most this factor times the longest wait observed.
@@ -102,11 +104,13 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         "sent": len(probes),
         "created": len(created),
         "failed": len(probes) - len(created),
-        "errors": most_frequent(Counter(one.error for one in probes if not one.id)),
+        "errors": most_frequent(Counter(probe.error for probe in probes if not probe.id)),
         "unplaced": len(unplaced),
-        "create_time": summary([1e3 * (one.done - one.sent) for one in created], "ms"),
-        "create_rate": _create_rate(probes, [one.done - one.sent for one in probes]),
-        "server_create_rate": _create_rate(probes, [max(1e-6, one.done - one.sent - one.stalled) for one in probes]),
+        "create_time": summary([1e3 * (probe.done - probe.sent) for probe in created], "ms"),
+        "create_rate": _create_rate(probes, [probe.done - probe.sent for probe in probes]),
+        "server_create_rate": _create_rate(
+            probes, [max(1e-6, probe.done - probe.sent - probe.stalled) for probe in probes]
+        ),
         "scheduling_latency": latency,
         "scheduler_period": timer_period([at for at, _wait in placements], [wait for _at, wait in placements]),
     }
@@ -134,9 +138,9 @@ def _create_rate(probes: Sequence[Probe], times: Sequence[float]) -> Number:
     Probes are scheduled in time slots. A slow create counts once for each slot that it occupied, so that slow periods
     are not underrepresented.
     """
-    slots = [(one, time) for one, time in zip(probes, times, strict=True) for _slot in range(one.slots)]
-    ends = itertools.accumulate(time for _one, time in slots)
-    acknowledged = [end for (one, _time), end in zip(slots, ends, strict=True) if one.id]
+    slots = [(probe, time) for probe, time in zip(probes, times, strict=True) for _slot in range(probe.slots)]
+    ends = itertools.accumulate(time for _probe, time in slots)
+    acknowledged = [end for (probe, _time), end in zip(slots, ends, strict=True) if probe.id]
     rate = rate_number(acknowledged, 0.0, "1/s") if acknowledged or not probes else number(0.0, "1/s")
     rate["n"] = len(probes)
     return rate

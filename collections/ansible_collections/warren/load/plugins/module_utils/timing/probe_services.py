@@ -142,9 +142,11 @@ class ProbeServices:
             self._reporter.problems.append(
                 f"{many(self._failed_deletes, 'probe service')} could not be deleted, so the cleanup will try again"
             )
-        for one in self._probes:
+        for probe in self._probes:
             if stalls:
-                one.stalled = stalls.within(one.sent, one.done) - stalled_midway(stalls.within, one.sent, one.done)
+                probe.stalled = stalls.within(probe.sent, probe.done) - stalled_midway(
+                    stalls.within, probe.sent, probe.done
+                )
         return measurements(self._probes)
 
     async def keep_probing(self, end: float, slow_create: float | None) -> float:
@@ -172,8 +174,10 @@ class ProbeServices:
                 self._closing.set()
                 await polling
             await self._remove()
-        created = (one for one in self._probes[first:] if one.id)
-        return max((math.inf if one.placed is None else one.placed - one.created for one in created), default=math.inf)
+        created = (probe for probe in self._probes[first:] if probe.id)
+        return max(
+            (math.inf if probe.placed is None else probe.placed - probe.created for probe in created), default=math.inf
+        )
 
     async def _remove(self) -> None:
         """Wait for the pending probes to be placed, and delete them even if they are not."""
@@ -243,7 +247,7 @@ class ProbeServices:
         """Stop waiting for the probes whose create was acknowledged but lost. They cannot be timed."""
         await lost_writes.check_leader(self._cluster, self._reporter)
         lost = lost_writes.lost_creates(journal.read(self._reporter.journal.path))
-        for probe in [one for one in self._pending if one.id in lost]:
+        for probe in [probe for probe in self._pending if probe.id in lost]:
             self._pending.remove(probe)
             probe.polled = None
 
@@ -257,7 +261,7 @@ class ProbeServices:
         took, self._managers_gone = 0.0, False
         closing, pending = self._closing.is_set(), list(self._pending)
         together = closing and len(pending) > MAX_SINGLE_POLLS
-        for probes in [pending] if together else [[one] for one in pending]:
+        for probes in [pending] if together else [[probe] for probe in pending]:
             began = time.monotonic()
             request = message("ListContainersRequest")(service_id="" if together else probes[0].id)
             try:
@@ -269,14 +273,16 @@ class ProbeServices:
             took += time.monotonic() - began
             for probe in probes:
                 probe.polled = began
-                await self._delete_if_placed(probe, [one for one in reply.containers if one.service_id == probe.id])
+                await self._delete_if_placed(
+                    probe, [record for record in reply.containers if record.service_id == probe.id]
+                )
             if self._closing.is_set() and not closing:
                 break  # the measurement window has ended; _wait() polls the remaining probes
         return took
 
     async def _delete_if_placed(self, probe: Probe, records: list[ContainerRecord]) -> None:
         self._roll.take(records)
-        if stamps := [nanoseconds(one.created_at) / 1e9 for one in records if one.node_id]:
+        if stamps := [nanoseconds(record.created_at) / 1e9 for record in records if record.node_id]:
             probe.placed, probe.polled = min(stamps), time.monotonic()
             self._pending.remove(probe)
             await self._delete(probe)

@@ -107,8 +107,8 @@ class Sender:
 
     def own_results(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> GeneratorResults:
         """Return this load generator's results: its recorded calls, the times it stalled, and its health report."""
-        own = self.own_offsets(offsets)
-        short = shortfall(recording, own) if own else ""
+        own_offsets = self.own_offsets(offsets)
+        short = shortfall(recording, own_offsets) if own_offsets else ""
         return GeneratorResults(
             recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, short)
         )
@@ -134,17 +134,19 @@ class Sender:
                 self._lost.append(f"generator {name} was lost with its {len(numbers)} calls: {error}")
                 rows.append(row | {"lost": str(error), "sent": 0, "ok": 0, "response_time": None, "audit": None})
                 continue
-            own = part.recording
-            own.origin = recording.origin
-            own.clock_error = (offset["high"] - offset["low"]) / 2 if offset else 0.0
-            await checks.apply(own)
+            part_calls = part.recording
+            part_calls.origin = recording.origin
+            part_calls.clock_error = (offset["high"] - offset["low"]) / 2 if offset else 0.0
+            await checks.apply(part_calls)
             parts[name] = part
             self._reporter.problems += [f"Generator {name}: {text}" for text in part.problems]
-            answered = own.answered()
+            answered = part_calls.answered()
             times = latency_summary(
-                answered.waits(self._options.timeout), len(own) + len(own.unanswered) - len(answered)
+                answered.waits(self._options.timeout), len(part_calls) + len(part_calls.unanswered) - len(answered)
             )
-            rows.append(row | {"sent": len(own), "ok": len(answered), "response_time": times, "audit": part.audit})
+            rows.append(
+                row | {"sent": len(part_calls), "ok": len(answered), "response_time": times, "audit": part.audit}
+            )
         merged = MergedRecording(list(parts.values()))
         merged.left_out += sum(row["calls"] for row in rows if row["lost"])
         self.measurements = {"generators": rows}

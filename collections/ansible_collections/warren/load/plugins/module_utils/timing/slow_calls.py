@@ -187,8 +187,8 @@ def _create_concurrency(reporter: Reporter) -> int:
 
     The probes' create rate is that of a single caller, so the required create rate is divided by this number.
     """
-    begun = (one for one in journal.read(reporter.journal.path) if one.get("event") == journal.BEGINS)
-    loads = (one.get("options") or {} for one in begun if one.get("phase") == "create")
+    begun = (event for event in journal.read(reporter.journal.path) if event.get("event") == journal.BEGINS)
+    loads = (event.get("options") or {} for event in begun if event.get("phase") == "create")
     return max((min(load.get("concurrency", 1), load.get("services", 1)) for load in loads), default=1)
 
 

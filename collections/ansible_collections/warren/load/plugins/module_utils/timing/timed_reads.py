@@ -142,11 +142,11 @@ class TimedReads:
         """
         if self._checks is None or not self._recording:
             return None
-        found = summarize(self._recording, self._audit.stalls, self._rate, self._skipped)
+        measured = summarize(self._recording, self._audit.stalls, self._rate, self._skipped)
         if ExpectedServices(journal.read(self._reporter.journal.path)).faults:
-            for figure in found["response_time"].values():
+            for figure in measured["response_time"].values():
                 figure["unjudged"] = "the run injects faults, but the limit is for a run without faults"
-        return found | {"manager": self._manager, "mix": {METHOD: 1}, "replies": self._checks.summary()}
+        return measured | {"manager": self._manager, "mix": {METHOD: 1}, "replies": self._checks.summary()}
 
     @contextlib.asynccontextmanager
     async def during(self) -> AsyncIterator[None]:
