@@ -111,7 +111,9 @@ def miss_text(entry: Judgement) -> str:
     value, limit, unit = entry["value"], entry.get("limit"), entry["unit"]
     if value is None or limit is None:
         return f"{entry['label']} is unknown"
-    shown, wanted = "at least " * bool(entry.get("at_least")) + quantity(value, unit), quantity(limit, unit)
+    shown, wanted = quantity(value, unit), quantity(limit, unit)
+    if entry.get("at_least"):
+        shown = f"at least {shown}"
     if wording := entry.get("if_missed"):
         return wording.replace("{value}", shown).replace("{limit}", wanted)
     if entry["verdict"] != "fail" and not is_failing(entry):

@@ -232,7 +232,8 @@ def _parsed(text: str) -> Part:
         elif token["quoted"] is not None:
             parts += [_single_character(re.escape(character), "i" in flags) for character in token["quoted"]]
         elif token["place"]:
-            parts.append(functools.partial(_assertion, _ASSERTIONS["m" * ("m" in flags and lexeme in "^$") + lexeme]))
+            multiline = "m" in flags and lexeme in "^$"
+            parts.append(functools.partial(_assertion, _ASSERTIONS[f"m{lexeme}" if multiline else lexeme]))
         elif token["scope"] == ")":
             flags = _apply_flags(flags, token["flags"])
         elif lexeme[0] == "(":

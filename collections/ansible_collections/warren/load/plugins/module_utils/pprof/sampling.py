@@ -223,18 +223,11 @@ def growth(
 
 def _with_significance(growths: list[Growth], classes: dict[t.Any, list[_SizeClass]], alarm: float) -> list[Growth]:
     growths = [grown._replace(chance=_growth_p_value(classes[grown.place])) for grown in growths]
-    limit = _tarone_level(
-        [
-            _growth_p_value(
-                [
-                    size_class._replace(born=size_class.born + size_class.died, died=0)
-                    for size_class in classes[grown.place]
-                ]
-            )
-            for grown in growths
-        ],
-        alarm,
+    all_born = (
+        [size_class._replace(born=size_class.born + size_class.died, died=0) for size_class in classes[grown.place]]
+        for grown in growths
     )
+    limit = _tarone_level(list(map(_growth_p_value, all_born)), alarm)
     return [grown._replace(significant=grown.value > 0 and grown.chance <= limit) for grown in growths]
 
 

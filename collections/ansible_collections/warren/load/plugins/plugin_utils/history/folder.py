@@ -129,7 +129,8 @@ def _read(folder: Path, runs: Runs) -> None:
     with reporting_damaged_results(path):
         run = record(document)
         if was_aborted(document):
-            runs.broken += [run] * (run.id not in runs.unfinished)
+            if run.id not in runs.unfinished:
+                runs.broken.append(run)
             runs.unfinished.append(run.id)
         elif run.id in runs.folders:
             runs.skipped.append(f"{path} is the same run as {runs.folders[run.id]}")

@@ -28,9 +28,10 @@ def run_date(run: Record) -> str:
 def overview(runs: Runs, groups: Sequence[Group]) -> str:
     """Summarize a history, such as ``40 runs in 2 groups of comparable runs, 1 change point.``"""
     changes = sum(len(group.changes) for group in groups)
-    change_points = f", {many(changes, 'change point') if changes else 'no change point'}"
-    searched = any(group.searched for group in groups)
-    return f"{many(len(runs.records), 'run')} in {many(len(groups), 'group')} of comparable runs{change_points * searched}."
+    text = f"{many(len(runs.records), 'run')} in {many(len(groups), 'group')} of comparable runs"
+    if any(group.searched for group in groups):
+        text += f", {many(changes, 'change point') if changes else 'no change point'}"
+    return f"{text}."
 
 
 def describe_unfinished(runs: Runs) -> str:

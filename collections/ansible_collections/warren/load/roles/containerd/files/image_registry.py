@@ -133,7 +133,10 @@ class Images:
         """
         if ":" in reference:
             return reference if reference in self._manifests else ""
-        other = reference.removesuffix(UPDATE_SUFFIX) + UPDATE_SUFFIX * (not reference.endswith(UPDATE_SUFFIX))
+        if reference.endswith(UPDATE_SUFFIX):
+            other = reference.removesuffix(UPDATE_SUFFIX)
+        else:
+            other = reference + UPDATE_SUFFIX
         return self._tagged(repository, reference) or self._tagged(repository, other)
 
     def _tagged(self, repository: str, reference: str) -> str:

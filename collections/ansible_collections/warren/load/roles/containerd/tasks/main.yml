@@ -41,7 +41,7 @@
           Real workers need the programs containerd and runc, and this machine lacks {{ containerd_missing | join(' and ') }}: install them (on Debian and
           Ubuntu, apt install containerd runc), or use hollow workers (hosts-up with workers=0, then warren_load_workers).
       vars:
-        containerd_missing: "{{ lookup('ansible.builtin.pipe', 'for one in containerd runc; do command -v $one >/dev/null || echo $one; done').split() }}"
+        containerd_missing: "{{ lookup('ansible.builtin.pipe', 'for tool in containerd runc; do command -v $tool >/dev/null || echo $tool; done').split() }}"
       run_once: true
       when: containerd_missing | length > 0
 

@@ -7,9 +7,9 @@
       ansible.builtin.shell: |
         export CONTAINERD_ADDRESS=/run/containerd/containerd.sock
         test -S "$CONTAINERD_ADDRESS" || exit 0
-        for one in $(ctr --namespace warren tasks list --quiet); do ctr --namespace warren tasks kill --signal KILL "$one" && echo "$one"; done
-        for one in $(ctr --namespace warren tasks list --quiet); do ctr --namespace warren tasks delete --force "$one"; done
-        for one in $(ctr --namespace warren containers list --quiet); do ctr --namespace warren containers delete "$one"; done
+        for task in $(ctr --namespace warren tasks list --quiet); do ctr --namespace warren tasks kill --signal KILL "$task" && echo "$task"; done
+        for task in $(ctr --namespace warren tasks list --quiet); do ctr --namespace warren tasks delete --force "$task"; done
+        for container in $(ctr --namespace warren containers list --quiet); do ctr --namespace warren containers delete "$container"; done
       register: containerd_ended
       changed_when: containerd_ended.stdout != ''
 

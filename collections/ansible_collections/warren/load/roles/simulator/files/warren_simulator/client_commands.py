@@ -204,9 +204,8 @@ async def service_list(arguments: argparse.Namespace) -> None:
         return
     print(f"{'NAME':<20} {'REPLICAS':<12} {'IMAGE':<30} ID")
     for service in services:
-        print(
-            f"{_truncate(service.name, 20):<20} {service.replicas:<12} {_truncate(service.image, 30):<30} {service.id[:12]}"
-        )
+        name, image = _truncate(service.name, 20), _truncate(service.image, 30)
+        print(f"{name:<20} {service.replicas:<12} {image:<30} {service.id[:12]}")
 
 
 @_command

@@ -369,7 +369,8 @@ class Fleet:
             reply = await connection.call(method, request, self._deadline)
         except WarrenError as error:
             self._call_failed.set()
-            self._stranded_calls += self._has_choice and not self._follows
+            if self._has_choice and not self._follows:
+                self._stranded_calls += 1
             self.times.add_failure(method, error)
             counts.failed += 1
             if error.code == "DEADLINE_EXCEEDED":
