@@ -300,7 +300,10 @@ def _why_records_are_left(cleanup: Cleanup) -> list[str]:
     left = [record for record in cleanup.containers_left.values() if record.id not in cleanup.stuck]
     tried = [record for record in left if record.id in cleanup.failed_once or record.desired_state != "running"]
     untried = len(left) - len(tried)
-    return why_left(tried) + [f"the purge had not reached {many(untried, 'container record')}"] * bool(untried)
+    reasons = why_left(tried)
+    if untried:
+        return [*reasons, f"the purge had not reached {many(untried, 'container record')}"]
+    return reasons
 
 
 def _initial_counts(cleanup: Cleanup, options: Options) -> dict[str, int]:
