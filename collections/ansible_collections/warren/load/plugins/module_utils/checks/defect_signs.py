@@ -39,15 +39,12 @@ def first_placement(
     until = min((event.get("t", 0.0) for event in events if event.get("phase") in FAULT_PHASES), default=math.inf)
     nodes, before = Counter[str](), set[str]()
     services = spread = 0
-    for service in (
-        service for service in History(events).services.values() if not (service.is_global or service.failing)
-    ):
+    for service in History(events).services.values():
+        if service.is_global or service.failing:
+            continue
         changed = min(until, service.edited, *(start for start, _end in service.rollouts))
-        if placed_on := [
-            container.node
-            for container in service.containers[: service.replicas]
-            if container.node and container.came < changed
-        ]:
+        initial = service.containers[: service.replicas]
+        if placed_on := [container.node for container in initial if container.node and container.came < changed]:
             nodes.update(placed_on)
             services += 1
             spread += len({*before, *placed_on}) > 1

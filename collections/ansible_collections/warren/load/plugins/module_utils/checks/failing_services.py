@@ -61,12 +61,8 @@ def measure(events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRe
         max(0, sum(container.came <= at for container in service.containers) - service.replicas) for service in services
     )
     removed = (item for event in events if event.get("event") == REMOVED for item in event["last_seen"].items())
-    age = max(
-        [
-            MIN_LEAK_AGE,
-            *(2 * (last_seen - ended[container_id]) for container_id, last_seen in removed if container_id in ended),
-        ]
-    )
+    removal_ages = (last_seen - ended[container_id] for container_id, last_seen in removed if container_id in ended)
+    age = max([MIN_LEAK_AGE, *(2 * seconds for seconds in removal_ages)])
     due = {container_id for container_id, when in ended.items() if when <= at - age}
     leaked = [record for record in records if record.id in due]
     minutes = (at - age - began) / 60  # the time in which the containers that are due ended

@@ -109,10 +109,8 @@ class FinalChecks:
             self._reporter.end_early(f"the nodes of the global services were not checked ({error})")
         records = [record for record in self._records if run_id_of(record.service_name)]
         self._wanted = Counter(record.service_id for record in records if is_active(record))
-        listed, unedited = (
-            {service.id for service in services},
-            {service.id: service for service in services if not _is_edited(service)},
-        )
+        listed = {service.id for service in services}
+        unedited = {service.id: service for service in services if not _is_edited(service)}
         _check_container_specs(records, unedited)
         await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, listed_at)
         try:

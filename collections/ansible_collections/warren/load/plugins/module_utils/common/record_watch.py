@@ -69,9 +69,8 @@ class Changes:
         rows = service_histories(events)
         self._known = {container_id for row in rows for container_id in row["ids"]}
         services = [row for row in rows if row["deleted"] is None]
-        self._alive = {container_id for row in services for container_id in row["ids"]} - container_times(events)[
-            "ended"
-        ].keys()
+        ended = container_times(events)["ended"]
+        self._alive = {container_id for row in services for container_id in row["ids"]} - ended.keys()
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
         self._nodes = nodes_of(events)
         self._ran: dict[str, float] = {}  # when each currently running container was last polled, by id

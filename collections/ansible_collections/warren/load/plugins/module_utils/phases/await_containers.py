@@ -407,6 +407,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             silent=time.monotonic() - sightings.grew_at,
             now=time.time() + asked_for.leader_ahead(),
         )
+    by_node = Counter(record.node_id for record in sightings.records.values() if record.desired_state == "running")
     measured = {
         "expected": expected,
         "lost": len(lost),
@@ -423,13 +424,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             add_tick_intervals(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
         ),
         "create_to_running": _create_to_running(times),
-        "placement": dict(
-            sorted(
-                Counter(
-                    record.node_id for record in sightings.records.values() if record.desired_state == "running"
-                ).items()
-            )
-        ),
+        "placement": dict(sorted(by_node.items())),
         "start_by_node": {node: round(seconds, 3) for node, seconds in sorted(times.slowest_by_node.items())},
         "create_to_running_resolution": number(times.resolution, "s", len(times.gaps)),
         "create_to_running_resolution_max": number(max(times.gaps, default=None), "s", len(times.gaps)),

@@ -84,10 +84,8 @@ def touched(
         for episode in episodes
         if manager in episode.nodes
     ]
-    moved = (
-        min((episode.began for episode in episodes if episode.nodes & set(managers)), default=math.inf)
-        - recording.origin
-    )
+    on_managers = (episode for episode in episodes if episode.nodes & set(managers))
+    moved = min((episode.began for episode in on_managers), default=math.inf) - recording.origin
     calls = [(index, due, due, "") for index, due in recording.unanswered]
     calls += [
         (index, due, done, error)

@@ -144,9 +144,8 @@ class ProbeServices:
             )
         for probe in self._probes:
             if stalls:
-                probe.stalled = stalls.within(probe.sent, probe.done) - stalled_midway(
-                    stalls.within, probe.sent, probe.done
-                )
+                midway = stalled_midway(stalls.within, probe.sent, probe.done)
+                probe.stalled = stalls.within(probe.sent, probe.done) - midway
         return measurements(self._probes)
 
     async def keep_probing(self, end: float, slow_create: float | None) -> float:
