@@ -40,9 +40,9 @@ class _Samples(t.NamedTuple):
 
 def worth_tracing(changes: Sequence[Change]) -> list[Change]:
     """Return the changes of the RPCs that got slower or, if there are none, of those whose median got faster."""
-    timed = [one for one in changes if one.measure.rpc]
-    slower = [one for one in timed if one.verdict == SLOWER]
-    return slower or [one for one in timed if one.verdict == FASTER and not one.measure.tail]
+    timed = [change for change in changes if change.measure.rpc]
+    slower = [change for change in timed if change.verdict == SLOWER]
+    return slower or [change for change in timed if change.verdict == FASTER and not change.measure.tail]
 
 
 def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
@@ -53,18 +53,20 @@ def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
     """
     if not changes:
         return []
-    saving = all(one.verdict == FASTER for one in changes)
+    saving = all(change.verdict == FASTER for change in changes)
     try:
         base, new = (_read(folder / side) for side in (("new", "base") if saving else ("base", "new")))
     except (OSError, ValueError, LookupError):
         return []
     # Calls without pauses are faster than timed ones, because caches stay warm. So a true cause can explain only half.
     # A slower tail says nothing about the mean, so any certain gain counts for it.
-    timed = [one for one in changes if one.measure.rpc and not one.measure.tail]
-    least = min((abs(statistics.median(one.new) - statistics.median(one.base)) for one in timed), default=0) / 3
+    timed = [change for change in changes if change.measure.rpc and not change.measure.tail]
+    least = (
+        min((abs(statistics.median(change.new) - statistics.median(change.base)) for change in timed), default=0) / 3
+    )
     for kind in (CPU, WAITING):
         if gains := list(_gains(kind, base[kind], new[kind], least, saving=saving)):
-            return sorted(gains, key=lambda one: -one.share)
+            return sorted(gains, key=lambda gain: -gain.share)
     return []
 
 
@@ -94,17 +96,17 @@ def _gains(kind: str, base: _Samples, new: _Samples, least: float, *, saving: bo
     after = dict(before)
     for counts, side in ((before, base), (after, new)):
         for stack, count in side.stacks.items():
-            found = owners[stack]
-            for callee in {found.callee, ""} if found.function else ():
-                counts.setdefault((found.function, callee), Counter[Owner]())[found] += round(count)
+            stack_owner = owners[stack]
+            for callee in {stack_owner.callee, ""} if stack_owner.function else ():
+                counts.setdefault((stack_owner.function, callee), Counter[Owner]())[stack_owner] += round(count)
     phrase = (_SAVING_PHRASES if saving else _PHRASES)[kind]
     best: dict[str, Gain] = {}
-    for (function, callee), own in sorted(after.items()):
-        old, now = before.get((function, callee), Counter()).total(), own.total()
+    for (function, callee), by_owner in sorted(after.items()):
+        old, now = before.get((function, callee), Counter()).total(), by_owner.total()
         gain = now * new.weight - old * base.weight
         error = math.sqrt((old + now) * base.weight * new.weight)
         if gain >= max(least, MIN_DEVIATIONS * error) and (function not in best or gain > best[function].share / 2):
-            where = own.most_common(1)[0][0].location if callee and not saving else ""
+            where = by_owner.most_common(1)[0][0].location if callee and not saving else ""
             text = f"{display_name(function)} {phrase.format(quantity(gain, 'ms'))} per call"
             text += f", in {display_name(callee)}" * bool(callee) + f" ({untrusted.sanitise_line(where)})" * bool(where)
             best[function] = Gain(kind, "managers", display_name(function), f"{text}.", gain)

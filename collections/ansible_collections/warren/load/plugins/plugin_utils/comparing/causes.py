@@ -28,18 +28,20 @@ def at_size(size: str, clause: str) -> str:
 
 def merged(blocks: Iterable[Block]) -> list[Block]:
     """Return one block for each cause, and give no advice twice."""
-    found: dict[Hashable, Block] = {}
-    for place, one in enumerate(blocks):
-        if first := found.get(one.cause):
-            found[one.cause] = dataclasses.replace(first, effects=[*first.effects, one.again])
+    by_cause: dict[Hashable, Block] = {}
+    for place, block in enumerate(blocks):
+        if first := by_cause.get(block.cause):
+            by_cause[block.cause] = dataclasses.replace(first, effects=[*first.effects, block.again])
         else:
-            repeated = any((one.advice, one.command) == (other.advice, other.command) for other in found.values())
-            found[one.cause or place] = dataclasses.replace(one, advice="", command="") if repeated else one
-    return list(found.values())
+            repeated = any(
+                (block.advice, block.command) == (other.advice, other.command) for other in by_cause.values()
+            )
+            by_cause[block.cause or place] = dataclasses.replace(block, advice="", command="") if repeated else block
+    return list(by_cause.values())
 
 
 def named(problems: Sequence[Problem]) -> str:
     """Return a sentence for each of the first problems."""
-    texts = [f"{one.brief}." if one.brief else one.title for one in problems[:MAX_NAMED]]
+    texts = [f"{problem.brief}." if problem.brief else problem.title for problem in problems[:MAX_NAMED]]
     more = len(problems) - len(texts)
     return " ".join(texts) + f" There {'is' if more == 1 else 'are'} {many(more, 'more problem')}." * bool(more)

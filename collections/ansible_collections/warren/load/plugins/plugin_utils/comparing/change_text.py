@@ -29,29 +29,29 @@ def moved(
     changes: Sequence[Change], verdict: str, functions: Sequence[Gain], size: str = "", step: tuple[str, str] = ("", "")
 ) -> list[Block]:
     """Return one block for the changes with this verdict. ``step`` is the advice if no function explains a loss."""
-    worse, measured = verdict == SLOWER, {one.measure.id for one in changes}
-    own = [one for one in changes if one.verdict == verdict and one.measure.part_of not in measured]
-    if not own:
+    worse, measured = verdict == SLOWER, {change.measure.id for change in changes}
+    matching = [change for change in changes if change.verdict == verdict and change.measure.part_of not in measured]
+    if not matching:
         return []
-    main = (main_loss(own) if worse else next(iter(improvements(own)), None)) or own[0]
+    main = (main_loss(matching) if worse else next(iter(improvements(matching)), None)) or matching[0]
     if convert(1, main.measure.unit, "1") and not main.measure.primary:  # no profile explains a count of errors
         functions, step = [], ("Compare the single runs, which the report links.", "")
-    best = sorted(functions, key=lambda one: one.kind != PROFILE_OF_MEASURE.get(main.measure.id, one.kind))
+    best = sorted(functions, key=lambda gain: gain.kind != PROFILE_OF_MEASURE.get(main.measure.id, gain.kind))
     headline = at_size(size, _movement(main))
-    others = [one for one in own if one is not main]
+    others = [change for change in matching if change is not main]
     advice, command = ("Review what changed in this code.", "") if best else step
     return [
         Block(
             "fail" if worse else "pass",
             f"{headline}, from {mean_text(main, main.base)} to {mean_text(main, main.new)}.",
-            evidence=[one.sentence for one in best[: MAX_FUNCTIONS if worse else 1]],
+            evidence=[gain.sentence for gain in best[: MAX_FUNCTIONS if worse else 1]],
             effects=[f"Also {'worse' if worse else 'better'}: {listed(others)}."] if others else [],
             advice=advice * worse,
             command=command * worse,
-            brief=headline + "".join(f", in {one.function}" for one in best[:1]),
+            brief=headline + "".join(f", in {gain.function}" for gain in best[:1]),
             cause=best[0].function if best else None,
             again=f"{headline}, in the same function.",
-            objectives=[] if size else [one.measure.id for one in own],
+            objectives=[] if size else [change.measure.id for change in matching],
         )
     ]
 
@@ -70,12 +70,12 @@ def undecided(changes: Sequence[Change], series: str) -> Block:
     """Describe the changes that may hide a loss. ``series`` is the id with which the comparison can be resumed."""
     if not changes:
         return Block("inconclusive", "The runs have no measurement to compare.")
-    runs = max(len(side) for one in changes for side in (one.base, one.new))
-    labels = all_of([one.measure.label for one in changes])
+    runs = max(len(side) for change in changes for side in (change.base, change.new))
+    labels = all_of([change.measure.label for change in changes])
     title = f"The runs are too few to tell whether {labels} got worse."
     if runs < MIN_RUNS:
         title = f"A verdict needs at least {MIN_RUNS} runs on each side."
-    more = max(one.more_runs or 0 for one in changes)
+    more = max(change.more_runs or 0 for change in changes)
     advice = f"Add {f'about {more} ' * bool(more)}runs to each side."
     command, total = "", runs + (more or runs)
     if series:
@@ -83,22 +83,27 @@ def undecided(changes: Sequence[Change], series: str) -> Block:
         if command_line.typed().playbooks:
             command = command_line.with_settings(resume=series, runs=total)
     evidence = [
-        f"{_movement(one)}, but that may be noise."
-        if one.scale
-        else f"{one.measure.label} changed by anything from {percent_text(one.low)} % to {percent_text(one.high)} %."
-        for one in changes
-        if one.low is not None and one.high is not None
+        f"{_movement(change)}, but that may be noise."
+        if change.scale
+        else f"{change.measure.label} changed by anything from {percent_text(change.low)} % "
+        f"to {percent_text(change.high)} %."
+        for change in changes
+        if change.low is not None and change.high is not None
     ]
     return Block("inconclusive", title, evidence=evidence, advice=advice, command=command)
 
 
 def ruled_out(changes: Sequence[Change]) -> str:
     """Return a phrase such as ``Manager CPU is at most 3 % worse``, or "". Noisy tails are left out."""
-    own = [one for one in changes if _is_bounded(one) and not (one.scale or one.measure.tail or one.measure.part_of)]
-    bounds = {one.measure.label: one.worst_loss for one in own if one.measure.primary}
-    if rest := [one for one in own if not one.measure.primary]:
-        name = many(len(rest), "other measurement") if rest[2:] else all_of([one.measure.label for one in rest])
-        bounds[name] = max(one.worst_loss for one in rest)
+    bounded = [
+        change
+        for change in changes
+        if _is_bounded(change) and not (change.scale or change.measure.tail or change.measure.part_of)
+    ]
+    bounds = {change.measure.label: change.worst_loss for change in bounded if change.measure.primary}
+    if rest := [change for change in bounded if not change.measure.primary]:
+        name = many(len(rest), "other measurement") if rest[2:] else all_of([change.measure.label for change in rest])
+        bounds[name] = max(change.worst_loss for change in rest)
     verb = "are" if len(bounds) == 1 and rest[1:] else "is"
     limits = [(name, f"at most {max(1, math.ceil(bound))} %") for name, bound in bounds.items()]
     texts = [f"{name} {most}" if at else f"{name} {verb} {most} worse" for at, (name, most) in enumerate(limits)]
@@ -107,7 +112,7 @@ def ruled_out(changes: Sequence[Change]) -> str:
 
 def too_noisy(changes: Sequence[Change]) -> int:
     """Count the undecided measurements for which ruled_out() gives no bound."""
-    return sum(one.verdict == UNKNOWN and not (_is_bounded(one) or one.measure.part_of) for one in changes)
+    return sum(change.verdict == UNKNOWN and not (_is_bounded(change) or change.measure.part_of) for change in changes)
 
 
 def _is_bounded(change: Change) -> bool:
@@ -117,7 +122,7 @@ def _is_bounded(change: Change) -> bool:
 
 
 def listed(changes: Sequence[Change]) -> str:
-    return some([f"{one.measure.label} {size_text(one)}" for one in changes], 4)
+    return some([f"{change.measure.label} {size_text(change)}" for change in changes], 4)
 
 
 def size_text(change: Change) -> str:

@@ -97,19 +97,23 @@ def compute_changes(
     ``paired`` lists the measures whose base and new values are paired by round, in the same order. ``factor``
     says how many times wider a measure's tolerance is.
     """
-    found = [
+    changes = [
         _judge(
-            one, base.get(one, ()), new.get(one, ()), factor(one) * tolerance_of(one, threshold), paired=one in paired
+            measure,
+            base.get(measure, ()),
+            new.get(measure, ()),
+            factor(measure) * tolerance_of(measure, threshold),
+            paired=measure in paired,
         )
-        for one in sorted({**base, **new}, key=lambda one: one.row)
-        if one != SEND_LAG
+        for measure in sorted({**base, **new}, key=lambda measure: measure.row)
+        if measure != SEND_LAG
     ]
-    totals = {one.measure.id: one.verdict for one in found}
+    totals = {change.measure.id: change.verdict for change in changes}
     return [
-        dataclasses.replace(one, verdict=UNKNOWN)
-        if one.verdict in (SLOWER, FASTER) and totals.get(one.measure.part_of, one.verdict) != one.verdict
-        else one
-        for one in found
+        dataclasses.replace(change, verdict=UNKNOWN)
+        if change.verdict in (SLOWER, FASTER) and totals.get(change.measure.part_of, change.verdict) != change.verdict
+        else change
+        for change in changes
     ]
 
 
@@ -137,7 +141,7 @@ def _judge(measure: Measure, base: Sequence[float], new: Sequence[float], tolera
     change = _test_change(measure, base, new, tolerance, paired=paired)
     if change.verdict != SLOWER and change.loss > tolerance:
         milder = (_test_change(measure, base, values, tolerance, paired=paired) for values in _capped(change))
-        if any(found.verdict == SLOWER for found in milder):
+        if any(change.verdict == SLOWER for change in milder):
             return dataclasses.replace(change, verdict=UNKNOWN, masked_loss=True)
     return change
 
@@ -176,12 +180,12 @@ def _test_change(
         scale = max(abs(statistics.fmean(base)), measure.limit * measure.signed) or abs(statistics.fmean(new)) or 1.0
     before, after = ([value / scale if scale else math.log(value) for value in side] for side in (base, new))
     if paired:
-        shift = mean([two - one for one, two in zip(before, after, strict=True)], math.sqrt(2) * MIN_SPREAD)
+        shift = mean([now - old for old, now in zip(before, after, strict=True)], math.sqrt(2) * MIN_SPREAD)
     else:
         shift = welch(before, after, MIN_SPREAD)
     alpha = _alpha(measure)
     low, high = shift.interval(alpha)
-    estimate, least, most = (100 * one if scale else to_percent(one) for one in (shift.estimate, low, high))
+    estimate, least, most = (100 * value if scale else to_percent(value) for value in (shift.estimate, low, high))
     change = Change(measure, base, new, UNKNOWN, tolerance, estimate, least, most, scale=scale, paired=paired)
     if (low > 0 or high < 0) and abs(change.loss) > tolerance:
         return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)

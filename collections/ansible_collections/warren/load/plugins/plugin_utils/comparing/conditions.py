@@ -102,26 +102,26 @@ def changed_settings_error(documents: t.Sequence[Results]) -> str:
 def hollow_worker_notes(documents: t.Sequence[Results]) -> list[str]:
     """Return a note if warren_load_fixed changed the hollow workers of only some runs, which remain comparable."""
     lifted = [
-        set(hollow_repairs(texts_at(one, "run.settings.repairs"), texts_at(one, "run.settings.fixed")))
-        for one in documents
-        if "hollow" in texts_at(one, "run.marks")
+        set(hollow_repairs(texts_at(document, "run.settings.repairs"), texts_at(document, "run.settings.fixed")))
+        for document in documents
+        if "hollow" in texts_at(document, "run.marks")
     ]
-    differing = sorted({name for own in lifted for name in own ^ lifted[0]})
+    differing = sorted({name for repairs in lifted for name in repairs ^ lifted[0]})
     return [f"Only some runs' hollow workers imitated {all_of(differing)}."] if differing else []
 
 
 def _recorded(document: Results) -> dict[str, str]:
     run, measured = document["run"], document["measurements"]
-    found = {name: _format_value(lookup(document, path)) for name, path, _setting in _RECORDED}
+    recorded = {name: _format_value(lookup(document, path)) for name, path, _setting in _RECORDED}
     for name in (name for name in PHASES if name in measured):
-        found |= PHASES[name].conditions(tree_at(measured, name))
-    found[_METHOD] = _format_value(run.get("method", 1))
-    found["profiles"] = "on" if run.get("profiling") else "off"
+        recorded |= PHASES[name].conditions(tree_at(measured, name))
+    recorded[_METHOD] = _format_value(run.get("method", 1))
+    recorded["profiles"] = "on" if run.get("profiling") else "off"
     if (cold := lookup(measured, "containers.cold")) is not None:
-        found["image pull"] = "on" if cold else "off"
-    found[_MANAGERS] = _format_value(len(list_at(document, "environment.managers")) or None)
-    found["number of generators"] = _format_value(len(document["environment"].get("generators") or ()) or 1)
-    return {name: text for name, text in found.items() if text is not None}
+        recorded["image pull"] = "on" if cold else "off"
+    recorded[_MANAGERS] = _format_value(len(list_at(document, "environment.managers")) or None)
+    recorded["number of generators"] = _format_value(len(document["environment"].get("generators") or ()) or 1)
+    return {name: text for name, text in recorded.items() if text is not None}
 
 
 def _sentence(name: str, before: str, after: str) -> str:
@@ -194,14 +194,14 @@ class Machine(t.NamedTuple):
 
 def machines(document: Results) -> tuple[Machine, ...]:
     """Return the hosts of a run, in an order that does not depend on their names."""
-    found = []
+    hosts = []
     for host in document["environment"].get("hosts") or []:
         role = str(host.get("kind") or "host")
         system = re.sub(r"(\d+\.\d+)(\.\d+)+", r"\1", str(host.get("os")))
         kernel = re.sub(r"(\d+\.\d+).*", r"\1", str(host.get("kernel")))
         kind = (role, system, kernel, str(value_of(host.get("cores"))), str(host.get("cpu_model")))
-        found.append(Machine(kind, value_of(host.get("memory")) or 0, f"{role}: {host_text(host)}"))
-    return tuple(sorted(found))
+        hosts.append(Machine(kind, value_of(host.get("memory")) or 0, f"{role}: {host_text(host)}"))
+    return tuple(sorted(hosts))
 
 
 def _hosts(document: Results) -> list[str]:
@@ -226,7 +226,7 @@ def _host_differences(base: Results, new: Results) -> Iterator[str]:
 
 def _format_value(value: object) -> str | None:
     """Format a condition's value for comparison and display. Numbers are rounded to remove floating-point noise."""
-    found = value_of(value)
-    if found is not None:
-        return str(int(found)) if found.is_integer() else f"{found:.10g}"
+    numeric = value_of(value)
+    if numeric is not None:
+        return str(int(numeric)) if numeric.is_integer() else f"{numeric:.10g}"
     return str(value) if isinstance(value, (str, bool)) and value != "" else None

@@ -34,17 +34,23 @@ class Crash(t.NamedTuple):
 
 def crashed_at_start(runs: RunSet) -> bool:
     """Return whether the program crashed at start-up, other than by the known panic or a full disk."""
-    found = (start_crashes.recorded(one["measurements"]) for one in runs.broken if not tree_at(one, "audit.test_bed"))
-    return any(not one["known"] for crashes in found for one in crashes[:1])
+    per_run = (
+        start_crashes.recorded(document["measurements"])
+        for document in runs.broken
+        if not tree_at(document, "audit.test_bed")
+    )
+    return any(not crash["known"] for crashes in per_run for crash in crashes[:1])
 
 
 def stacks(sides: Iterable[tuple[str, RunSet]]) -> list[Stack]:
     """Return each side's different crashes, at start-up or later."""
-    found: dict[tuple[str, ...], Stack] = {}
+    distinct: dict[tuple[str, ...], Stack] = {}
     for side, runs in sides:
-        for _what, stack, title, lines in (crash for one in (*runs.broken, *runs.documents) for crash in of_run(one)):
-            found.setdefault((side, *(stack[1:] or [title])), Stack(side=side, title=title, lines=lines))
-    return list(found.values())
+        for _what, stack, title, lines in (
+            crash for document in (*runs.broken, *runs.documents) for crash in of_run(document)
+        ):
+            distinct.setdefault((side, *(stack[1:] or [title])), Stack(side=side, title=title, lines=lines))
+    return list(distinct.values())
 
 
 def of_run(document: Results) -> Iterator[Crash]:

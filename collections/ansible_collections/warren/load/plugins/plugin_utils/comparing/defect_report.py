@@ -23,33 +23,33 @@ _PREDICATES = {RELAPSED: "is back", NOT_FIXED: "is listed as fixed, but was seen
 
 
 def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]:
-    for one in (one for one in changes if not one.green):
-        defect, predicate = one.defect, _PREDICATES.get(one.verdict, f"is {one.verdict}")
+    for change in (change for change in changes if not change.green):
+        defect, predicate = change.defect, _PREDICATES.get(change.verdict, f"is {change.verdict}")
         brief = at_size(size, f"{'the' if size else 'The'} defect {defect.id} {predicate}")
-        unlist = f", or remove {defect.id} from warren_load_fixed" * (one.verdict == NOT_FIXED)
+        unlist = f", or remove {defect.id} from warren_load_fixed" * (change.verdict == NOT_FIXED)
         yield Block(
-            "fail" if one.fails else "invalid",
+            "fail" if change.fails else "invalid",
             f"{brief}: {defect.symptom}.",
-            evidence=[f"It was {_counts(one)}.", *[f"In the last such run: {one.note}."] * bool(one.note)],
+            evidence=[f"It was {_counts(change)}.", *[f"In the last such run: {change.note}."] * bool(change.note)],
             advice=f"Repair it ({defect.reference}){unlist}."
-            if one.fails
+            if change.fails
             else "Read the report of a new run to see what disturbed it.",
             brief=brief,
             cause=defect,
-            again=at_size(size, f"it was also {one.new.text('new')}."),
+            again=at_size(size, f"it was also {change.new.text('new')}."),
         )
 
 
 def repairs(changes: Sequence[DefectChange]) -> list[Block]:
     """Return one block for all repaired defects, with the setting that keeps them out."""
-    if not (repaired := [one for one in changes if one.verdict == REPAIRED]):
+    if not (repaired := [change for change in changes if change.verdict == REPAIRED]):
         return []
-    names = all_of([one.defect.id for one in repaired])
-    ids = ",".join(one.defect.id for one in changes if one.listed or one in repaired)
+    names = all_of([change.defect.id for change in repaired])
+    ids = ",".join(change.defect.id for change in changes if change.listed or change in repaired)
     advice = f"To fail any run that shows a relapse, set warren_load_fixed={ids}"
     title = f"The defects {names} are repaired." if repaired[1:] else f"The defect {names} is repaired."
-    evidence = [f"In the base, {one.defect.symptom} ({one.base.text('base')})." for one in repaired]
-    return [Block("pass", title, evidence=evidence, advice="" if all(one.listed for one in repaired) else advice)]
+    evidence = [f"In the base, {change.defect.symptom} ({change.base.text('base')})." for change in repaired]
+    return [Block("pass", title, evidence=evidence, advice="" if all(change.listed for change in repaired) else advice)]
 
 
 def most_telling(changes: Iterable[DefectChange]) -> list[DefectChange]:
@@ -58,34 +58,47 @@ def most_telling(changes: Iterable[DefectChange]) -> list[DefectChange]:
     A repair counts only if the new program showed the defect at no size.
     """
     by_defect: dict[str, list[DefectChange]] = {}
-    for one in changes:
-        by_defect.setdefault(one.defect.id, []).append(one)
+    for change in changes:
+        by_defect.setdefault(change.defect.id, []).append(change)
     return [
-        max(own, key=lambda one: (one.fails, not one.green, bool(one.new.seen), one.differs, one.verdict != UNDECIDED))
-        for own in by_defect.values()
+        max(
+            group,
+            key=lambda change: (
+                change.fails,
+                not change.green,
+                bool(change.new.seen),
+                change.differs,
+                change.verdict != UNDECIDED,
+            ),
+        )
+        for group in by_defect.values()
     ]
 
 
 def remarks(changes: Sequence[DefectChange]) -> list[Note]:
     """Return what there is to say about the defects that are neither back nor repaired."""
-    shared = [one for one in changes if one.base.seen and one.new.seen and not one.differs]
-    items = [Note(_line(one)) for one in changes if one.verdict == RARER]
-    items += [Note(_line(one)) for one in changes if one.verdict == UNDECIDED and one.new.seen and one not in shared]
-    unseen = [one for one in changes if one.listed and not one.differs]
+    shared = [change for change in changes if change.base.seen and change.new.seen and not change.differs]
+    items = [Note(_line(change)) for change in changes if change.verdict == RARER]
+    items += [
+        Note(_line(change))
+        for change in changes
+        if change.verdict == UNDECIDED and change.new.seen and change not in shared
+    ]
+    unseen = [change for change in changes if change.listed and not change.differs]
     for title, group in (
         ("Seen in both programs", shared),
-        ("Listed as fixed, and absent", [one for one in unseen if one.new.absent]),
-        ("Listed as fixed, but not tested", [one for one in unseen if not one.new.absent]),
+        ("Listed as fixed, and absent", [change for change in unseen if change.new.absent]),
+        ("Listed as fixed, but not tested", [change for change in unseen if not change.new.absent]),
     ):
-        items += [Note(f"{title}: {all_of([one.defect.id for one in group])}.")] if group else []
+        items += [Note(f"{title}: {all_of([change.defect.id for change in group])}.")] if group else []
     return items
 
 
 def case(change: DefectChange) -> Case:
     decided = change.new.absent or change.differs if change.listed else change.verdict != UNDECIDED
     state, text = "failure" if not change.green else "passed" if decided else "skipped", _line(change)
-    found = Case(JUNIT_CLASS, f"{change.defect.id}: no relapse", state, kind=change.verdict, output=text)
-    return with_blocks(found, text, list(relapses([change])))
+    test_case = Case(JUNIT_CLASS, f"{change.defect.id}: no relapse", state, kind=change.verdict, output=text)
+    return with_blocks(test_case, text, list(relapses([change])))
 
 
 def data(change: DefectChange) -> dict[str, object]:

@@ -102,10 +102,10 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
 
     Only one call for each comparison may have ``test_rare``, or the chances of a false alarm would add up.
     """
-    listed = {name for one in (*new.documents, *new.broken) for name in texts_at(one, "run.fixed")}
+    listed = {name for run in (*new.documents, *new.broken) for name in texts_at(run, "run.fixed")}
     tallies = {defect: (_tally(base, defect), _tally(new, defect)) for defect in DEFECTS.values()}
     rare = [defect for defect, sides in tallies.items() if defect.rare and all(side.trials for side in sides)]
-    found = []
+    changes = []
     for defect, (before, after) in tallies.items():
         if not defect.rare:
             verdict = _verdict(before, after, sum(map(_records_defects, new.documents)))
@@ -117,10 +117,10 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
         elif defect.id in listed and doubtful and not after.seen:
             verdict = NOT_RULED_OUT
         if before.trials or after.trials or defect.id in listed:
-            seen = (one for one in reversed([*new.broken, *new.documents]) if state_in(one, defect) == SEEN)
-            note = next((text_at(_row(one, defect), "note") for one in (*seen, *doubtful)), "")
-            found.append(DefectChange(defect, before, after, verdict, defect.id in listed, note))
-    return found
+            seen = (run for run in reversed([*new.broken, *new.documents]) if state_in(run, defect) == SEEN)
+            note = next((text_at(_row(run, defect), "note") for run in (*seen, *doubtful)), "")
+            changes.append(DefectChange(defect, before, after, verdict, defect.id in listed, note))
+    return changes
 
 
 def _records_defects(document: Results) -> bool:
@@ -163,7 +163,7 @@ def _row(document: Results, defect: Defect) -> Mapping[str, object]:
 
 def _tally(runs: RunSet, defect: Defect) -> Tally:
     """Count runs, because what happens within one is not independent. Only the starts of a manager are."""
-    rows = [_row(one, defect) for one in (*runs.documents, *runs.broken)]
+    rows = [_row(run, defect) for run in (*runs.documents, *runs.broken)]
     if defect == START_PANIC:
         panics, starts = (sum(int(value_at(row, key) or 0) for row in rows) for key in ("count", "of"))
         return Tally(panics, 0, max(panics, starts), "start")
@@ -172,5 +172,5 @@ def _tally(runs: RunSet, defect: Defect) -> Tally:
     if defect.rare:
         return Tally(seen, 0, sum(row.get("state") == SEEN or bool(row.get("of")) for row in rows), "run")
     # A finished run that could not tell counts too, but one that broke off was repeated.
-    untested = sum(state_in(one, defect) == NOT_TESTED for one in runs.documents)
+    untested = sum(state_in(run, defect) == NOT_TESTED for run in runs.documents)
     return Tally(seen, absent, seen + absent + untested if seen or absent else 0, "run")

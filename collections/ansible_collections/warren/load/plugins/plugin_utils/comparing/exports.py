@@ -37,7 +37,7 @@ def write_exports(folder: Path, documents: Sequence[Results]) -> list[Path]:
     as the baseline.
     """
     records = [record(document) for document in documents]
-    return write_records(folder, [dataclasses.replace(one, group=records[0].group) for one in records])
+    return write_records(folder, [dataclasses.replace(run, group=records[0].group) for run in records])
 
 
 def write_records(folder: Path, records: Sequence[Record]) -> list[Path]:
@@ -54,8 +54,10 @@ def go_benchmarks(records: Sequence[Record]) -> Iterator[str]:
     benchstat starts a new table for each value of a configuration key, so the run id is written as a comment.
     """
     measures = measures_of(records)
-    names = _make_unique({one: "".join(word.capitalize() for word in _words(one.id)) or "Unnamed" for one in measures})
-    units = {one: _go_unit(one) for one in measures}
+    names = _make_unique(
+        {measure: "".join(word.capitalize() for word in _words(measure.id)) or "Unnamed" for measure in measures}
+    )
+    units = {measure: _go_unit(measure) for measure in measures}
     directions = collections.defaultdict(set)
     for measure, (_factor, unit) in units.items():
         directions[unit].add("higher" if measure.higher_is_better else "lower")
@@ -72,7 +74,7 @@ def go_benchmarks(records: Sequence[Record]) -> Iterator[str]:
 def open_metrics(records: Sequence[Record]) -> Iterator[str]:
     """Yield OpenMetrics 1.0 lines: a gauge for each measure, with a point at the start time of each run."""
     series: dict[str, dict[int, Record]] = collections.defaultdict(dict)
-    for run in sorted(records, key=lambda one: one.started):
+    for run in sorted(records, key=lambda run: run.started):
         labels = {"scenario": run.scenario, "scale": run.scale, "group": run.group, "program": run.program.name}
         labels |= {"version": run.program.version, "sha256": run.program.sha256}
         points = series[",".join(f'{name}="{value.translate(_ESCAPES)}"' for name, value in labels.items())]
@@ -81,8 +83,10 @@ def open_metrics(records: Sequence[Record]) -> Iterator[str]:
             millisecond = max(millisecond, next(reversed(points), 0) + 1)
         points[millisecond] = run
     measures = measures_of(records)
-    units = {one: _unit(one, _BASE_UNITS) or (1.0, "_".join(_words(one.unit)).strip("1")) for one in measures}
-    stems = _make_unique({one: "_".join(["warren_load", *_words(one.id)]) for one in measures})
+    units = {
+        measure: _unit(measure, _BASE_UNITS) or (1.0, "_".join(_words(measure.unit)).strip("1")) for measure in measures
+    }
+    stems = _make_unique({measure: "_".join(["warren_load", *_words(measure.id)]) for measure in measures})
     for measure in measures:
         factor, unit = units[measure]
         name = f"{stems[measure]}_{unit}" if unit else stems[measure]
@@ -101,10 +105,10 @@ def csv_lines(records: Sequence[Record]) -> Iterator[str]:
     """Yield CSV lines, with a row for each run and a column for each measure."""
     measures = measures_of(records)
     header = ["run", "started", "scenario", "scale", "group", "verdict", "program", "version", "sha256"]
-    yield ",".join(map(format_cell, [*header, *(f"{one.id} ({one.unit})" for one in measures)]))
+    yield ",".join(map(format_cell, [*header, *(f"{measure.id} ({measure.unit})" for measure in measures)]))
     for run in records:
         texts = [run.id, run.started.isoformat(), run.scenario, run.scale, run.group, run.verdict, *run.program]
-        values = (f"{run.readings[one]:.15g}" if one in run.readings else "" for one in measures)
+        values = (f"{run.readings[measure]:.15g}" if measure in run.readings else "" for measure in measures)
         yield ",".join([*map(format_cell, texts), *values])
 
 
@@ -117,11 +121,11 @@ def _words(text: str) -> list[str]:
 
 def _make_unique(names: dict[Measure, str]) -> dict[Measure, str]:
     """Make names unique by appending numbers. The ids a-b and a_b, for example, would get the same name."""
-    found: dict[Measure, str] = {}
+    unique: dict[Measure, str] = {}
     for measure, name in names.items():
         numbered = (f"{name}_{number}" if number > 1 else name for number in range(1, len(names) + 1))
-        found[measure] = next(one for one in numbered if one not in found.values())
-    return found
+        unique[measure] = next(candidate for candidate in numbered if candidate not in unique.values())
+    return unique
 
 
 def _unit(measure: Measure, units: Sequence[tuple[str, float, str]]) -> tuple[float, str] | None:
@@ -132,6 +136,6 @@ def _unit(measure: Measure, units: Sequence[tuple[str, float, str]]) -> tuple[fl
 
 
 def _go_unit(measure: Measure) -> tuple[float, str]:
-    own = "-".join(_words(measure.unit)).strip("1") or "count"
-    factor, unit = _unit(measure, _GO_UNITS) or (1.0, "%" if measure.unit == "%" else own)
+    fallback = "-".join(_words(measure.unit)).strip("1") or "count"
+    factor, unit = _unit(measure, _GO_UNITS) or (1.0, "%" if measure.unit == "%" else fallback)
     return factor, "B/op" if unit == "B" and "-per-call" in measure.id else unit

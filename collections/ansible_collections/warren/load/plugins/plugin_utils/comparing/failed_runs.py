@@ -46,37 +46,47 @@ class _Ending(t.NamedTuple):
         if self.crash:
             return tuple(self.crash.stack[1:]) or self.crash.what
         phases = self.document["run"].get("phases") or () if self.document else ()
-        return next((one["name"] for one in phases if one["status"] == "failed"), "")
+        return next((phase["name"] for phase in phases if phase["status"] == "failed"), "")
 
 
 def endings(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
     """Return a block for each way in which runs crashed or broke off, crashes first."""
-    found = [_Ending(one, abort_reason(one), _crash(one)) for one in runs.broken]
-    without_results = collections.Counter(runs.errors) - collections.Counter(one.error for one in found)
-    found += [_Ending(None, error) for error in without_results.elements()]
-    finished = [_Ending(one, "", _crash(one)) for one in runs.documents]
+    aborted = [_Ending(document, abort_reason(document), _crash(document)) for document in runs.broken]
+    without_results = collections.Counter(runs.errors) - collections.Counter(ending.error for ending in aborted)
+    aborted += [_Ending(None, error) for error in without_results.elements()]
+    finished = [_Ending(document, "", _crash(document)) for document in runs.documents]
     alike: dict[Hashable, list[_Ending]] = {}
-    for one in sorted((*found, *(one for one in finished if one.crash)), key=lambda one: not one.crash):
-        alike.setdefault(one.cause, []).append(one)
-    elsewhere = failed_objectives(RunSet([one.document for one in finished if one.document and not one.crash]))
-    return [_ending_block(own, runs, side, size, {one.id for one in elsewhere}) for own in alike.values()]
+    for ending in sorted(
+        (*aborted, *(ending for ending in finished if ending.crash)), key=lambda ending: not ending.crash
+    ):
+        alike.setdefault(ending.cause, []).append(ending)
+    elsewhere = failed_objectives(
+        RunSet([ending.document for ending in finished if ending.document and not ending.crash])
+    )
+    return [
+        _ending_block(group, runs, side, size, {objective.id for objective in elsewhere}) for group in alike.values()
+    ]
 
 
 def _crash(document: Results) -> crashes.Crash | None:
     failed = any(entry.id == _STABILITY for entry in failed_objectives(RunSet([document])))
     if tree_at(document, "audit.test_bed") and not failed:
         return None
-    found = next(crashes.of_run(document), None)
-    if not found and failed:
+    crash = next(crashes.of_run(document), None)
+    if not crash and failed:
         return crashes.Crash("Warren crashed or restarted", [], "", [_own_problem([document], _STABILITY).title])
-    return found
+    return crash
 
 
 def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, elsewhere: set[str]) -> Block:
     document, error, crash = alike[-1]
     share = f"{len(alike)} of {many(runs.attempts, f'{side} run'.strip())}"
-    failed = failed_objectives(RunSet([one.document for one in alike if one.document]))
-    effects = [one for one in failed if one.id not in elsewhere and not derives_from(one.id, CERTAIN_FAILURES)]
+    failed = failed_objectives(RunSet([ending.document for ending in alike if ending.document]))
+    effects = [
+        objective
+        for objective in failed
+        if objective.id not in elsewhere and not derives_from(objective.id, CERTAIN_FAILURES)
+    ]
     log = runs.logs.get(error)
     error, command = shell.split_error(error)
     advice = "Run" if command else "Read the log of the last such run" if log else ""
@@ -93,46 +103,50 @@ def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, 
         made, wanted = (value_at(document, f"measurements.create.{key}") for key in ("created", "services"))
         if made is not None and wanted and made < wanted:
             evidence.append(f"By then, {made:.0f} of {wanted:.0f} services had been created.")
-        others = (shell.split_error(one.error)[0] for one in alike)
+        others = (shell.split_error(ending.error)[0] for ending in alike)
         evidence += [sentence(f"Another run ended with: {other}") for other in others if other != error][:1]
     return Block(
         "fail",
         sentence(title),
         stack,
         evidence,
-        [f"Checks that failed with it: {some([one.label for one in effects])}."] if effects else [],
+        [f"Checks that failed with it: {some([objective.label for objective in effects])}."] if effects else [],
         advice,
         command or (shell.join("less", display_path(log)) if log else ""),
         brief,
-        [one.id for one in effects] + [_STABILITY] * bool(crash),
+        [objective.id for objective in effects] + [_STABILITY] * bool(crash),
         cause=alike[-1].cause if crash else error,
         again=at_size(size, f"the same happened in {share}."),
     )
 
 
 def misses(
-    runs: RunSet, excesses: Sequence[Excess], told: Sequence[Problem], side: str = "", size: str = ""
+    runs: RunSet, excesses: Sequence[Excess], reported: Sequence[Problem], side: str = "", size: str = ""
 ) -> Iterator[Block]:
-    """Yield a block for each cause of ``excesses`` that ``told`` lacks. The last run that had it gives the evidence."""
-    covered = {name for one in told for name in one.objectives}
-    red = [one for one in (*runs.broken, *runs.documents) if not one["judgement"]["green"]]
-    found = [(one, _own_problem(red, one.objective and one.objective.id)) for one in excesses if one.kind != "error"]
+    """Yield a block for each cause of ``excesses`` not in ``reported``, with evidence from its last run."""
+    covered = {name for problem in reported for name in problem.objectives}
+    red = [document for document in (*runs.broken, *runs.documents) if not document["judgement"]["green"]]
+    pairs = [
+        (excess, _own_problem(red, excess.objective and excess.objective.id))
+        for excess in excesses
+        if excess.kind != "error"
+    ]
     # The objective that leads a run's own block goes first, because the others are its effects.
-    found.sort(key=lambda pair: not (pair[0].objective and pair[0].objective.id in pair[1].objectives[:1]))
-    for (kind, base, new, objective), own in found:
-        names = [objective.id] if objective else own.objectives
+    pairs.sort(key=lambda pair: not (pair[0].objective and pair[0].objective.id in pair[1].objectives[:1]))
+    for (kind, base, new, objective), problem in pairs:
+        names = [objective.id] if objective else problem.objectives
         if not covered.isdisjoint(names):
             continue
-        covered.update(own.objectives)
+        covered.update(problem.objectives)
         subject = f"{'the' if size else 'The'} " + (f'check "{objective.label}"' if objective else "load test")
         title = f"{subject} {_PREDICATES[kind]} in {new} of {many(runs.attempts, f'{side} run'.strip())}"
         title += f", and in {base or 'none'} of the base runs" * (side == "new" and not size)
-        evidence = list(filter(None, (own.title, *own.evidence)))
+        evidence = list(filter(None, (problem.title, *problem.evidence)))
         yield Block(
-            "invalid" if kind == "not judged" else own.verdict,
+            "invalid" if kind == "not judged" else problem.verdict,
             at_size(size, f"{title}."),
-            *(own.stack, evidence, own.effects, own.advice, own.command),
-            objectives=[*names, *own.objectives],
+            *(problem.stack, evidence, problem.effects, problem.advice, problem.command),
+            objectives=[*names, *problem.objectives],
             cause=(kind, objective),
             again=at_size(size, f"it also failed in {many(new, 'run')}."),
         )
@@ -148,13 +162,17 @@ def missing_values(measures: Sequence[Measure], size: str = "") -> list[Block]:
 
 def all_failures(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
     """Describe every failure, whatever another set did. At a large size, only exact objectives count."""
-    failed = [Excess("fail", 0, count, one) for one, count in failed_objectives(runs).items() if one.exact or not size]
-    red = 0 if size else sum(not one["judgement"]["green"] for one in runs.documents)
+    failed = [
+        Excess("fail", 0, count, objective)
+        for objective, count in failed_objectives(runs).items()
+        if objective.exact or not size
+    ]
+    red = 0 if size else sum(not document["judgement"]["green"] for document in runs.documents)
     ended = endings(runs, side, size)
     return [*ended, *misses(runs, failed + [Excess("red", 0, red)] * bool(red), ended, side, size)]
 
 
 def _own_problem(documents: Sequence[Results], name: str | None) -> Problem:
     """Return the last run's block on the objective ``name``, or without a name, its first block."""
-    found = (one for document in reversed(documents) for one in run_problems(document))
-    return next((one for one in found if not name or name in one.objectives), Problem("fail", ""))
+    problems = (problem for document in reversed(documents) for problem in run_problems(document))
+    return next((problem for problem in problems if not name or name in problem.objectives), Problem("fail", ""))

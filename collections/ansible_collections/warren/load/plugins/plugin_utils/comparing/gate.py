@@ -48,7 +48,7 @@ class Gate:
         """The verdict to print. If the comparison passes, an undecided secondary measure does not set it."""
         if not (self.green and self.verdict == UNKNOWN):
             return self.verdict
-        return FASTER if self.gains_at_scale or any(one.verdict == FASTER for one in self.changes) else NO_CHANGE
+        return FASTER if self.gains_at_scale or any(change.verdict == FASTER for change in self.changes) else NO_CHANGE
 
 
 def parse_threshold(given: object) -> float:
@@ -70,37 +70,41 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
     paired = paired_values(base, new)
     for measure, values in paired.items():
         before[measure], after[measure] = values
-    found = compute_changes(before, after, threshold, paired)
+    changes = compute_changes(before, after, threshold, paired)
     defects = compare_defects(base, new)
     excesses = list(outcomes.failures(base, new))
-    verdict, green, undecided = conclude(found)
+    verdict, green, undecided = conclude(changes)
     if crashes.crashed_at_start(new):  # it explains the runs' errors, and a series that stopped for them
         verdict, green = BROKEN, False
     elif error:
         verdict, green = ERROR, False
-    elif excesses or any(one.fails for one in defects):
+    elif excesses or any(change.fails for change in defects):
         verdict, green = BROKEN, False
     elif (
         (excesses := list(outcomes.doubts(base, new)))
-        or outcomes.missing_measures(base, new, found)
+        or outcomes.missing_measures(base, new, changes)
         or not all(change.green for change in defects)
     ):
         verdict, green = INVALID if green else verdict, False
-    return Gate(verdict, green, found, undecided, excesses, defects)
+    return Gate(verdict, green, changes, undecided, excesses, defects)
 
 
-def conclude(found: Sequence[Change]) -> tuple[str, bool, list[Change]]:
+def conclude(changes: Sequence[Change]) -> tuple[str, bool, list[Change]]:
     """Return (verdict, whether the comparison passes, the undecided changes that may hide a loss)."""
-    found = [one for one in found if one.measure.part_of not in {each.measure.id for each in found}]
-    if any(one.verdict == SLOWER for one in found):
+    changes = [change for change in changes if change.measure.part_of not in {other.measure.id for other in changes}]
+    if any(change.verdict == SLOWER for change in changes):
         return SLOWER, False, []
-    deciding = [one for one in found if one.measure.primary] or found
-    unknown = [one for one in deciding if one.looks_worse or one.worst_loss > _MAX_POSSIBLE_LOSS_FACTOR * one.tolerance]
+    deciding = [change for change in changes if change.measure.primary] or changes
+    unknown = [
+        change
+        for change in deciding
+        if change.looks_worse or change.worst_loss > _MAX_POSSIBLE_LOSS_FACTOR * change.tolerance
+    ]
     if unknown or not deciding:
         return UNKNOWN, False, unknown
-    if likely := [one for one in found if is_likely_loss(one)]:
+    if likely := [change for change in changes if is_likely_loss(change)]:
         return UNKNOWN, not any(map(_is_large_loss, likely)), likely
-    return FASTER if any(one.verdict == FASTER for one in found) else NO_CHANGE, True, []
+    return FASTER if any(change.verdict == FASTER for change in changes) else NO_CHANGE, True, []
 
 
 def is_likely_loss(change: Change) -> bool:

@@ -59,7 +59,10 @@ _COMMON_MEASURES = (
     ),
 )
 _PHASE_MEASURES = [measure for phase in PHASES.values() for measure in phase.comparable]
-CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, SEND_LAG), key=lambda one: one.row)}
+CATALOG = {
+    measure: measure.paths
+    for measure in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, SEND_LAG), key=lambda measure: measure.row)
+}
 
 # The statistics of times that a few slow calls can dominate. The rate of calls made one by one is 1 / their mean.
 _TAILS = ("p90", "p95", "p99", "p999", "max", "mean", "rate")
@@ -78,7 +81,7 @@ def compared_objectives(document: Results) -> list[Judgement]:
 
 def readings(document: Results) -> dict[Measure, float]:
     """Return a run's value for each measure in CATALOG, and for each objective that has an upper or lower limit."""
-    found: dict[Measure, float] = {}
+    by_measure: dict[Measure, float] = {}
     measured = document.get("measurements")
     searched = lookup(measured, "capacity") is not None
     for measure, paths in CATALOG.items():
@@ -87,12 +90,14 @@ def readings(document: Results) -> dict[Measure, float]:
         ):  # these depend on the load reached
             continue
         values = (_in_unit(lookup(measured, path), measure.unit) for path in paths)
-        if (value := next((one for one in values if one is not None and one >= 0), None)) is not None:
-            found[measure] = value
+        if (value := next((reading for reading in values if reading is not None and reading >= 0), None)) is not None:
+            by_measure[measure] = value
     for entry in compared_objectives(document):
-        if (own := _objective_measure(entry)) and (value := _in_unit(entry, own.unit)) is not None:
-            found[own] = value
-    return found
+        if (objective_measure := _objective_measure(entry)) and (
+            value := _in_unit(entry, objective_measure.unit)
+        ) is not None:
+            by_measure[objective_measure] = value
+    return by_measure
 
 
 def target_deviations(document: Results) -> Iterator[tuple[Measure, float]]:
@@ -109,7 +114,7 @@ def target_deviations(document: Results) -> Iterator[tuple[Measure, float]]:
 
 def derives_from(name: str, ids: t.Iterable[str]) -> bool:
     """Return whether the objective id ``name`` is one of ``ids``, optionally with a suffix for a step or an RPC."""
-    return any(name == one or name.startswith(f"{one}-") for one in ids)
+    return any(name == stem or name.startswith(f"{stem}-") for stem in ids)
 
 
 def _objective_measure(entry: Judgement) -> Measure | None:
@@ -119,7 +124,7 @@ def _objective_measure(entry: Judgement) -> Measure | None:
         stem = name.removesuffix("-" + step[1].replace("_", "-"))
     if entry["direction"] == "equal" or stem in _NOT_COMPARED or ("advisory" in entry and stem in _built_in_ids()):
         return None
-    if known := next((one for one in CATALOG if one.id == stem), None):
+    if known := next((measure for measure in CATALOG if measure.id == stem), None):
         return None if name == stem else dataclasses.replace(known, id=name, label=label)
     return Measure(
         name,

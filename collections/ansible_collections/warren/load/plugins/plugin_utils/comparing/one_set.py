@@ -56,15 +56,17 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
     if not error and len(describe_programs(runs)) > 1:
         error = "The program changed between the runs: start a new series."
     judgements = [document["judgement"] for document in runs.documents]
-    verdicts = [one["verdict"] for one in judgements] + ["error"] * bool(runs.errors or error or not judgements)
+    verdicts = [judgement["verdict"] for judgement in judgements] + ["error"] * bool(
+        runs.errors or error or not judgements
+    )
     verdict = min(verdicts, key=_WORST_FIRST.index)
-    passed = sum(bool(one["green"]) for one in judgements)
+    passed = sum(bool(judgement["green"]) for judgement in judgements)
     green = verdict != "error" and passed == runs.attempts
     sentence = error or f"{passed} of {many(runs.attempts, 'run')} passed."
     if green and verdict == "inconclusive":
         sentence = f"No run failed, but {verdicts.count(verdict)} of {runs.attempts} had too few samples to be sure."
     values = runs.values()
-    rows = [_row(measure, found) for measure, found in values.items()]
+    rows = [_row(measure, readings) for measure, readings in values.items()]
     state = "passed" if green else "error" if verdict == "error" else "failure"
     table = Table(
         ("", "Value", "95 % interval", "Spread", "Range"),
@@ -83,7 +85,7 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
         (verdict, green),
         story,
         {"run": runs},
-        [dataclasses.replace(one, footnote=METHOD) for one in story.sections],
+        [dataclasses.replace(section, footnote=METHOD) for section in story.sections],
         notes=[*differing, *remarks({"": runs})],
         cases=[*_objective_cases(runs), Case(GATE, "Every run passes", state, kind=verdict)],
         data={"measurements": rows},
@@ -129,5 +131,5 @@ def _objective_cases(runs: RunSet) -> Iterator[Case]:
     for document in runs.documents:
         for entry in document["judgement"]["objectives"]:
             entries[entry["id"]].append(entry)
-    for found in entries.values():
-        yield objective_case(min(found, key=lambda entry: _WORST_FIRST.index(entry["verdict"])))
+    for judgements in entries.values():
+        yield objective_case(min(judgements, key=lambda entry: _WORST_FIRST.index(entry["verdict"])))

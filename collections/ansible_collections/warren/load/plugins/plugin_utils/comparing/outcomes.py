@@ -54,11 +54,11 @@ def failures(base: RunSet, new: RunSet) -> Iterator[Excess]:
     if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _SIGNIFICANCE:
         yield Excess("error", len(base.errors), len(new.errors))
     before, after = failed_objectives(base), failed_objectives(new)
-    for one, count in after.items():
-        chance = fisher(before[one], _judged(base), count, _judged(new))
-        first_miss = one.exact and not before[one] and _judged(base)
-        if first_miss or derives_from(one.id, NEVER_ACCEPTED) or chance <= _SIGNIFICANCE / len({*before, *after}):
-            yield Excess("fail", before[one], count, one)
+    for objective, count in after.items():
+        chance = fisher(before[objective], _judged(base), count, _judged(new))
+        first_miss = objective.exact and not before[objective] and _judged(base)
+        if first_miss or derives_from(objective.id, NEVER_ACCEPTED) or chance <= _SIGNIFICANCE / len({*before, *after}):
+            yield Excess("fail", before[objective], count, objective)
 
 
 def doubts(base: RunSet, new: RunSet) -> Iterator[Excess]:
@@ -70,15 +70,15 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[Excess]:
         return count * _judged(base) > earlier * _judged(new)
 
     before = failed_objectives(base)
-    for one, count in failed_objectives(new).items():
-        chance = fisher(before[one], _judged(base), count, _judged(new))
-        if chance <= _DOUBT_P_VALUE or (one.exact and more_often(before[one], count)):
-            yield Excess("fail", before[one], count, one)
+    for objective, count in failed_objectives(new).items():
+        chance = fisher(before[objective], _judged(base), count, _judged(new))
+        if chance <= _DOUBT_P_VALUE or (objective.exact and more_often(before[objective], count)):
+            yield Excess("fail", before[objective], count, objective)
     before = _count(base, _lacks_evidence)
-    for one, count in (_count(new, _lacks_evidence) | lost_verdicts(base, new)).items():
-        if count == _judged(new) or more_often(before[one], count):
-            yield Excess("not judged", before[one], count, one)
-    red = [sum(not one["judgement"]["green"] for one in runs.documents) for runs in (base, new)]
+    for objective, count in (_count(new, _lacks_evidence) | lost_verdicts(base, new)).items():
+        if count == _judged(new) or more_often(before[objective], count):
+            yield Excess("not judged", before[objective], count, objective)
+    red = [sum(not document["judgement"]["green"] for document in runs.documents) for runs in (base, new)]
     if fisher(red[0], len(base.documents), red[1], len(new.documents)) <= _SIGNIFICANCE:
         yield Excess("red", red[0], red[1])
 
@@ -123,7 +123,10 @@ def compared_values(base: RunSet, new: RunSet) -> list[dict[Measure, list[float]
         for measure, value in (pair for document in runs.documents for pair in target_deviations(document)):
             side[measure].append(value)
     missed = [measure for measure, values in sides[0].items() if any(values)]
-    return [runs.values() | {one: side[one] for one in missed} for side, runs in zip(sides, (base, new), strict=True)]
+    return [
+        runs.values() | {measure: side[measure] for measure in missed}
+        for side, runs in zip(sides, (base, new), strict=True)
+    ]
 
 
 def failed_objectives(runs: RunSet) -> collections.Counter[Objective]:
@@ -136,7 +139,7 @@ def _lacks_evidence(entry: Judgement) -> bool:
 
 
 def _count(runs: RunSet, wanted: Callable[[Judgement], bool]) -> collections.Counter[Objective]:
-    entries = (entry for one in (*runs.documents, *runs.broken) for entry in compared_objectives(one))
+    entries = (entry for document in (*runs.documents, *runs.broken) for entry in compared_objectives(document))
     return collections.Counter(
         Objective(entry["id"], _label(entry), entry["direction"] == "equal") for entry in entries if wanted(entry)
     )

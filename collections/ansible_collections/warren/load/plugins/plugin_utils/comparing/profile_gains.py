@@ -74,8 +74,8 @@ class Gains:
 
 
 def _joined(first: Sequence[Gain], rest: Sequence[Gain]) -> list[Gain]:
-    named = {(one.kind, one.function) for one in first}
-    return [*first, *(one for one in rest if (one.kind, one.function) not in named)]
+    named = {(gain.kind, gain.function) for gain in first}
+    return [*first, *(gain for gain in rest if (gain.kind, gain.function) not in named)]
 
 
 class _Candidate(t.NamedTuple):
@@ -104,25 +104,27 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = Fal
             shares = UsageBreakdown(*sides, shared)
             pages[f"{subject[1]}-{subject[0].lower()}-change.html"] = _page(subject, shares)
             if min(map(len, sides)) > 1:
-                total, found = shares.total(), shares.by_function()
-                candidates += _candidates(subject, found, total, seen[1], notes)
-                mirrored = [one._replace(base=one.new, new=one.base) for one in found]
+                total, usages = shares.total(), shares.by_function()
+                candidates += _candidates(subject, usages, total, seen[1], notes)
+                mirrored = [usage._replace(base=usage.new, new=usage.base) for usage in usages]
                 swapped += _candidates(subject, mirrored, total, seen[0], notes)
     alpha = ALPHA / max(1, len(candidates)) if corrected else ALPHA
     gains, savings = _certain(candidates, alpha, saving=False), _certain(swapped, alpha, saving=True)
     explained = {gain.process for gain in gains if gain.function}
     notes += [
-        f"{one.sentence} See the flame graph of the {one.process}." for one in gains if one.process not in explained
+        f"{gain.sentence} See the flame graph of the {gain.process}." for gain in gains if gain.process not in explained
     ]
     if not base or not new:
         notes.append("Profiles are not compared: one side has no runs.")
     notes = [untrusted.sanitise_line(note) for note in dict.fromkeys(notes)]
-    return Gains([one for one in gains if one.function], pages, notes, [one for one in savings if one.function])
+    return Gains(
+        [gain for gain in gains if gain.function], pages, notes, [saving for saving in savings if saving.function]
+    )
 
 
 def _certain(candidates: Sequence[_Candidate], alpha: float, *, saving: bool) -> list[Gain]:
     """Return each function's largest significant increase of each kind, CPU first and then by size."""
-    gains = [gain for each in candidates if (gain := _gain(each, alpha, saving=saving))]
+    gains = [gain for candidate in candidates if (gain := _gain(candidate, alpha, saving=saving))]
     largest: dict[tuple[str, str, str], Gain] = {}
     for gain in sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share)):
         largest.setdefault((gain.kind, gain.process, gain.function), gain)
@@ -133,8 +135,8 @@ def _read(folders: Sequence[Path], side: str, notes: list[str], *, heap: bool) -
     usages: dict[Subject, list[Usage]] = {}
     runs: dict[str, list[str]] = {}
     for folder in folders:
-        found, problems = read_usage(folder, heap=heap)
-        for subject, usage in found.items():
+        by_subject, problems = read_usage(folder, heap=heap)
+        for subject, usage in by_subject.items():
             usages.setdefault(subject, []).append(usage)
         for problem in dict.fromkeys(problems):
             runs.setdefault(problem, []).append(folder.name)
@@ -183,14 +185,14 @@ def _page(subject: Subject, shares: UsageBreakdown) -> str:
 
 
 def _candidates(
-    subject: Subject, found: Sequence[FunctionUsage], total: float, in_new: set[str], notes: list[str]
+    subject: Subject, usages: Sequence[FunctionUsage], total: float, in_new: set[str], notes: list[str]
 ) -> Iterator[_Candidate]:
     """Yield the functions whose usage is large enough to test for an increase.
 
     The usage is averaged over both the base and the new runs, to avoid selection bias.
     """
-    gone = [share for share in found if share.function and share.function not in in_new and share.base]
-    for share in found:
+    gone = [share for share in usages if share.function and share.function not in in_new and share.base]
+    for share in usages:
         parts = [*share.base, *share.new]
         if not parts or statistics.fmean(part.amount for part in parts) <= total * MIN_SHARE_OF_TOTAL / 2:
             continue

@@ -68,7 +68,7 @@ def owner(stack: Stack, common_functions: Collection[str]) -> Owner:
     callers = [names[index] for index in ours if index < at and names[index] != name]
     callees = [names[index] for index in ours if index > at and names[index] != name]
     # The library function that Warren calls directly, such as json.Unmarshal, is more informative than its callees.
-    library = [each for each in names[at + 1 : at + 2] if views.origin(each) != "runtime"]
+    library = [callee for callee in names[at + 1 : at + 2] if views.origin(callee) != "runtime"]
     folder = views.package(name).removeprefix(MODULE) if name.startswith(MODULE) else ""
     file = posixpath.join(folder, posixpath.basename(stack[at].file))
     location = f"{file}:{stack[at].line}" if stack[at].file and stack[at].line else ""
@@ -82,5 +82,5 @@ def _is_ours(name: str) -> bool:
 
 @functools.lru_cache(maxsize=1 << 15)
 def _method(name: str) -> str:
-    found = _HANDLER.search(name)
-    return found[1] or found[2] if found else ""
+    match = _HANDLER.search(name)
+    return match[1] or match[2] if match else ""

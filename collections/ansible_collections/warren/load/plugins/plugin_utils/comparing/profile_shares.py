@@ -69,8 +69,10 @@ class UsageBreakdown:
         for run in self._runs:
             for stack in run.stacks:
                 if stack not in self._owners:
-                    found = owner(stack, shared)
-                    self._owners[stack] = found if found.method in self._needed else found._replace(method="")
+                    stack_owner = owner(stack, shared)
+                    self._owners[stack] = (
+                        stack_owner if stack_owner.method in self._needed else stack_owner._replace(method="")
+                    )
 
     def total(self) -> float:
         """Return the mean total usage of a run."""
@@ -114,9 +116,9 @@ class UsageBreakdown:
     def _split(self, run: Usage) -> dict[tuple[str, str], dict[Owner, float]]:
         split: dict[tuple[str, str], dict[Owner, float]] = {}
         for stack, value in run.stacks.items():
-            found = self._owners[stack]
-            amounts = split.setdefault((found.function, found.method), {})
-            amounts[found] = amounts.get(found, 0) + value
+            stack_owner = self._owners[stack]
+            amounts = split.setdefault((stack_owner.function, stack_owner.method), {})
+            amounts[stack_owner] = amounts.get(stack_owner, 0) + value
         return split
 
     def _scaled(self, run: Usage, usual: dict[str, float]) -> dict[tuple[str, ...], float]:
@@ -132,8 +134,8 @@ class UsageBreakdown:
 
 def mean_rates(parts: Sequence[RunUsage], key: Callable[[Owner], str]) -> dict[str, float]:
     """Return the mean usage per call or second, grouped by ``key``."""
-    found: dict[str, float] = collections.defaultdict(float)
+    rates: dict[str, float] = collections.defaultdict(float)
     for part in parts:
-        for each, amount in part.amounts.items():
-            found[key(each)] += amount / part.work / len(parts)
-    return dict(found)
+        for stack_owner, amount in part.amounts.items():
+            rates[key(stack_owner)] += amount / part.work / len(parts)
+    return dict(rates)

@@ -87,21 +87,21 @@ def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str
         times = answered_calls(folder, document["measurements"])
     except ValueError as error:
         return {}, [str(error)]
-    found, problems = {}, []
+    usages, problems = {}, []
     for processes, by_name in rows.items():
         for kind, capture in ((CPU, _cpu), (ALLOCATIONS, _allocations), *[(HEAP, _heap)] * heap):
-            profiled = any(row["profile"] == "cpu" for own in by_name.values() for row in own)
+            profiled = any(row["profile"] == "cpu" for process_rows in by_name.values() for row in process_rows)
             if (kind, processes) == (CPU, "workers") and not profiled:  # expected in large clusters and in release 0.2
                 continue
             try:
                 counted = processes == "managers" and kind != HEAP
-                captures = [capture(folder / "profiles", own) for own in by_name.values()]
-                found[kind, processes] = _combine(captures, times if counted else {}, document)
+                captures = [capture(folder / "profiles", process_rows) for process_rows in by_name.values()]
+                usages[kind, processes] = _combine(captures, times if counted else {}, document)
             except _UnusableError as error:
                 problems.append(str(error))
             except _DAMAGE:
                 problems.append("the list of profiles in results.json is damaged")
-    return found, problems
+    return usages, problems
 
 
 class _UnusableError(Exception):
@@ -160,8 +160,10 @@ def read_stacks(path: Path, sample_type: str) -> tuple[dict[Stack, float], float
         if sample.values[column] > 0:
             stacks[views.frames(sample)[::-1]] += sample.values[column]
     monitoring = set(filter(_MONITORING.search, {frame.function for stack in stacks for frame in stack}))
-    own = {stack: value for stack, value in stacks.items() if monitoring.isdisjoint(frame.function for frame in stack)}
-    return own, max(1, profile.period)
+    workload = {
+        stack: value for stack, value in stacks.items() if monitoring.isdisjoint(frame.function for frame in stack)
+    }
+    return workload, max(1, profile.period)
 
 
 def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]], document: Results) -> Usage:
@@ -179,7 +181,7 @@ def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]]
         period=max(capture.period for capture in captures),
         processes=len(captures),
         seconds=ended - began,
-        calls={method: sum(began <= time <= ended for time in each) for method, each in times.items()},
+        calls={method: sum(began <= time <= ended for time in call_times) for method, call_times in times.items()},
         misses_latency=first is not None
         and last is not None
         and min(ended, last) - max(began, first) < min(MIN_OVERLAP_SECONDS, (last - first) / 2),

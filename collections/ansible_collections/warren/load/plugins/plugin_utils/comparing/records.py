@@ -72,7 +72,7 @@ def record(document: Results) -> Record:
     """
     run, environment = document["run"], document["environment"]
     program = tree_at(environment, "program") or {"name": environment.get("program")}
-    found = {_text(name): _text(value, name) for name, value in conditions(document).items()}
+    run_conditions = {_text(name): _text(value, name) for name, value in conditions(document).items()}
     values = readings(document)
     if not all(not value or 1 / _MAX_VALUE < abs(value) < _MAX_VALUE for value in values.values()):
         raise DamageError("a measurement is out of range")
@@ -83,14 +83,16 @@ def record(document: Results) -> Record:
         scale=_text(run.get("scale")),
         verdict=_text(document["judgement"].get("verdict")),
         program=Program(*(_text(program.get(name), name) for name in Program._fields)),
-        group=_digest(found),
+        group=_digest(run_conditions),
         green=bool(document["judgement"].get("green")),
         error=_text(abort_reason(document)) if was_aborted(document) else "",
         hosts=machines(document),
-        conditions=found,
+        conditions=run_conditions,
         readings={
-            dataclasses.replace(one, id=_text(one.id), label=_text(one.label), unit=_text(one.unit)): value
-            for one, value in values.items()
+            dataclasses.replace(
+                measure, id=_text(measure.id), label=_text(measure.label), unit=_text(measure.unit)
+            ): value
+            for measure, value in values.items()
         },
     )
 
@@ -101,34 +103,34 @@ def merge_equivalent_hosts(records: t.Iterable[Record]) -> t.Iterator[Record]:
     Each record takes its "hosts" condition from the first run that had equivalent hosts.
     """
     firsts: list[Record] = []
-    for one in records:
+    for run in records:
         alike = (
             old
             for old in firsts
-            if len(old.hosts) == len(one.hosts) and all(map(Machine.is_equivalent, old.hosts, one.hosts))
+            if len(old.hosts) == len(run.hosts) and all(map(Machine.is_equivalent, old.hosts, run.hosts))
         )
-        if one.hosts and (first := next(alike, None)):
-            found = one.conditions | {"hosts": first.conditions["hosts"]}
-            yield dataclasses.replace(one, conditions=found, group=_digest(found))
+        if run.hosts and (first := next(alike, None)):
+            merged = run.conditions | {"hosts": first.conditions["hosts"]}
+            yield dataclasses.replace(run, conditions=merged, group=_digest(merged))
         else:
-            firsts += [one] * bool(one.hosts)
-            yield one
+            firsts += [run] * bool(run.hosts)
+            yield run
 
 
-def _digest(found: dict[str, str]) -> str:
-    return hashlib.sha256(json.dumps(found, sort_keys=True).encode()).hexdigest()[:8]
+def _digest(run_conditions: dict[str, str]) -> str:
+    return hashlib.sha256(json.dumps(run_conditions, sort_keys=True).encode()).hexdigest()[:8]
 
 
 def measures_of(records: t.Iterable[Record]) -> list[Measure]:
     """Return the measures that any of the runs has, in order of first appearance."""
-    return list(dict.fromkeys(measure for one in records for measure in one.readings))
+    return list(dict.fromkeys(measure for run in records for measure in run.readings))
 
 
 def _started(run: RunInfo) -> datetime.datetime:
-    found = parse_timestamp(run.get("started")) or parse_timestamp(str(run["id"])[:15].replace("-", "T"))
-    if found is None:
+    started = parse_timestamp(run.get("started")) or parse_timestamp(str(run["id"])[:15].replace("-", "T"))
+    if started is None:
         raise DamageError("the run has no start time")
-    return found.astimezone(datetime.UTC)
+    return started.astimezone(datetime.UTC)
 
 
 def _text(value: object, key: str = "") -> str:

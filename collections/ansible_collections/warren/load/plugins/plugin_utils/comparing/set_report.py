@@ -106,10 +106,10 @@ def build_set_report(
     ids = {side: [document["run"]["id"] for document in runs.documents] for side, runs in sides.items()}
     if stacks := crashes.stacks([*sides.items(), *large]):
         data = {**data, "crashes": stacks}
-    cases = [with_blocks(one, story.sentence, story.problems) if one.classname == GATE else one for one in cases]
-    told = [one for one in story.sections if all(one.id != full.id for full in sections)]
-    news = [_block_section(f"news-{at}", one) for at, one in enumerate(story.news, 1)]
-    tolerated = [_block_section(f"tolerated-{at}", one) for at, one in enumerate(story.tolerated, 1)]
+    cases = [with_blocks(case, story.sentence, story.problems) if case.classname == GATE else case for case in cases]
+    story_sections = [section for section in story.sections if all(section.id != full.id for full in sections)]
+    news = [_block_section(f"news-{at}", block) for at, block in enumerate(story.news, 1)]
+    tolerated = [_block_section(f"tolerated-{at}", problem) for at, problem in enumerate(story.tolerated, 1)]
     return SetReport(
         title=title,
         verdict=verdict,
@@ -120,7 +120,7 @@ def build_set_report(
         problems=tuple(story.problems),
         story=story,
         sides=sides,
-        sections=[*news, *sections[:1], *told, *sections[1:], *tolerated, _runs_section(sides), *listed],
+        sections=[*news, *sections[:1], *story_sections, *sections[1:], *tolerated, _runs_section(sides), *listed],
         suite=current_suite(cases, verdict=verdict),
         summary={**head, **data, "notes": notes, "runs": ids},
         documents=[document for runs in sides.values() for document in runs.documents],
@@ -129,7 +129,7 @@ def build_set_report(
 
 
 def with_blocks(case: Case, message: str, problems: Sequence[Problem]) -> Case:
-    text = "\n\n".join(render(list(problem_lines(one))) for one in problems)
+    text = "\n\n".join(render(list(problem_lines(problem))) for problem in problems)
     return dataclasses.replace(case, message=message, text=text)
 
 
@@ -148,15 +148,15 @@ def printed_lines(report: SetReport, path: str) -> list[Line]:
 
 def summary(report: SetReport, path: str, columns: int = WIDTH) -> list[Line]:
     story = report.story
-    caveats = [f"{named([one])} That does not count towards the verdict." for one in story.tolerated]
+    caveats = [f"{named([problem])} That does not count towards the verdict." for problem in story.tolerated]
     caveats += [*story.caveats, *_mark_sentences(report.documents, ("simulator", "hollow"))]
-    digests = {text_at(one, "environment.program.sha256") for one in report.documents}
+    digests = {text_at(document, "environment.program.sha256") for document in report.documents}
     if sum(bool(runs.documents) for runs in report.sides.values()) > 1 and len(digests) == 1 and all(digests):
         caveats.insert(0, "Base and new are the same program.")
     facts = _runs_section(report.sides, verdicts=False).facts
     blocks = [
-        [line for one in facts for line in with_command(one.text, "", f"{one.name}:".ljust(6), columns)],
-        *(problem_lines(one, columns, MAX_EVIDENCE) for one in (*story.problems, *story.news)),
+        [line for fact in facts for line in with_command(fact.text, "", f"{fact.name}:".ljust(6), columns)],
+        *(problem_lines(block, columns, MAX_EVIDENCE) for block in (*story.problems, *story.news)),
         *map(section_lines, story.sections),
         [line for text in caveats for line in with_command(text, "", "! ", columns, "warning")],
         [[("Verdict: ", ""), (report.headline, report.style)], *with_command(story.sentence, "", "  ", columns)],
@@ -222,14 +222,16 @@ def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
         if runs.errors:
             reasons = some([error.rstrip(".") for error in dict.fromkeys(runs.errors)], 2, "; ")
             yield f"No values from {many(len(runs.errors), kind)} that ended with an error: {reasons}."
-        if failed := [f"{one.label} ({count})" for one, count in failed_objectives(runs).most_common()]:
+        if failed := [f"{objective.label} ({count})" for objective, count in failed_objectives(runs).most_common()]:
             yield f"Objectives that failed in {kind}s, and how often: {some(failed)}."
-        entries = (entry for one in runs.documents for entry in compared_objectives(one))
-        if missing := {str(one["label"]) for one in entries if one.get("required") and one["verdict"] == "not judged"}:
+        entries = (entry for document in runs.documents for entry in compared_objectives(document))
+        if missing := {
+            str(entry["label"]) for entry in entries if entry.get("required") and entry["verdict"] == "not judged"
+        }:
             yield f"Required objectives that were not judged in some {kind}s: {some(sorted(missing))}."
-    yield from _mark_sentences([one for runs in sides.values() for one in runs.documents], MARK_SENTENCES)
+    yield from _mark_sentences([document for runs in sides.values() for document in runs.documents], MARK_SENTENCES)
 
 
 def _mark_sentences(documents: Sequence[Results], wanted: Iterable[str]) -> list[str]:
-    marks = {mark: one for one in documents for mark in one["run"].get("marks") or ()}
+    marks = {mark: document for document in documents for mark in document["run"].get("marks") or ()}
     return [mark_sentence(mark, marks[mark]) for mark in wanted if mark in marks]

@@ -61,11 +61,11 @@ class RunSet:
 
     def values(self) -> dict[Measure, list[float]]:
         """Map each measure to its values across the runs, skipping runs that did not record it."""
-        found: dict[Measure, list[float]] = {}
+        by_measure: dict[Measure, list[float]] = {}
         for document in self.documents:
             for measure, value in readings(document).items():
-                found.setdefault(measure, []).append(value)
-        return found
+                by_measure.setdefault(measure, []).append(value)
+        return by_measure
 
 
 def paired_values(base: RunSet, new: RunSet) -> dict[Measure, tuple[list[float], list[float]]]:
@@ -74,18 +74,21 @@ def paired_values(base: RunSet, new: RunSet) -> dict[Measure, tuple[list[float],
     Return {} if the two sets were not run side by side with each other.
     """
     before, after = (
-        {text_at(one, "measurements.latency.turns.round"): one for one in runs.documents} for runs in (base, new)
+        {text_at(document, "measurements.latency.turns.round"): document for document in runs.documents}
+        for runs in (base, new)
     )
-    rounds = [(readings(one), readings(after[name])) for name, one in before.items() if name and name in after]
+    rounds = [
+        (readings(document), readings(after[name])) for name, document in before.items() if name and name in after
+    ]
     if len(base.documents) - len(rounds) > len(new.errors) or len(new.documents) - len(rounds) > len(base.errors):
         return {}
-    found: dict[Measure, tuple[list[float], list[float]]] = {}
-    for one, other in rounds:
-        for measure in (each for each in one if each in other):
-            values = found.setdefault(measure, ([], []))
-            values[0].append(one[measure])
-            values[1].append(other[measure])
-    return found
+    paired: dict[Measure, tuple[list[float], list[float]]] = {}
+    for base_readings, new_readings in rounds:
+        for measure in (measure for measure in base_readings if measure in new_readings):
+            values = paired.setdefault(measure, ([], []))
+            values[0].append(base_readings[measure])
+            values[1].append(new_readings[measure])
+    return paired
 
 
 def find_set(results_dir: str, wanted: str) -> list[Path]:
@@ -95,10 +98,10 @@ def find_set(results_dir: str, wanted: str) -> list[Path]:
     """
     exists = os.path.exists(os.path.expanduser(wanted))  # a path may hold a comma
     names = [wanted] if exists else [name.strip() for name in wanted.split(",") if name.strip()]
-    found: dict[str, Path] = {}
+    by_id: dict[str, Path] = {}
     for path in (path for name in names or [wanted] for path in _runs(results_dir, name)):
-        found.setdefault(stored_id(path.parent), path)
-    return list(found.values())
+        by_id.setdefault(stored_id(path.parent), path)
+    return list(by_id.values())
 
 
 def _runs(results_dir: str, name: str) -> list[Path]:
@@ -122,22 +125,22 @@ def abort_reason(document: Results) -> str:
     run = document["run"]
     failed = (phase for phase in run.get("phases") or () if phase["status"] == "failed" and phase.get("error"))
     # A round has only one phase.
-    errors = (f"in the phase {one['name']}, " * (one["name"] != "round") + str(one["error"]) for one in failed)
+    errors = (f"in the phase {phase['name']}, " * (phase["name"] != "round") + str(phase["error"]) for phase in failed)
     reason = next(errors, "") or run.get("incomplete") or verdict_parts(document)[1]
     return shell.shortened(str(reason), _MAX_ERROR_LENGTH)
 
 
 def read_set(paths: Iterable[Path]) -> RunSet:
     """Load runs into a set. Raises ResultsError if a file is damaged."""
-    found = RunSet()
+    runs = RunSet()
     for path in paths:
         document = load(path)
         with reporting_damaged_results(path):
             if was_aborted(document):
-                found.errors.append(abort_reason(document))
-                found.logs[found.errors[-1]] = path.with_name("report.txt")
-                found.broken.append(document)
+                runs.errors.append(abort_reason(document))
+                runs.logs[runs.errors[-1]] = path.with_name("report.txt")
+                runs.broken.append(document)
             else:
-                found.documents.append(document)
-                found.folders.append(path.parent)
-    return found
+                runs.documents.append(document)
+                runs.folders.append(path.parent)
+    return runs

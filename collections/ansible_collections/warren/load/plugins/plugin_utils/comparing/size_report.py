@@ -27,7 +27,7 @@ def problems(size: SizeOutcome) -> list[Block]:
     rounds, step = size.rounds, TAKE_PROFILES
     if size.green:
         return []
-    if any(one["run"].get("profiling") for one in rounds.new.documents):
+    if any(document["run"].get("profiling") for document in rounds.new.documents):
         sides = {side: display_path(rounds.traces.parent / side) for side in ("base", "new")}
         command = follow_up("compare").setting(**sides).text()
         step = "Draw the flame graphs of these rounds", command
@@ -46,15 +46,17 @@ def gains(size: SizeOutcome) -> list[Block]:
 def tolerated(size: SizeOutcome) -> list[Block]:
     """Return the failures that do not count against the new program."""
     rounds = size.rounds
-    own = failed_runs.all_failures(rounds.new, "new", rounds.label) if size.verdict != BROKEN else []
-    return [*failed_runs.all_failures(rounds.base + rounds.control, "base", rounds.label), *own]
+    new_failures = failed_runs.all_failures(rounds.new, "new", rounds.label) if size.verdict != BROKEN else []
+    return [*failed_runs.all_failures(rounds.base + rounds.control, "base", rounds.label), *new_failures]
 
 
 def doubts(size: SizeOutcome) -> Iterator[str]:
     if size.verdict == SKIPPED:
         reason = "the base program fails" if size.rounds.base_failures else "the rounds did not finish"
         yield f"With {size.rounds.label}, nothing was compared, because {reason}."
-    likely = [one for one in size.changes if one.looks_worse and not (one.measure.tail or one.measure.part_of)]
+    likely = [
+        change for change in size.changes if change.looks_worse and not (change.measure.tail or change.measure.part_of)
+    ]
     if likely and size.green:
         yield f"With {size.rounds.label}, this may be a loss or noise: {change_text.listed(likely)}."
 

@@ -58,8 +58,10 @@ class SizeRounds:
 
     @property
     def new_fails(self) -> bool:
-        failed = (entry for one in (*self.new.documents, *self.new.broken) for entry in _failed_objectives(one))
-        return _failures(self.new) > 1 or any(derives_from(one["id"], CERTAIN_FAILURES) for one in failed)
+        failed = (
+            entry for document in (*self.new.documents, *self.new.broken) for entry in _failed_objectives(document)
+        )
+        return _failures(self.new) > 1 or any(derives_from(entry["id"], CERTAIN_FAILURES) for entry in failed)
 
     @property
     def has_failure(self) -> bool:
@@ -74,8 +76,8 @@ class SizeRounds:
     @property
     def defects(self) -> list[DefectChange]:
         """What became of the known defects. Until the size has all its rounds, only a listed one can count."""
-        found = compare_defects(self.base, self.new, test_rare=False)
-        return [one for one in found if self.has_all or (one.listed and one.fails)]
+        changes = compare_defects(self.base, self.new, test_rare=False)
+        return [change for change in changes if self.has_all or (change.listed and change.fails)]
 
     @property
     def unjudged(self) -> list[Excess]:
@@ -118,7 +120,7 @@ def tolerance_factor(measure: Measure) -> float:
 def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
     if crashed_at_start(rounds.new):
         return SizeOutcome(rounds, BROKEN)
-    if any(one.fails for one in rounds.defects):
+    if any(change.fails for change in rounds.defects):
         return SizeOutcome(rounds, BROKEN, rounds.changes(threshold))
     if rounds.base_failures or rounds.needs_control or not (rounds.has_all or rounds.new_fails):
         return SizeOutcome(rounds, SKIPPED)
@@ -141,25 +143,27 @@ def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
 
 def improvements(changes: Sequence[Change]) -> list[Change]:
     """Return what got better, except tails: the CPU, which sums up all work, then RPCs, then the rest, by size."""
-    better = [one for one in changes if one.verdict == FASTER and not (one.measure.part_of or one.measure.tail)]
-    return sorted(better, key=lambda one: (one.measure.id != "manager-cpu", not one.measure.rpc, one.loss))
+    better = [
+        change for change in changes if change.verdict == FASTER and not (change.measure.part_of or change.measure.tail)
+    ]
+    return sorted(better, key=lambda change: (change.measure.id != "manager-cpu", not change.measure.rpc, change.loss))
 
 
 def main_loss(changes: Sequence[Change]) -> Change | None:
     """Return the loss that says the most about the cause: the largest of the RPCs' medians and the CPU, if any."""
-    worse = [one for one in changes if one.verdict == SLOWER and not one.measure.part_of]
+    worse = [change for change in changes if change.verdict == SLOWER and not change.measure.part_of]
 
-    def rank(one: Change) -> tuple[bool, bool, float]:
-        return not one.measure.tail, bool(one.measure.rpc) or one.measure.id == "manager-cpu", one.loss
+    def rank(change: Change) -> tuple[bool, bool, float]:
+        return not change.measure.tail, bool(change.measure.rpc) or change.measure.id == "manager-cpu", change.loss
 
     return max(worse, key=rank, default=None)
 
 
 def is_close_call(changes: Sequence[Change]) -> bool:
     """Return whether a loss is masked, or an unproven gain of a primary measure exceeds its tolerance every time."""
-    medians = [one for one in changes if not (one.measure.tail or one.measure.part_of or one.scale)]
+    medians = [change for change in changes if not (change.measure.tail or change.measure.part_of or change.scale)]
     loss = any(map(is_masked, changes))
-    gain = any(one.measure.primary and max(_percents(one)) < -one.tolerance for one in medians)
+    gain = any(change.measure.primary and max(_percents(change)) < -change.tolerance for change in medians)
     return not main_loss(changes) and (loss or (gain and not improvements(changes)))
 
 
@@ -178,14 +182,18 @@ def _gains(rounds: SizeRounds, change: Change) -> list[Gain]:
     if traced := trace_gains(rounds.traces, [change]) if change.measure.rpc else []:
         return traced
     kind = PROFILE_OF_MEASURE.get(change.measure.id, CPU)
-    found = profile_gains(rounds.base.folders, rounds.new.folders, heap=kind == HEAP, corrected=False)
-    return [one for one in (found.savings if change.verdict == FASTER else found.gains) if one.kind == kind][:1]
+    profiles = profile_gains(rounds.base.folders, rounds.new.folders, heap=kind == HEAP, corrected=False)
+    return [gain for gain in (profiles.savings if change.verdict == FASTER else profiles.gains) if gain.kind == kind][
+        :1
+    ]
 
 
 def _failures(runs: RunSet) -> int:
     """Count the runs that broke off or missed an exact objective. Limits are for the small load."""
-    return len(runs.errors) + sum(bool(_failed_objectives(one)) for one in runs.documents)
+    return len(runs.errors) + sum(bool(_failed_objectives(document)) for document in runs.documents)
 
 
 def _failed_objectives(document: Results) -> list[Judgement]:
-    return [one for one in compared_objectives(document) if one["direction"] == "equal" and one["verdict"] == "fail"]
+    return [
+        entry for entry in compared_objectives(document) if entry["direction"] == "equal" and entry["verdict"] == "fail"
+    ]

@@ -42,13 +42,13 @@ def tell(
     ended, tolerated = failed_runs.endings(new, "new"), failed_runs.endings(base, "base")
     if gate.verdict == ERROR:
         ended, tolerated = ended + tolerated, []
-    elif not (crashes.crashed_at_start(new) or any(one.kind == "error" for one in gate.excesses)):
-        counted = {one.objective.id for one in gate.excesses if one.objective}
-        tolerated += [one for one in ended if counted.isdisjoint(one.objectives)]
-        ended = [one for one in ended if one not in tolerated]
+    elif not (crashes.crashed_at_start(new) or any(excess.kind == "error" for excess in gate.excesses)):
+        counted = {excess.objective.id for excess in gate.excesses if excess.objective}
+        tolerated += [block for block in ended if counted.isdisjoint(block.objectives)]
+        ended = [block for block in ended if block not in tolerated]
     problems = [*ended, *defect_report.relapses(gate.defects), *failed_runs.misses(new, gate.excesses, ended, "new")]
-    large = [one for size in sizes for one in size_report.problems(size)]
-    tolerated = merged([*tolerated, *(one for size in sizes for one in size_report.tolerated(size))])
+    large = [block for size in sizes for block in size_report.problems(size)]
+    tolerated = merged([*tolerated, *(block for size in sizes for block in size_report.tolerated(size))])
     if gate.verdict == ERROR:
         problems = merged(problems + large)
         return Story(f"{named(problems[:1])} {error}".strip(), problems, tolerated=tolerated)
@@ -66,17 +66,17 @@ def tell(
 
     small = f"{base.documents[0]['run'].get('services')} services" if sizes and base.documents else ""
     # The last size is the heaviest, so its gain says the most.
-    gains = [one for size in reversed(sizes) for one in size_report.gains(size)]
+    gains = [block for size in reversed(sizes) for block in size_report.gains(size)]
     gains = merged(gains + change_text.moved(gate.changes, FASTER, profiles.savings if profiles else [], small))
     repairs = defect_report.repairs(defects)
     reason = named(problems or gains[:1]) or "Nothing got clearly worse or better."
     doubts = doubts if gate.green else []
-    told = {name for one in (*problems, *tolerated) for name in one.objectives}
+    reported = {name for block in (*problems, *tolerated) for name in block.objectives}
     caveats = [text for size in sizes for text in size_report.doubts(size)]
-    if failed := [one.label for one in failed_objectives(new) if one.id not in told]:
+    if failed := [objective.label for objective in failed_objectives(new) if objective.id not in reported]:
         caveats.append(f"These checks failed in new runs, but not clearly more often than in the base: {some(failed)}.")
     return Story(
-        " ".join([reason, *(one.title for one in (*repairs, *doubts))]),
+        " ".join([reason, *(block.title for block in (*repairs, *doubts))]),
         problems,
         [*gains, *repairs, *doubts],
         list(_unchanged(gate, sizes, small, defects)),
@@ -88,12 +88,12 @@ def tell(
 def _unchanged(
     gate: Gate, sizes: Sequence[SizeOutcome], small: str, defects: Sequence[DefectChange]
 ) -> Iterator[Section]:
-    scopes = {small: [one for one in gate.changes if one not in gate.undecided]}
-    scopes |= {one.rounds.label: list(one.changes) for one in sizes}
+    scopes = {small: [change for change in gate.changes if change not in gate.undecided]}
+    scopes |= {size.rounds.label: list(size.changes) for size in sizes}
     # The few rounds of a large size leave wide bounds, of which only the main ones are worth reading.
     bounds = {
-        size: change_text.ruled_out([one for one in own if one.measure.primary or size == small])
-        for size, own in scopes.items()
+        size: change_text.ruled_out([change for change in changes if change.measure.primary or size == small])
+        for size, changes in scopes.items()
     }
     if any(bounds.values()):
         items = [Note(sentence(at_size(size, text), capital=True)) for size, text in bounds.items() if text]

@@ -93,27 +93,28 @@ def compare(base: Results, new: Results) -> Comparison:
     ], [*_remarks(base, new), *hollow_worker_notes([base, new])])  # fmt: skip
 
 
-def report(found: Comparison) -> Report:
+def report(comparison: Comparison) -> Report:
     """Return the report on two runs, which has no verdict."""
     runs = []
-    for name, document in (("Base", found.base), ("New", found.new)):
+    for name, document in (("Base", comparison.base), ("New", comparison.new)):
         verdict = document["judgement"]["verdict"]
         runs.append(Fact(name, f"{document['run']['id']}, {SIGNS[verdict]} {verdict}", verdict))
         runs.append(Fact("  Program", program_text(document["environment"])))
-    differing = [Note(sentence, "warning") for sentence in found.differences]
+    differing = [Note(sentence, "warning") for sentence in comparison.differences]
     rows = [
-        (row.label, row.base, row.new, row.change, row.percent, Note(row.verdicts, row.style)) for row in found.rows
+        (row.label, row.base, row.new, row.change, row.percent, Note(row.verdicts, row.style))
+        for row in comparison.rows
     ]
     table = Table(("", "Base", "New", "Change", "%", "Verdict"), rows, labeled=True, numeric=(1, 2, 3, 4))
     return Report(
-        title=f"Warren load test: {found.base['run']['id']} and {found.new['run']['id']}",
+        title=f"Warren load test: {comparison.base['run']['id']} and {comparison.new['run']['id']}",
         terminal_title="Warren Load Test Comparison",
         sections=[
             Section("runs", "Runs", runs),
             *([Section("differences", UNLIKE, items=differing)] if differing else []),
             Section("measurements", "Measurements", tables=[table], footnote=f"Verdicts: {LEGEND}."),
-            *_defects(found.base, found.new),
-            Section("notes", "Notes", items=[Note(text) for text in (found.program, *found.remarks, CHANCE)]),
+            *_defects(comparison.base, comparison.new),
+            Section("notes", "Notes", items=[Note(text) for text in (comparison.program, *comparison.remarks, CHANCE)]),
         ],
     )
 
@@ -153,17 +154,17 @@ def _value(entry: Judgement | None, unit: str) -> float | None:
 
 def _figures(base: Results, new: Results) -> Iterator[Row]:
     for label, path in _FIGURES:
-        found = [lookup(document["measurements"], path) for document in (base, new)]
+        entries = [lookup(document["measurements"], path) for document in (base, new)]
         # If a run had too few samples to estimate the percentile, compare the maximums instead.
-        if any(value_at(entry, "max") is not None for entry in found):
+        if any(value_at(entry, "max") is not None for entry in entries):
             label, path = f"{label.rpartition(' ')[0]} max", f"{path.rpartition('.')[0]}.max"
-            found = [lookup(document["measurements"], path) for document in (base, new)]
-        old, now = (value_of(entry) for entry in found)
+            entries = [lookup(document["measurements"], path) for document in (base, new)]
+        old, now = (value_of(entry) for entry in entries)
         if old is None and now is None:
             continue
-        unit = next((str(entry["unit"]) for entry in found if isinstance(entry, dict) and entry.get("unit")), "s")
+        unit = next((str(entry["unit"]) for entry in entries if isinstance(entry, dict) and entry.get("unit")), "s")
         texts = [quantity(value, unit) if value is not None else "–" for value in (old, now)]
-        percent = "≈" if _within_intervals(*found) else _percent(old, now)
+        percent = "≈" if _within_intervals(*entries) else _percent(old, now)
         yield Row(label, texts[0], texts[1], _change(old, now), percent, "", "")
 
 
@@ -173,8 +174,8 @@ def _within_intervals(base: object, new: object) -> bool:
     if not isinstance(first, Value) or not isinstance(second, Value) or first.value == second.value:
         return False
     return all(
-        one.low is not None and one.high is not None and one.low <= other.value <= one.high
-        for one, other in ((first, second), (second, first))
+        reading.low is not None and reading.high is not None and reading.low <= other.value <= reading.high
+        for reading, other in ((first, second), (second, first))
     )
 
 

@@ -111,14 +111,14 @@ def report(
     error = error or (changed_settings_error(documents) if same_settings and not paired_values(base, new) else "")
     gate = _with_sizes(decide(base, new, threshold, error), sizes)
     paired = any(change.paired for change in gate.changes)
-    searches = [tree_at(one["measurements"], "capacity") for one in documents]
+    searches = [tree_at(document["measurements"], "capacity") for document in documents]
     caveats = [] if same_settings or paired or _overlap_in_time(base, new) else [APART]
     caveats += hollow_worker_notes(documents)
-    caveats += [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
+    caveats += [AT_LEAST] * any(search.get("holds") and not search.get("fails_at") for search in searches)
     notes = [*[f"The programs ran {method}."] * bool(method), *[PAIRED] * paired, *differing, *remarks(sides), *caveats]
-    shown = [one for one in gate.changes if _deserves_row(one, gate.changes)]
-    hidden = [one for one in gate.changes if one not in shown]
-    if noisy := [one.measure.label for one in hidden if one.verdict == UNKNOWN and not one.measure.part_of]:
+    shown = [change for change in gate.changes if _deserves_row(change, gate.changes)]
+    hidden = [change for change in gate.changes if change not in shown]
+    if noisy := [change.measure.label for change in hidden if change.verdict == UNKNOWN and not change.measure.part_of]:
         notes.append(f"Not decided: {some(noisy, 6)}.")
     sections = [_measurements(shown, hidden, threshold)] if gate.changes else []
     data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
@@ -134,7 +134,7 @@ def report(
     if sizes:
         sections.append(_sizes(sizes, threshold))
         data["sizes"] = list(map(_size_data, sizes))
-    defects = defect_report.most_telling([*gate.defects, *(one for size in sizes for one in size.rounds.defects)])
+    defects = defect_report.most_telling([*gate.defects, *(change for size in sizes for change in size.rounds.defects)])
     data["defects"] = list(map(defect_report.data, defects))
     if unlike:
         advice = "Repeat one side under the conditions of the other, or use ab.yml."
@@ -148,10 +148,10 @@ def report(
             *story.sections,
             Section("qualify", "Doing less is faster too. To rule that out", notes=[offer]),
         ]
-    if gate.green and any("hollow" in (one["run"].get("marks") or ()) for one in documents):
+    if gate.green and any("hollow" in (document["run"].get("marks") or ()) for document in documents):
         story.postscript = HOLLOW
     state = "passed" if gate.green else "error" if gate.verdict == ERROR else "failure"
-    cases = [_case(one, story.problems) for one in gate.changes]
+    cases = [_case(change, story.problems) for change in gate.changes]
     cases += [*map(defect_report.case, defects), *map(_size_case, sizes)]
     cases.append(Case(GATE, "The new program passes", state, kind=gate.verdict, output=story.sentence))
     return build_set_report(
@@ -167,8 +167,8 @@ def report(
         headline=gate.headline,
         large=[
             pair
-            for one in sizes
-            for pair in (("base", one.rounds.base), ("base", one.rounds.control), ("new", one.rounds.new))
+            for size in sizes
+            for pair in (("base", size.rounds.base), ("base", size.rounds.control), ("new", size.rounds.new))
         ],
     )
 
@@ -177,10 +177,10 @@ def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
     """Return the gate of the small rounds. If it is green, a size can turn it red, or make it `faster`."""
     if not gate.green:
         return gate
-    if red := [one for one in sizes if not one.green]:
+    if red := [size for size in sizes if not size.green]:
         verdict = min((size.verdict for size in red), key=(BROKEN, SLOWER, INVALID).index)
         return dataclasses.replace(gate, verdict=verdict, green=False)
-    if any(one.verdict == FASTER for one in sizes):
+    if any(size.verdict == FASTER for size in sizes):
         verdict = FASTER if gate.verdict == NO_CHANGE else gate.verdict
         return dataclasses.replace(gate, verdict=verdict, gains_at_scale=True)
     return gate
@@ -188,13 +188,13 @@ def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
 
 def _profile_changes(base: RunSet, new: RunSet, changes: Sequence[Change], traces: Path | None) -> Gains:
     """Compare the profiles. Savings only explain a measurement that got better, so that chance alone names none."""
-    moved = [one for one in changes if one.verdict in (SLOWER, FASTER)]
-    found = profile_gains(base.folders, new.folders, heap=any(one.measure.id.endswith("memory") for one in moved))
-    if not any(one.verdict == FASTER for one in moved):
-        found = dataclasses.replace(found, savings=[])
+    moved = [change for change in changes if change.verdict in (SLOWER, FASTER)]
+    gains = profile_gains(base.folders, new.folders, heap=any(change.measure.id.endswith("memory") for change in moved))
+    if not any(change.verdict == FASTER for change in moved):
+        gains = dataclasses.replace(gains, savings=[])
     traced = worth_tracing(changes)
     named = trace_gains(traces, traced) if traces else []
-    return found.after(named, []) if any(one.verdict == SLOWER for one in traced) else found.after([], named)
+    return gains.after(named, []) if any(change.verdict == SLOWER for change in traced) else gains.after([], named)
 
 
 def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
@@ -202,23 +202,23 @@ def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
     styles = {BROKEN: "fail", SLOWER: "fail", INVALID: "invalid", SKIPPED: "not judged", FASTER: "pass"}
     details = [
         Section(
-            f"size-{one.rounds.id}",
-            f"With {one.rounds.label}",
-            tables=[_table(one.changes)],
-            items=[Note(gain.sentence) for gain in (*one.gains, *one.savings)],
+            f"size-{size.rounds.id}",
+            f"With {size.rounds.label}",
+            tables=[_table(size.changes)],
+            items=[Note(gain.sentence) for gain in (*size.gains, *size.savings)],
         )
-        for one in sizes
-        if one.changes
+        for size in sizes
+        if size.changes
     ]
     tail = TOLERANCE_FACTOR * max(threshold, TAIL_TOLERANCE)
     tolerances = map(number, (TOLERANCE_FACTOR * threshold, WRITE_FACTOR * threshold, tail))
-    items = [Note(size_report.sentence(one), styles.get(one.verdict, "")) for one in sizes]
+    items = [Note(size_report.sentence(size), styles.get(size.verdict, "")) for size in sizes]
     return Section("sizes", "Large clusters", items=items, footnote=LARGE.format(*tolerances), details=details)
 
 
 def _deserves_row(change: Change, changes: Sequence[Change]) -> bool:
     """Return whether a change gets a row: if it matters to the verdict, or if it is a decided median."""
-    if total := next((one for one in changes if one.measure.id == change.measure.part_of), None):
+    if total := next((other for other in changes if other.measure.id == change.measure.part_of), None):
         return total.verdict in (SLOWER, FASTER)
     if change.verdict == UNKNOWN:
         return change.measure.primary or is_likely_loss(change)
@@ -228,7 +228,7 @@ def _deserves_row(change: Change, changes: Sequence[Change]) -> bool:
 def _measurements(shown: Sequence[Change], hidden: Sequence[Change], threshold: float) -> Section:
     """Return the table of ``shown``. Only the page also has a table of ``hidden``."""
     method = METHOD.format(number(threshold), number(max(threshold, TAIL_TOLERANCE)))
-    if tails := [one.worst_loss for one in hidden if one.verdict == NO_CHANGE and one.measure.tail]:
+    if tails := [change.worst_loss for change in hidden if change.verdict == NO_CHANGE and change.measure.tail]:
         count = many(len(tails), "more measurement")
         method = f"For {count}, more than {percent_text(max(0.0, *tails))} % is ruled out. {method}"
     details = [Section("other-measurements", "Other measurements", tables=[_table(hidden)])] if hidden else []
@@ -254,13 +254,13 @@ def _functions(gains: Gains, where: str) -> Iterator[Section]:
         texts = [gain.sentence for gain in gains.gains] or [NO_GAIN]
         yield Section("functions", f"Functions that cost more{where}", items=list(map(Note, texts)), details=details)
         details = []
-    if items := [Note(one.sentence) for one in gains.savings]:
+    if items := [Note(saving.sentence) for saving in gains.savings]:
         yield Section("cheaper-functions", f"Functions that cost less{where}", items=items, details=details)
 
 
 def _function_data(gains: Sequence[Gain], savings: Sequence[Gain]) -> dict[str, object]:
     lists = {"functions": gains, "cheaper_functions": savings}
-    return {key: [{"function": one.function, "kind": one.kind} for one in found] for key, found in lists.items()}
+    return {key: [{"function": gain.function, "kind": gain.kind} for gain in group] for key, group in lists.items()}
 
 
 def verdict_text(change: Change) -> str:
@@ -303,8 +303,8 @@ def _case(change: Change, problems: Sequence[Problem]) -> Case:
     text = f"{label}: {base}, now {new}{moved}: {verdict_text(change)}"
     state = {SLOWER: "failure", UNKNOWN: "skipped"}.get(change.verdict, "passed")
     name = f"{change.measure.id}: not worse than the base"
-    own = [one for one in problems if state == "failure" and change.measure.id in one.objectives]
-    return with_blocks(Case(CHANGES, name, state, kind=change.verdict, output=text), text, own)
+    related = [problem for problem in problems if state == "failure" and change.measure.id in problem.objectives]
+    return with_blocks(Case(CHANGES, name, state, kind=change.verdict, output=text), text, related)
 
 
 def _size_case(size: SizeOutcome) -> Case:
@@ -315,17 +315,17 @@ def _size_case(size: SizeOutcome) -> Case:
 
 
 def _size_data(size: SizeOutcome) -> dict[str, object]:
-    found = {"id": size.rounds.id, "label": size.rounds.label, "verdict": size.verdict}
+    head = {"id": size.rounds.id, "label": size.rounds.label, "verdict": size.verdict}
     lists = {"changes": list(map(_data, size.changes)), "defects": list(map(defect_report.data, size.rounds.defects))}
-    return {**found, "summary": size_report.sentence(size), **lists, **_function_data(size.gains, size.savings)}
+    return {**head, "summary": size_report.sentence(size), **lists, **_function_data(size.gains, size.savings)}
 
 
 def _data(change: Change) -> dict[str, object]:
     measure = change.measure
-    found = {"id": measure.id, "label": measure.label, "unit": measure.unit, "verdict": change.verdict}
+    head = {"id": measure.id, "label": measure.label, "unit": measure.unit, "verdict": change.verdict}
     numbers = {"percent": change.percent, "low": change.low, "high": change.high, "more_runs": change.more_runs}
     if change.scale:
         numbers |= dict.fromkeys(("percent", "low", "high"))
     rounded = {name: round(value, 2) if value and math.isfinite(value) else value for name, value in numbers.items()}
     difference = {"difference": change.difference} if change.scale else {}
-    return {**found, **rounded, **difference, "base": list(change.base), "new": list(change.new)}
+    return {**head, **rounded, **difference, "base": list(change.base), "new": list(change.new)}

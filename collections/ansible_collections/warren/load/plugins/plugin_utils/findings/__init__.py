@@ -17,7 +17,7 @@ def __getattr__(name: str) -> object:
     # If `name` is a submodule of this package, raise AttributeError at once, so that Python goes on to import it.
     # Searching the rule modules for a submodule's name could cause a circular import.
     if not name.startswith("__") and not importlib.util.find_spec(f"{__name__}.{name}"):
-        for part in (importlib.import_module(f"{__name__}.{each}") for each in _PARTS):
+        for part in (importlib.import_module(f"{__name__}.{module_name}") for module_name in _PARTS):
             if hasattr(part, name):
                 return getattr(part, name)
     raise AttributeError(name)

@@ -128,9 +128,9 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
     tail = tail_of(evidence.get("latency.response_time"))
     lag, response = evidence.value(f"latency.send_lag.{tail}"), evidence.value(f"latency.response_time.{tail}")
     if lag is not None and response and lag > 1.0 and lag > 0.5 * response:
-        own = value_at(evidence.audit, "generator.send_lag_p99_ms")
+        generator_lag = value_at(evidence.audit, "generator.send_lag_p99_ms")
         whose = "the generator's own send lag"
-        if own is not None and own < 0.5 * lag:
+        if generator_lag is not None and generator_lag < 0.5 * lag:
             whose = "send lag: calls waited for a new connection, or for the server to accept more concurrent calls"
         yield Finding(
             "send-lag",
@@ -168,11 +168,11 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
             sentence = f"{errors} of {calls} failed while services were {verb}{causes}"
             yield Finding(f"reads-failed-{phase}", "note" if evidence.get("faults.faults") else "problem", sentence)
         elif median and median > max(SLOW_READ, SLOWDOWN_FACTOR * (idle or 0.0)):
-            later = f", and {number(idle)} ms in the latency phase" if idle else ""
+            when_idle = f", and {number(idle)} ms in the latency phase" if idle else ""
             yield Finding(
                 f"reads-slow-{phase}",
                 "warning",
-                f"ListServices took {number(median)} ms (median) while services were {verb}{later}",
+                f"ListServices took {number(median)} ms (median) while services were {verb}{when_idle}",
                 advice="Check whether reads wait for a lock that writes hold.",
             )
 
@@ -257,7 +257,7 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
         counts["the collection of metrics"] = scrapes
     if not counts:
         return
-    texts: Counter[str] = sum((Counter(each) for each in phases.values()), Counter())
+    texts: Counter[str] = sum((Counter(retries) for retries in phases.values()), Counter())
     total = sum(counts.values())
     where = ": " + ", ".join(f"{count} in {name}" for name, count in counts.items())
     if len(counts) == 1:

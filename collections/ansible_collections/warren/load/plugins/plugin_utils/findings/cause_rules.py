@@ -109,7 +109,7 @@ def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
     """
     if sizes := evidence.table("capacity.sizes"):
         failed = bracketing_rows(sizes)[1]
-        if not (failed and any(one["cause"] in (*WORKER_CAUSES, "scheduler") for one in failed["failures"])):
+        if not (failed and any(failure["cause"] in (*WORKER_CAUSES, "scheduler") for failure in failed["failures"])):
             return 0, 0, 0
         containers, nodes = failed["containers"], failed["nodes"]
         # At worst, the replicas of all other services are on one worker.
@@ -129,7 +129,7 @@ def network(evidence: Evidence) -> Iterator[Finding]:
     trips = [(value_at(ms) or 0.0, row, peer) for row in managers for peer, ms in tree_at(row, "round_trips").items()]
     if trips and (slowest := max(trips, key=lambda trip: trip[0]))[0] > SLOW_ROUND_TRIP:
         ms, row, peer = slowest
-        leader = max(managers, key=lambda one: raft_times.histogram_mean_ms(one, raft_times.COMMIT) or 0.0)
+        leader = max(managers, key=lambda manager: raft_times.histogram_mean_ms(manager, raft_times.COMMIT) or 0.0)
         measured = f"a round trip from {row['name']} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
         sentence = f"The network between the managers is slow: {measured}{_commit_time(leader)}"
         yield _hardware(
@@ -153,7 +153,7 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
             weight = max(weights.values())
             better = (weight, amount(site)) >= (known[0], amount(known[1]))
             best[key] = (max(weight, known[0]), site if better else known[1], known[2].union(weights))
-    ranked = sorted(best.values(), key=lambda one: -one[0])
+    ranked = sorted(best.values(), key=lambda suspect: -suspect[0])
     for place, (weight, site, misses) in enumerate(ranked):
         families = {miss.family for miss in misses}
         rivals = [[other[0] for other in ranked[:place] if miss in other[2]] for miss in misses]

@@ -69,9 +69,11 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
         )
     if left_out := evidence.count("create.left_out"):
         yield Finding("create-left-out", "problem", f"{left_out} of {services} creates were never sent")
-    if found := evidence.count("create.found"):
+    if unanswered := evidence.count("create.found"):
         yield Finding(
-            "create-found", "note", f"{many(found, 'service')} had been created although the create call got no reply"
+            "create-found",
+            "note",
+            f"{many(unanswered, 'service')} had been created although the create call got no reply",
         )
     if retries := evidence.count("create.retries"):
         yield Finding(
@@ -133,11 +135,11 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
     for row in evidence.table("containers.deaths")[:MAX_HOSTS_NAMED]:
         how = "out of memory" if row["out_of_memory"] else f"with exit code {row['exit_code']}"
         how = "with an unknown exit code" if row["exit_code"] is None else how
-        one = row["count"] == 1
-        age = f", {read(row, 'age')} s after {'it' if one else 'they'} began" if row["age"] is not None else ""
-        because = f"Warren did not replace {'it' if one else 'them'}."
+        single = row["count"] == 1
+        age = f", {read(row, 'age')} s after {'it' if single else 'they'} began" if row["age"] is not None else ""
+        because = f"Warren did not replace {'it' if single else 'them'}."
         if row["replaced"]:
-            which = "it after" if one else f"{row['replaced']} of them after a median of"
+            which = "it after" if single else f"{row['replaced']} of them after a median of"
             because = f"Warren replaced {which} {read(row, 'replaced_after')} s."
         if row["noticed"]:
             because += f" Warren's records showed the exit after {read(row, 'noticed_after')} s."
@@ -294,7 +296,7 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
     # Skip capacity searches: they overload the cluster on purpose, and have their own report of failed heartbeats.
     if evidence.get("capacity"):
         return
-    silenced = any(one["kind"] in UNRESPONSIVE_KINDS for one in evidence.table("faults.faults"))
+    silenced = any(fault["kind"] in UNRESPONSIVE_KINDS for fault in evidence.table("faults.faults"))
     errors = evidence.counts("hollow.errors")
     if missed := evidence.count("hollow.missed_deadlines"):
         errors = other_than_timeouts({"errors": errors, "timeouts": evidence.get("hollow.timeouts")})

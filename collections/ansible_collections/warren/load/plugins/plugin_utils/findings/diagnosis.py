@@ -129,10 +129,10 @@ def _grouped_finding(
 
 def _exit_evidence(row: Process) -> str:
     """Return the last log lines of a process that has exited, or else the reason why it was not found."""
-    words = " / ".join(row.get("last_words") or [])
+    last_lines = " / ".join(row.get("last_words") or [])
     return (
-        f"Last log line: {words}"
-        if words
+        f"Last log line: {last_lines}"
+        if last_lines
         else f"{row.get('why') or 'no such process is running on the host'}.".capitalize()
     )
 
@@ -221,8 +221,8 @@ def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     nodes = {node["name"]: node["status"] for node in picture.cluster["node_list"]}
     missing = [host for host in picture.workers if nodes.keys().isdisjoint(picture.node_ids(host)) and host not in dead]
     # A ready node that was found on no host may be that of a host that could not be inspected.
-    found = {node for host in (*picture.workers, *picture.hosts) for node in picture.node_ids(host)}
-    renamed = [name for name, status in nodes.items() if status == "ready" and name not in found]
+    located = {node for host in (*picture.workers, *picture.hosts) for node in picture.node_ids(host)}
+    renamed = [name for name, status in nodes.items() if status == "ready" and name not in located]
     if len(missing) > len(renamed):
         yield Finding(
             "workers",
@@ -353,17 +353,17 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         return
     ready = cluster.get("workers_ready", [])
     late = [
-        each
-        for each in cluster["node_list"]
-        if (each["heartbeat_age"] or 0) > HEARTBEAT_TIMEOUT or each["status"] == "down"
+        node
+        for node in cluster["node_list"]
+        if (node["heartbeat_age"] or 0) > HEARTBEAT_TIMEOUT or node["status"] == "down"
     ]
     if late:
-        ages = [each["heartbeat_age"] for each in late if each["heartbeat_age"] is not None]
+        ages = [node["heartbeat_age"] for node in late if node["heartbeat_age"] is not None]
         yield Finding(
             "nodes",
-            f"{_names(each['name'] for each in late)} sent no heartbeat for too long.",
+            f"{_names(node['name'] for node in late)} sent no heartbeat for too long.",
             f"The oldest heartbeat is {max(ages, default=0):.0f} s old, and Warren lists "
-            f"{many(sum(each['status'] == 'down' for each in late), 'node')} as down.",
+            f"{many(sum(node['status'] == 'down' for node in late), 'node')} as down.",
             _heartbeat_remedy(picture),
         )
     limit = cluster.get("_leader_ahead", 0.0) - MAX_CLOCK_SKEW
@@ -384,7 +384,7 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             f"The cluster lists {many(len(cluster['node_list']), 'node')}.",
             "See the workers above.",
         )
-    counts = [sum(each["containers"].values()) for each in cluster["node_list"]]
+    counts = [sum(node["containers"].values()) for node in cluster["node_list"]]
     if sum(counts) > 2 * len(counts) > 2 and max(counts) == sum(counts):
         yield Finding(
             "placement",
@@ -414,13 +414,13 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             (name, observed["last"], _container_age(observed["last"], ended))
             for name, observed in picture.symptom_matches(sign)
         ]
-        seen = [each for each in lines if each[2] is not None]
+        seen = [hit for hit in lines if hit[2] is not None]
         if seen:
             explained = True
             name, line, age = seen[0]
             yield Finding(
                 "containers",
-                f"{_names(each[0] for each in seen)} {what}; {_many(ended)} exited or never started.",
+                f"{_names(hit[0] for hit in seen)} {what}; {_many(ended)} exited or never started.",
                 f"{name}, for a container created {age:.0f} s ago: {line}",
                 f"{remedy}.",
             )
@@ -433,7 +433,7 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             f"The latest was created {min(young):.0f} s ago.",
             "Test the image with ctr run: its default command must keep running.",
         )
-    fine = {each["name"] for each in cluster["node_list"] if each not in late}
+    fine = {node["name"] for node in cluster["node_list"] if node not in late}
     beats = [
         (name, observed)
         for name, observed in picture.symptom_matches("heartbeat")
@@ -469,49 +469,62 @@ def _many(ended: dict[str, float]) -> str:
 def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that containerd on each worker host reports the same containers as Warren's records."""
     nodes = {node["name"]: node for node in picture.cluster.get("node_list", [])}
-    seen = {host: one["containers"] for host, one in picture.hosts.items() if one.get("containers")}
+    seen = {host: evidence["containers"] for host, evidence in picture.hosts.items() if evidence.get("containers")}
     yield from _grouped_finding(
         "containerd",
-        {host: f"{one['silent']}." for host, one in seen.items() if one.get("silent")},
+        {host: f"{containers['silent']}." for host, containers in seen.items() if containers.get("silent")},
         "containerd on {who} does not answer.",
         "containerd does not answer on {count} hosts: {who}.",
         "Start containerd on the host.",
     )
     yield from _grouped_finding(
         "containerd",
-        {host: f"ctr printed: {one['unreadable']}" for host, one in seen.items() if one.get("unreadable")},
+        {
+            host: f"ctr printed: {containers['unreadable']}"
+            for host, containers in seen.items()
+            if containers.get("unreadable")
+        },
         "The output of ctr on {who} cannot be parsed.",
         "The output of ctr cannot be parsed on {count} hosts: {who}.",
         "Report this as a bug, with the output of ctr version.",
     )
-    observed = {host: one for host, one in seen.items() if "running" in one}
+    observed = {host: containers for host, containers in seen.items() if "running" in containers}
     yield from _grouped_finding(
         "containers",
         {
-            host: f"containerd has {one['stopped']}."
-            for host, one in observed.items()
-            if one["stopped"] >= MANY_STOPPED_CONTAINERS
+            host: f"containerd has {containers['stopped']}."
+            for host, containers in observed.items()
+            if containers["stopped"] >= MANY_STOPPED_CONTAINERS
         },
         "Stopped containers pile up on {who}.",
         "Stopped containers pile up on {count} hosts: {who}.",
         f"The playbook `cleanup` removes the containers of load tests. {FORGOTTEN_CONTAINERS.link}",
     )
     unknown, missing = {}, {}
-    own = {host: [nodes[name] for name in picture.node_ids(host) if name in nodes] for host in seen}
-    groups = [([host], own[host]) for host in sorted(observed) if own[host]]
+    nodes_by_host = {host: [nodes[name] for name in picture.node_ids(host) if name in nodes] for host in seen}
+    groups = [([host], nodes_by_host[host]) for host in sorted(observed) if nodes_by_host[host]]
     # For hosts whose node was not found, only the totals can be compared.
-    if "node_list" in picture.cluster and (others := sorted(host for host in observed if not own[host])):
-        groups.append((others, [node for node in nodes.values() if all(node not in ones for ones in own.values())]))
-    for hosts, theirs in groups:
+    if "node_list" in picture.cluster and (others := sorted(host for host in observed if not nodes_by_host[host])):
+        groups.append(
+            (
+                others,
+                [
+                    node
+                    for node in nodes.values()
+                    if all(node not in host_nodes for host_nodes in nodes_by_host.values())
+                ],
+            )
+        )
+    for hosts, group_nodes in groups:
         runs = sum(observed[host]["running"] for host in hosts)
         reported, pending = (
-            sum(node["containers"].get(state, 0) for node in theirs) for state in ("running", "pending")
+            sum(node["containers"].get(state, 0) for node in group_nodes) for state in ("running", "pending")
         )
         who = hosts[0] if len(hosts) == 1 else f"The group of {_names(hosts)}"
         how = f"containerd runs {runs} containers, and Warren reports {reported}."
         if runs > reported + pending:
             unknown[who] = how
-        elif len(theirs) <= len(hosts) and any(node["held"] for node in theirs) and runs < reported:
+        elif len(group_nodes) <= len(hosts) and any(node["held"] for node in group_nodes) and runs < reported:
             missing[who] = how
     yield from _grouped_finding(
         "orphans",
@@ -600,25 +613,25 @@ def missing_data(picture: ClusterSnapshot) -> dict[str, str]:
     if picture.uninspected:
         unseen[f"{_is_are(picture.uninspected)} not inspected with warren_load_endpoint"] = list(picture.uninspected)
     ended = [row["name"] for _host, row in picture.expected_processes() if not row["pid"]]
-    found = {
+    reasons = {
         "hosts": " and ".join(f"{folded(hosts, MAX_NAMES)} {what}" for what, hosts in unseen.items()),
         "processes": f"{_names(ended)} {'does' if len(ended) == 1 else 'do'} not run" if ended else "",
         "cluster": "the cluster does not answer" if picture.cluster.get("msg") else "",
     }
-    return {what: why for what, why in found.items() if why}
+    return {what: why for what, why in reasons.items() if why}
 
 
-def format_diagnosis(found: dict[str, list[Finding]], missing: dict[str, str]) -> str:
-    """Format the diagnosis for the terminal. ``found`` comes from diagnose(), and ``missing`` from missing_data()."""
+def format_diagnosis(by_check: dict[str, list[Finding]], missing: dict[str, str]) -> str:
+    """Format the results of diagnose() and missing_data() for the terminal."""
     lines = []
-    for name, findings in found.items():
+    for name, findings in by_check.items():
         why = [missing[need] for need in CHECKS[name][1] if need in missing]
         if why and not findings:
             lines.append(f"? {name}: unknown, because {' and '.join(why)}")
             continue
         lines.append(f"{'✗' if findings else '✓'} {name}")
-        for one in findings:
-            lines += [f"    {one.what}", f"      Evidence: {one.how}", f"      What to do: {one.remedy}"]
+        for finding in findings:
+            lines += [f"    {finding.what}", f"      Evidence: {finding.how}", f"      What to do: {finding.remedy}"]
     return "\n".join(lines)
 
 

@@ -105,7 +105,7 @@ class Finding:
     @classmethod
     def from_row(cls, row: FindingRow) -> Finding:
         known = undeclared.finding(row)
-        return cls(**{one.name: known[one.name] for one in dataclasses.fields(cls) if one.name in known})
+        return cls(**{field.name: known[field.name] for field in dataclasses.fields(cls) if field.name in known})
 
     def row(self) -> FindingRow:
         """Return the finding as results.json stores it."""
@@ -113,7 +113,8 @@ class Finding:
         if self.explains is not None:
             kept["explains"] = self.explains
         return t.cast(
-            "FindingRow", {name: one if isinstance(one, (str, dict)) else list(one) for name, one in kept.items()}
+            "FindingRow",
+            {name: value if isinstance(value, (str, dict)) else list(value) for name, value in kept.items()},
         )
 
 
@@ -126,8 +127,8 @@ def about(*families: str, role: str = "") -> t.Callable[[Rule], Rule]:
     def declare(rule: Rule) -> Rule:
         @functools.wraps(rule)
         def apply(evidence: Evidence) -> t.Iterator[Finding]:
-            for one in rule(evidence):
-                yield dataclasses.replace(one, families=one.families or families, role=one.role or role)
+            for finding in rule(evidence):
+                yield dataclasses.replace(finding, families=finding.families or families, role=finding.role or role)
 
         return apply
 
@@ -221,7 +222,7 @@ class Evidence:
 
     def manager_with_mapped_peak(self) -> Measurements | None:
         """Return the manager whose memory peak exceeded the limit and was mostly memory-mapped files, or None."""
-        row = max(self.processes("managers"), key=lambda one: value_at(one, "rss_peak") or 0.0, default={})
+        row = max(self.processes("managers"), key=lambda manager: value_at(manager, "rss_peak") or 0.0, default={})
         peak, mapped = value_at(row, "rss_peak"), value_at(row, "mapped_at_peak")
         return row if "manager-memory" in self.missed and peak and mapped and mapped > peak / 2 else None
 

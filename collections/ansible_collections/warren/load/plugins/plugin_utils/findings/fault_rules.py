@@ -40,19 +40,19 @@ def _for_each_fault(rule: Rule) -> Rule:
     @functools.wraps(rule)
     def apply(evidence: Evidence) -> Iterator[Finding]:
         for measurements in fault_episodes.each(evidence.measurements):
-            own = copy.copy(evidence)
-            own.measurements = measurements
-            yield from rule(own)
+            episode = copy.copy(evidence)
+            episode.measurements = measurements
+            yield from rule(episode)
 
     return apply
 
 
 @about(role=NOTICE)
 def not_as_planned(evidence: Evidence) -> Iterator[Finding]:
-    for one in fault_proof.failures(evidence.measurements):
-        failure = text_at(one, "failure")
+    for row in fault_proof.failures(evidence.measurements):
+        failure = text_at(row, "failure")
         yield Finding(
-            "fault-not-as-planned", "problem", failure[0].upper() + failure[1:], advice=text_at(one, "remedy")
+            "fault-not-as-planned", "problem", failure[0].upper() + failure[1:], advice=text_at(row, "remedy")
         )
 
 
@@ -93,13 +93,13 @@ def bystanders(evidence: Evidence) -> Iterator[Finding]:
         )
         return
     sentence = f"After {names} came back, Warren stopped {stopped}"
-    found = Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
+    finding = Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
     if down := evidence.count("loss.down"):
         why = f"It marked {down} of {evidence.format_count('loss.workers', 'worker')} down after its own outage."
-        found = dataclasses.replace(
-            found, because=f"{why} {MANAGER_OUTAGE.link}", details=[why], defects=[MANAGER_OUTAGE.id]
+        finding = dataclasses.replace(
+            finding, because=f"{why} {MANAGER_OUTAGE.link}", details=[why], defects=[MANAGER_OUTAGE.id]
         )
-    yield found
+    yield finding
 
 
 @about("writes")
@@ -162,19 +162,19 @@ def unexpected_leader_changes(evidence: Evidence) -> Iterator[Finding]:
     """Warn about leader changes that the injected fault does not explain."""
     terms = evidence.table("probe.terms")
     was, rows = evidence.get("failover.was"), evidence.table("faults.faults")
-    hit = min((require(one, "start") for one in rows if one.get("target") == was), default=0.0)
+    hit = min((require(fault, "start") for fault in rows if fault.get("target") == was), default=0.0)
     before = [term for term in terms if not was or require(term, "start") <= hit]
     # Check for leader changes before and after the failover separately, so that the failover itself is not reported.
     parts = {"before the fault": before, "after the failover": terms[len(before) :]}
     if not before or before[-1]["leader"] != was:
         parts = {"though the fault did not hit the leader": terms}
-    for words, part in parts.items():
+    for when, part in parts.items():
         leaders = [str(term["leader"]) for term in part]
         if len(leaders) > 1:
             yield Finding(
                 "leader-moved",
                 "warning",
-                f"The leader changed unexpectedly, from {' to '.join(leaders[:5])}, {words}",
+                f"The leader changed unexpectedly, from {' to '.join(leaders[:5])}, {when}",
                 "Any worker that went down may have done so because of this election, not the fault.",
             )
 
@@ -204,11 +204,11 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
             )
             yield _if_stranded(evidence, Finding("workers-down", "note", sentence))
     elif down:
-        one = len(hit) < 2
-        again = f", and all {'its' if one else 'their'} replicas ran elsewhere " if restored is not None else ""
+        single = len(hit) < 2
+        again = f", and all {'its' if single else 'their'} replicas ran elsewhere " if restored is not None else ""
         again += f"after {number(restored)} s" if restored is not None else ""
         when = f"was marked down {detection} s after the fault"
-        if not one:
+        if not single:
             when = f"were hit, and Warren marked {many(down, 'worker')} down, each within {detection} s of its fault"
             again += ", counted from the first fault" if again else ""
         yield Finding("workers-down", "note", f"{names} {when}{again}")

@@ -63,8 +63,8 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
         for sentence in texts_at(evidence.measurements, "invariants.examples.skipped"):
             yield Finding("nodes-skipped", "problem", sentence.removesuffix("."))
     yield from fault_rules.bystanders(evidence)
-    faults = (one for one in fault_episodes.each(evidence.measurements) if count_at(one, "loss.bystanders"))
-    explained = sum(count_at(one, "loss.bystanders", "recovery.bystanders_starting") or 0 for one in faults)
+    faults = (episode for episode in fault_episodes.each(evidence.measurements) if count_at(episode, "loss.bystanders"))
+    explained = sum(count_at(episode, "loss.bystanders", "recovery.bystanders_starting") or 0 for episode in faults)
     if evidence.count("invariants.containers_changed") <= explained:
         return
     ended, extra, moved = (evidence.count(f"invariants.containers_{name}") for name in ("ended", "extra", "moved"))
@@ -151,10 +151,10 @@ def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
     judged = evidence.timed_methods()
     overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # overload and faults make calls slow
     for row in evidence.table("rpcs.rows"):
-        method, own = text_at(row, "method"), row["caller"] == GENERATOR
-        caller = "" if own else " from hollow workers"
+        method, from_generator = text_at(row, "method"), row["caller"] == GENERATOR
+        caller = "" if from_generator else " from hollow workers"
         calls = many(count_at(row, "calls") or 0, "call") + caller
-        unreported = own and row["failed"] and not overloaded and method not in (*judged, "CreateService")
+        unreported = from_generator and row["failed"] and not overloaded and method not in (*judged, "CreateService")
         if row["refused"] or unreported:
             errors = format_counts(
                 {text.removeprefix(f"{method}: "): n for text, n in counts_at(row, "errors").items()}
@@ -170,8 +170,10 @@ def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
                 CAUSE,
                 "calls-refused",
             )
-        told = method in judged if own else method == "Heartbeat" and evidence.count("hollow.missed_deadlines")
-        if not told and (slow := _describe_slow_latency(row, tail=not overloaded)):
+        covered = (
+            method in judged if from_generator else method == "Heartbeat" and evidence.count("hollow.missed_deadlines")
+        )
+        if not covered and (slow := _describe_slow_latency(row, tail=not overloaded)):
             answered = many((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
             sentence = f"{method} took {slow} of {answered + caller if row['failed'] else calls}"
             yield Finding(f"rpc-slow-{method}", "warning", sentence, families=("calls", "containers"))
@@ -200,11 +202,11 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
     for row in evidence.processes("managers"):
         if row["name"] in hit and (row.get("ended") or row.get("restarts")):
             continue  # a fault ended it under load, so it had no chance to release anything
-        for name, words in _RISES.items():
+        for name, label in _RISES.items():
             first, last = (value_at(row, f"rises.{name}.{end}") for end in ("first", "last"))
             if first is not None and last is not None:
                 when = " while the load was steady" if name == "memory" else " and kept them"
-                sentence = f"{row['name']} went from {number(first)} to {number(last)} {words}{when}"
+                sentence = f"{row['name']} went from {number(first)} to {number(last)} {label}{when}"
                 yield Finding(f"rising-{name.replace('_', '-')}", "warning", sentence, because, ("memory", "leaks"))
 
 

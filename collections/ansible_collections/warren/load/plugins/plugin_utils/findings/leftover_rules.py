@@ -97,24 +97,24 @@ def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
 @about("leaks")
 def service_leaks(evidence: Evidence) -> Iterator[Finding]:
     """Report the records and resources that deleted services leaked."""
-    churned, each = evidence.count("leaks.churned"), evidence.value("leaks.container_records")
+    churned, per_service = evidence.count("leaks.churned"), evidence.value("leaks.container_records")
     if not churned:
         return
-    if each:
+    if per_service:
         running = evidence.count("leaks.still_running")
         still = f", and {running} of them still have the desired state running" if running else ""
-        left, fates = round(each * churned), record_fates(evidence.measurements, "settle")
+        left, fates = round(per_service * churned), record_fates(evidence.measurements, "settle")
         who = "Hollow workers left" if fates.forgotten == left else "Warren leaks"
         yield Finding(
             "leaked-records",
             "problem",
             f"{who} container records: {churned} services were deleted and {left} of their "
-            f"records remained, {number(each)} per service{still}",
+            f"records remained, {number(per_service)} per service{still}",
             _why_left(left, fates),
             objective="leaked-records",
             defects=_defects(left, fates),
         )
-    elif each == 0:
+    elif per_service == 0:
         yield Finding("no-leaked-records", "note", f"{churned} deleted services left no container record behind")
     for row in evidence.table("leaks.held"):
         what = text_at(row, "what")
@@ -122,7 +122,7 @@ def service_leaks(evidence: Evidence) -> Iterator[Finding]:
             figure = tree_at(row, "per_service")
             span = f" ({read(figure, 'low')} to {read(figure, 'high')})" if figure["low"] != figure["high"] else ""
             sentence = f"{row['process']} keeps {read(figure, 'value')} {row['unit']}{span} {_LEAKED[what]}"
-            because = _WHY_DATABASE if what == "database" and each else ""
+            because = _WHY_DATABASE if what == "database" and per_service else ""
             yield Finding(
                 f"leaked-{what.replace('_', '-')}",
                 "warning",

@@ -104,10 +104,10 @@ def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
         yield _Lines(name, count_at(group, "count") or 0, text_at(group, "first"), expected)
 
 
-def _logged(kind: str, severity: str, noun: str, found: list[_Lines], because: str = "") -> Iterator[Finding]:
-    totals = sum((Counter({lines.process: lines.total}) for lines in found), Counter[str]())
+def _logged(kind: str, severity: str, noun: str, groups: list[_Lines], because: str = "") -> Iterator[Finding]:
+    totals = sum((Counter({lines.process: lines.total}) for lines in groups), Counter[str]())
     for name, most in totals.most_common(1):
-        amount, first = many(totals.total(), noun), next((lines.first for lines in found if lines.process == name), "")
+        amount, first = many(totals.total(), noun), next((lines.first for lines in groups if lines.process == name), "")
         who = f"{name} logged {amount}; the first was"
         if len(totals) > 1:
             who = f"{len(totals)} processes logged {amount}; {name} logged the most ({most}), starting with"
@@ -125,11 +125,11 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
     expected = [lines for lines in errors if lines.expected]
     yield from _logged("fault", "note", "connection error", expected, "That is expected of the fault.")
     for level, noun, because in (("warning", "warning", ""), ("refused", "refused write", reason)):
-        found = [
+        groups = [
             _Lines(text_at(row, "name"), count_at(row, f"log.{level}") or 0, text_at(row, f"log.first_{level}"))
             for row in evidence.processes()
         ]
-        yield from _logged(level, "note", noun, found, because)
+        yield from _logged(level, "note", noun, groups, because)
     if journaled := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
         first = f"For {journaled[0].get('name')}, see {lookup(journaled[0], 'log.place')}"
         yield Finding(
@@ -238,8 +238,10 @@ def processes_not_found(evidence: Evidence) -> Iterator[Finding]:
     names = [text_at(row, "name") for row in rows]
     kinds = {"manager", "worker"} - {row["kind"] for row in rows}
     spared = [f"{kind}-{what}" for kind in kinds for what in ("memory", "cpu")] + ["failed-records"]
-    lost = [one for one in evidence.unjudged if causes.family(one) in _NEED_PROCESSES and one["id"] not in spared]
-    labels = [text_at(one, "label") for one in lost if not one.keys() & {"advisory", "disabled"}]
+    lost = [
+        entry for entry in evidence.unjudged if causes.family(entry) in _NEED_PROCESSES and entry["id"] not in spared
+    ]
+    labels = [text_at(entry, "label") for entry in lost if not entry.keys() & {"advisory", "disabled"}]
     why = text_at(rows[0], "why") if len(rows) == 1 else f"{names[0]}: {text_at(rows[0], 'why')}"
     yield Finding(
         "not-found-processes",
@@ -259,8 +261,8 @@ def resources(evidence: Evidence) -> Iterator[Finding]:
 
 def profiles(evidence: Evidence) -> Iterator[Finding]:
     """Report the findings from the profiles, and the profiles that are missing."""
-    for found in evidence.table("profiles.findings"):
-        yield Finding(text_at(found, "id"), "note", text_at(found, "sentence"), text_at(found, "because"))
+    for row in evidence.table("profiles.findings"):
+        yield Finding(text_at(row, "id"), "note", text_at(row, "sentence"), text_at(row, "because"))
     missing = texts_at(evidence.measurements, "profiles.unavailable")
     for sentence in missing[:3]:
         yield Finding("profile-missing", "warning", sentence)

@@ -27,44 +27,44 @@ from .evidence import (
 
 @about("rollout")
 def unconverged(evidence: Evidence) -> Iterator[Finding]:
-    for key, one in rollouts(evidence.measurements).items():
-        if not one["unconverged"]:
+    for key, step in rollouts(evidence.measurements).items():
+        if not step["unconverged"]:
             continue
         because = ""
-        if one["refused"]:
+        if step["refused"]:
             because = (
-                f"Warren refused {many(int(require(one, 'refused')), 'request')}"
-                f"{format_counts(counts_at(one, 'causes'))}."
+                f"Warren refused {many(int(require(step, 'refused')), 'request')}"
+                f"{format_counts(counts_at(step, 'causes'))}."
             )
-        elif one.get("same_image") and not one["retired"]:
+        elif step.get("same_image") and not step["retired"]:
             because = (
                 "The image was the same as before, and this Warren may ignore such an update: set "
                 "warren_load_update_image."
             )
-        replaced = f", {one['updated']} of them new" if "images" in one else ""
+        replaced = f", {step['updated']} of them new" if "images" in step else ""
         yield Finding(
             f"unconverged-{key}",
             "problem",
-            f"Step {key}: {one['unconverged']} of {many(int(require(one, 'services')), 'service')} had not converged "
-            f"after {read(one, 'time')} s; {one['running']} replicas were available{replaced}, and "
-            f"{one['desired']} were requested",
+            f"Step {key}: {step['unconverged']} of {many(int(require(step, 'services')), 'service')} had not converged "
+            f"after {read(step, 'time')} s; {step['running']} replicas were available{replaced}, and "
+            f"{step['desired']} were requested",
             because,
-            objective="update-finished" if "images" in one else "scale-converged",
+            objective="update-finished" if "images" in step else "scale-converged",
         )
 
 
 @about("rollout")
 def downtime(evidence: Evidence) -> Iterator[Finding]:
-    for key, one in rollouts(evidence.measurements).items():
-        seen, possible = value_at(one, "services_down"), value_at(one, "services_down.high")
-        services, resolution = many(int(require(one, "services")), "service"), read(one, "resolution")
+    for key, step in rollouts(evidence.measurements).items():
+        seen, possible = value_at(step, "services_down"), value_at(step, "services_down.high")
+        services, resolution = many(int(require(step, "services")), "service"), read(step, "resolution")
         if seen:
-            known = f" {ROLLING_UPDATE.link}" if "images" in one else ""
+            known = f" {ROLLING_UPDATE.link}" if "images" in step else ""
             yield Finding(
                 f"downtime-{key}",
                 "problem",
                 f"Step {key}: all replicas were unavailable at once in {number(seen)} of {services}; the longest "
-                f"outage lasted at least {read(one, 'downtime')} s",
+                f"outage lasted at least {read(step, 'downtime')} s",
                 f"The figures come from the leader's container records, polled at most {resolution} s apart. A "
                 "replica counts as available from when its worker reports it running until Warren marks it for "
                 f"shutdown.{known}",
@@ -91,13 +91,13 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
         severity, because = "note", "The workers that could be observed did stop them, but did not report it."
         if evidence.count("hollow.limits.forgotten_stops"):
             because = "Hollow workers did stop them, but forgot to report it."
-    for key, one in rollouts(evidence.measurements).items():
-        if one["not_stopped"] and not one["unconverged"]:
+    for key, step in rollouts(evidence.measurements).items():
+        if step["not_stopped"] and not step["unconverged"]:
             yield Finding(
                 f"not-stopped-{key}",
                 severity,
-                f"Step {key}: {one['not_stopped']} of the {many(int(require(one, 'retired')), 'container')} that "
+                f"Step {key}: {step['not_stopped']} of the {many(int(require(step, 'retired')), 'container')} that "
                 "Warren marked for shutdown were still recorded as running "
-                f"{number(require(one, 'duration') - require(one, 'time'))} s after the services had converged",
+                f"{number(require(step, 'duration') - require(step, 'time'))} s after the services had converged",
                 because,
             )

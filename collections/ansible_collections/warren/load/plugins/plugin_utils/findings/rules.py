@@ -56,12 +56,12 @@ _LEFTOVER_ADVICE = dict.fromkeys(LAST_PHASES, CLEANUP_ADVICE) | {
 def find(document: t.Mapping[str, object]) -> list[Finding]:
     """Apply all rules to a run's results, and return the findings, most serious first."""
     evidence = Evidence(document)
-    found = [
+    findings = [
         dataclasses.replace(finding, sentence=finding.sentence.rstrip(".") + ".")
         for rule in RULES
         for finding in rule(evidence)
     ]
-    return sorted(found, key=lambda finding: SEVERITIES.index(finding.severity))
+    return sorted(findings, key=lambda finding: SEVERITIES.index(finding.severity))
 
 
 def phases_failed(evidence: Evidence) -> Iterator[Finding]:
@@ -92,9 +92,9 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
     for part in evidence.measurements.values():
         for row in rows_at(part, "unreadable"):
             sources.setdefault(text_at(row, "source"), []).append(row)
-    for source, found in sources.items():
+    for source, source_rows in sources.items():
         # Count a damaged journal only once, although every measurement that reads the journal reports the damage.
-        rows = found[:1] if source == "journal.jsonl" else found
+        rows = source_rows[:1] if source == "journal.jsonl" else source_rows
         places = list(dict.fromkeys(filter(None, (text_at(row, "process") or text_at(row, "host") for row in rows))))
         where = f" ({some(places, 1)})" if places else ""
         yield Finding(

@@ -34,33 +34,34 @@ _IMPLIED = (("idle_cpu", "cpu"), ("folder_growth", "written"), ("log", "written"
 def waste(evidence: Evidence) -> Iterator[Finding]:
     """Report each kind of waste once, for the process that has the most of it."""
     worst = {
-        text_at(one, "what"): one for one in sorted(evidence.table("cost.waste"), key=lambda one: require(one, "used"))
+        text_at(excess, "what"): excess
+        for excess in sorted(evidence.table("cost.waste"), key=lambda excess: require(excess, "used"))
     }
     processes = {row["name"]: row for row in evidence.processes()}
-    for what, one in worst.items():
+    for what, excess in worst.items():
         if not any(first in worst and second == what for first, second in _IMPLIED):
-            row = processes[one["process"]]
+            row = processes[excess["process"]]
             if what.endswith("cpu"):
-                yield from _cpu(one, evidence)
+                yield from _cpu(excess, evidence)
             elif what == "log":
-                yield Finding("waste-log", "warning", f"{row['name']} logged {_amounts(one)}.{_longest_line(row)}")
+                yield Finding("waste-log", "warning", f"{row['name']} logged {_amounts(excess)}.{_longest_line(row)}")
             else:
                 did = f"{row['name']} wrote" if what == "written" else f"The data folder of {row['name']} grew by"
                 yield Finding(
-                    f"waste-{what.replace('_', '-')}", "warning", f"{did} {_amounts(one)}.{_files(row, what)}"
+                    f"waste-{what.replace('_', '-')}", "warning", f"{did} {_amounts(excess)}.{_files(row, what)}"
                 )
 
 
-def _cpu(one: Measurements, evidence: Evidence) -> Iterator[Finding]:
-    sites = [site for site in evidence.table("sites") if (site["kind"], site["process"]) == ("cpu", one["process"])]
+def _cpu(excess: Measurements, evidence: Evidence) -> Iterator[Finding]:
+    sites = [site for site in evidence.table("sites") if (site["kind"], site["process"]) == ("cpu", excess["process"])]
     if any(site["families"] != ["cost"] for site in sites) and evidence.missed:
         return  # a missed objective has this cause already
-    used = f"{one['process']} used {number(round(require(one, 'used')))} % of a core"
+    used = f"{excess['process']} used {number(round(require(excess, 'used')))} % of a core"
     sentence = f"{used} before the load began"
-    if one["what"] == "cpu":
-        sentence = f"{used}, where {_work(one)} justify at most {number(round(require(one, 'allowed')))} %"
+    if excess["what"] == "cpu":
+        sentence = f"{used}, where {_work(excess)} justify at most {number(round(require(excess, 'allowed')))} %"
     # A profile explains the cost only if the process was still that busy while it was taken.
-    busy = [site for site in sites if 100 * cause_rules.amount(site) >= require(one, "used") / 4]
+    busy = [site for site in sites if 100 * cause_rules.amount(site) >= require(excess, "used") / 4]
     if site := max(busy, key=cause_rules.amount, default=None):
         sentence += f". {require(site, 'share'):.0f} % of its CPU time is spent in {cause_rules.where(site)}"
         yield cause_rules.with_profile_view(Finding("waste-cpu", "warning", sentence), site)
@@ -68,19 +69,19 @@ def _cpu(one: Measurements, evidence: Evidence) -> Iterator[Finding]:
         yield Finding("waste-cpu", "warning", sentence, advice="To find the function, run with -e profile=true.")
 
 
-def _work(one: Measurements) -> str:
-    return f"{many(count_at(one, 'calls') or 0, 'call')} and {many(count_at(one, 'records') or 0, 'record')}"
+def _work(excess: Measurements) -> str:
+    return f"{many(count_at(excess, 'calls') or 0, 'call')} and {many(count_at(excess, 'records') or 0, 'record')}"
 
 
-def _amounts(one: Measurements) -> str:
-    used, allowed = (quantity(require(one, name), "MB") for name in ("used", "allowed"))
-    return f"{used}, where {_work(one)} justify at most {allowed}"
+def _amounts(excess: Measurements) -> str:
+    used, allowed = (quantity(require(excess, name), "MB") for name in ("used", "allowed"))
+    return f"{used}, where {_work(excess)} justify at most {allowed}"
 
 
 def _files(row: Measurements, what: str) -> str:
     """Name the files that grew. Writes can also go to files that do not grow."""
-    grown = {name: value_at(one) for name, one in tree_at(row, "grown_files").items()}
-    rewritten = {name: value_at(one) for name, one in tree_at(row, "rewritten_files").items() if name not in grown}
+    grown = {name: value_at(size) for name, size in tree_at(row, "grown_files").items()}
+    rewritten = {name: value_at(size) for name, size in tree_at(row, "rewritten_files").items() if name not in grown}
     groups = (("Rewritten in place", rewritten if what == "written" else {}), ("What grew most", grown))
     lists = (
         (title, [f"{name} ({quantity(size, 'MB')})" for name, size in files.items() if size]) for title, files in groups

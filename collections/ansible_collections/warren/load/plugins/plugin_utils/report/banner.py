@@ -110,7 +110,12 @@ def problem_lines(problem: Problem, columns: int = WIDTH, most: int | None = Non
 
 def figure_lines(document: Results) -> list[Line]:
     """Return a run's metrics as report lines, without the objectives and the verdict."""
-    return [line for one in content(document).figures if one.id != "configuration" for line in section_lines(one)]
+    return [
+        line
+        for section in content(document).figures
+        if section.id != "configuration"
+        for line in section_lines(section)
+    ]
 
 
 def render(lines: list[Line], paint: Callable[[str, str], str] | None = None) -> str:
@@ -237,7 +242,7 @@ def _advice(report: Report) -> Iterator[Line]:
     """Yield the advice that no problem gave. Missed objectives with the same advice are listed together."""
     shared: dict[tuple[str, ...], list[Objective]] = {}
     for row in report.objectives:
-        if advice := tuple(line for line in row.advice if all(line != one.advice for one in report.problems)):
+        if advice := tuple(line for line in row.advice if all(line != problem.advice for problem in report.problems)):
             shared.setdefault(advice, []).append(row)
     if shared:
         yield [("What to look at:", "")]
@@ -252,11 +257,13 @@ def _findings(report: Report) -> Iterator[Line]:
     if report.findings:
         yield [("Findings:", "")]
     for (because, command), alike in itertools.groupby(
-        report.findings, lambda one: (one.advice if one.command else one.because, one.command)
+        report.findings, lambda finding: (finding.advice if finding.command else finding.because, finding.command)
     ):
-        for one in alike:
-            yield from wrapped(one.sentence, f"  {FINDING_SIGNS.get(one.severity, '-')} ", style=one.severity)
-            for text in one.details if command else ():
+        for finding in alike:
+            yield from wrapped(
+                finding.sentence, f"  {FINDING_SIGNS.get(finding.severity, '-')} ", style=finding.severity
+            )
+            for text in finding.details if command else ():
                 yield from wrapped(text, "    ", style="dim")
         if because:
             yield from with_command(because, command, "    ", style="dim")

@@ -48,15 +48,15 @@ _SANDBOX = "inventories/sandbox"
 
 def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
     """Return the extra variables that configure a run, without secrets and vaulted values."""
-    found = {}
+    kept = {}
     for name, value in extra_vars.items():
         is_setting = name.startswith(PREFIX) or name in SHORT_NAMES
         if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in RISKY:
             try:
-                found[str(name)] = json.loads(json.dumps(value))
+                kept[str(name)] = json.loads(json.dumps(value))
             except (TypeError, ValueError):
                 continue
-    return found
+    return kept
 
 
 def record(inventory: t.Iterable[str], extra_vars: t.Mapping[str, object]) -> Command | None:
@@ -68,11 +68,11 @@ def record(inventory: t.Iterable[str], extra_vars: t.Mapping[str, object]) -> Co
     # A file is needed only for what is not recorded, such as a password.
     off, inline = switched_off(extra_vars), unmasked.variables
     needs_files = bool(extra_vars.keys() - given.keys() - inline.keys() - off.keys())
-    own = ("ansible_", "@") if needs_files else ("ansible_",)
+    prefixes = ("ansible_", "@") if needs_files else ("ansible_",)
     if series := command_line.parent():  # another run must not write into the folder of the series
         given = {name: value for name, value in given.items() if setting_of(name) != "results_dir"}
         given |= {name: value for name, value in series.variables.items() if setting_of(name) == "results_dir"}
-    variables = {name: value for name, value in typed.variables.items() if name.startswith(own)}
+    variables = {name: value for name, value in typed.variables.items() if name.startswith(prefixes)}
     recorded: Command = {
         "playbooks": list(typed.playbooks),
         "inventory": [display_path(Path(source)) for source in inventory],
@@ -159,10 +159,10 @@ def offered(finding: Finding, run: RunInfo) -> Finding:
 def relocate(document: Results, folder: Path) -> None:
     """Point a run's findings at the profiles in ``folder``, since results can be moved or downloaded."""
     for row in document["findings"]:
-        one = Finding.from_row(row)
-        if one.offer == PROFILE_VIEW:
-            file = folder.absolute() / "profiles" / Path(one.arguments.get("file", "")).name
-            row["offer"], row["arguments"] = one.offer, {**one.arguments, "file": str(file)}
+        finding = Finding.from_row(row)
+        if finding.offer == PROFILE_VIEW:
+            file = folder.absolute() / "profiles" / Path(finding.arguments.get("file", "")).name
+            row["offer"], row["arguments"] = finding.offer, {**finding.arguments, "file": str(file)}
 
 
 def _seeded(repeated: shell.Command, run: RunInfo) -> shell.Command:
@@ -208,10 +208,10 @@ def _recorded(run: RunInfo) -> shell.Command:
 def _from_here(path: str, run: RunInfo) -> str:
     """Return how to name, in the current folder, a path that was given to a run."""
     folder = text_at(run, "command.folder")
-    there = Path(folder, path)
+    original = Path(folder, path)
     # A program's name may hold {arch}, and so need not exist.
-    exists = os.path.exists(there.parent if "{" in there.name else there)
-    return display_path(there) if path and exists and folder != caller_folder() else path
+    exists = os.path.exists(original.parent if "{" in original.name else original)
+    return display_path(original) if path and exists and folder != caller_folder() else path
 
 
 def _playbook(path: str) -> str:

@@ -44,19 +44,21 @@ def content(document: Results) -> Report:
     """Return the report of a run."""
     run, judgement = document["run"], document["judgement"]
     findings = tuple(_findings(document))
-    found = problems(document, findings)
+    reported = problems(document, findings)
     headline, reason = wording.verdict_parts(document)
-    if own_reason := verdict_reason(document, found):
+    if own_reason := verdict_reason(document, reported):
         reason = wording.sentence(own_reason)
     elif judgement["verdict"] != "pass":
         reason = wording.sentence(reason, capital=True)
     elif held := capacity.held_text(document["measurements"]):
         bound = "" if lookup(document, "measurements.capacity.fails_at") else "at least "
         reason = f"The cluster held {bound}{held}, and {reason}."
-        if any(one.get("recovery") and one.get("failures") for one in rows_at(document, "measurements.capacity.sizes")):
+        if any(
+            size.get("recovery") and size.get("failures") for size in rows_at(document, "measurements.capacity.sizes")
+        ):
             reason += " It did not recover after a larger size had failed."
     figures, standalone = sections(document), standalone_phase(document)
-    own = [section for section in figures if standalone and section.id in standalone.sections]
+    phase_sections = [section for section in figures if standalone and section.id in standalone.sections]
     started = str(run.get("started") or "")
     simulated = lookup(document, "environment.program.simulator")
     return Report(
@@ -67,15 +69,15 @@ def content(document: Results) -> Report:
         started=started,
         footer=(f"Started {started}. " if started else "")
         + "Every figure is in results.json, and the raw data in samples/.",
-        answer=Fact(own[0].title, own[0].facts[0].text) if own else None,
+        answer=Fact(phase_sections[0].title, phase_sections[0].facts[0].text) if phase_sections else None,
         style=judgement["verdict"],
         verdict=judgement["verdict"],
         green=bool(judgement.get("green")),
         headline=headline,
         sentence=reason,
-        trust=_trust(document, found),
-        problems=_with_fallback_advice(found),
-        warnings=_warnings(findings, found),
+        trust=_trust(document, reported),
+        problems=_with_fallback_advice(reported),
+        warnings=_warnings(findings, reported),
         defects=list(known_defects.sentences(document)),
         loaded=load_started(document),
         objectives=tuple(_objective(entry, document) for entry in judgement["objectives"]),
@@ -102,12 +104,12 @@ def run_warnings(document: Results, is_wanted: t.Callable[[Finding], bool]) -> l
     return _warnings(list(filter(is_wanted, findings)), problems(document, findings))
 
 
-def _with_fallback_advice(found: tuple[Problem, ...]) -> tuple[Problem, ...]:
+def _with_fallback_advice(reported: tuple[Problem, ...]) -> tuple[Problem, ...]:
     """Give an error without a known cause a next step. A comparison has a better one: the log of the run."""
-    if not found or found[0].verdict != "error" or found[0].advice:
-        return found
+    if not reported or reported[0].verdict != "error" or reported[0].advice:
+        return reported
     advice = "If the error names no remedy, follow docs/troubleshooting.md."
-    return (dataclasses.replace(found[0], advice=advice), *found[1:])
+    return (dataclasses.replace(reported[0], advice=advice), *reported[1:])
 
 
 def _subject(document: Results, *, sized: bool) -> str:
@@ -123,8 +125,8 @@ def _subject(document: Results, *, sized: bool) -> str:
     return ", ".join(parts)
 
 
-def _trust(document: Results, found: t.Sequence[Problem]) -> Trust:
-    advise = not any(one.offers(REAL_WORKERS) for one in found)
+def _trust(document: Results, reported: t.Sequence[Problem]) -> Trust:
+    advise = not any(problem.offers(REAL_WORKERS) for problem in reported)
     marks = document["run"].get("marks") or []
     generator = (document.get("audit") or {}).get("generator")
     return Trust(
@@ -138,38 +140,48 @@ def _trust(document: Results, found: t.Sequence[Problem]) -> Trust:
 
 def _findings(document: Results) -> t.Iterator[Finding]:
     """Yield the findings. Of those that repeat, as for each of many workers, only the first few are listed."""
-    found = [offered(Finding.from_row(one), document["run"]) for one in document["findings"]]
-    totals, seen = Counter((one.id, one.severity) for one in found), Counter[tuple[str, str]]()
-    for one in found:
-        kind = one.id, one.severity
+    findings = [offered(Finding.from_row(row), document["run"]) for row in document["findings"]]
+    totals, seen = Counter((finding.id, finding.severity) for finding in findings), Counter[tuple[str, str]]()
+    for finding in findings:
+        kind = finding.id, finding.severity
         seen[kind] += 1
-        if one.id == "placement" and (spread := nodes.offer(document)):
+        if finding.id == "placement" and (spread := nodes.offer(document)):
             other = document["run"].get("scenario") not in (None, "load")
             advice = "To load every node" + ", in a plain load test instead of this scenario" * other
-            yield dataclasses.replace(one, advice=advice, command=spread)
+            yield dataclasses.replace(finding, advice=advice, command=spread)
         elif (
-            one.offer == CLEANUP or seen[kind] < MAX_HOSTS_NAMED or totals[kind] == MAX_HOSTS_NAMED or one.id == "given"
+            finding.offer == CLEANUP
+            or seen[kind] < MAX_HOSTS_NAMED
+            or totals[kind] == MAX_HOSTS_NAMED
+            or finding.id == "given"
         ):
-            yield one
+            yield finding
         elif seen[kind] == MAX_HOSTS_NAMED:
             more = f"results.json has {many(totals[kind] - MAX_HOSTS_NAMED, 'more finding')} of this kind."
-            yield dataclasses.replace(one, sentence=f"{one.sentence} {more}")
+            yield dataclasses.replace(finding, sentence=f"{finding.sentence} {more}")
 
 
-def _warnings(findings: t.Sequence[Finding], found: t.Sequence[Problem]) -> list[Finding]:
-    busy, quoted = busy_host(findings), [text for problem in found for text in problem.evidence[:MAX_EVIDENCE]]
-    covered = [one for problem in found for one in problem.findings if one.role != HARDWARE or one.sentence in quoted]
+def _warnings(findings: t.Sequence[Finding], reported: t.Sequence[Problem]) -> list[Finding]:
+    busy, quoted = busy_host(findings), [text for problem in reported for text in problem.evidence[:MAX_EVIDENCE]]
+    covered = [
+        finding
+        for problem in reported
+        for finding in problem.findings
+        if finding.role != HARDWARE or finding.sentence in quoted
+    ]
     # The report lists a shared host as a caveat. The notes that the caller gave may report a lost file.
     wanted = [
-        one
-        for one in findings
-        if (one.severity != "note" or one.id == "given") and one.id != "shared-host" and one not in covered
-        if one.role != BUSY or one is busy
+        finding
+        for finding in findings
+        if (finding.severity != "note" or finding.id == "given")
+        and finding.id != "shared-host"
+        and finding not in covered
+        if finding.role != BUSY or finding is busy
     ]
     # A profile is evidence for another warning, such as one about growth, and no warning by itself.
-    told = {family for one in wanted if not (found or one.role) for family in one.families}
-    wanted = [one for one in wanted if one.role not in PROFILES or told.intersection(one.families)]
-    return sorted(wanted, key=lambda one: (one.role not in (NOTICE, HARDWARE), one.role == BUSY))
+    families = {family for finding in wanted if not (reported or finding.role) for family in finding.families}
+    wanted = [finding for finding in wanted if finding.role not in PROFILES or families.intersection(finding.families)]
+    return sorted(wanted, key=lambda finding: (finding.role not in (NOTICE, HARDWARE), finding.role == BUSY))
 
 
 def _brief_value(entry: Judgement, document: Results) -> str:

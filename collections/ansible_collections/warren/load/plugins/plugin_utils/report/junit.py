@@ -181,7 +181,7 @@ def suite_properties(document: Results, folder: str = "") -> dict[str, str]:
     run, environment = document["run"], document["environment"]
     program = tree_at(environment, "program") or {"name": environment.get("program")}
     managers = environment.get("managers")
-    found = {
+    properties = {
         "results": folder,
         "run_id": run.get("id"),
         "scenario": run.get("scenario"),
@@ -198,7 +198,7 @@ def suite_properties(document: Results, folder: str = "") -> dict[str, str]:
         "workers": environment.get("workers_ready"),
         "verdict": document["judgement"]["verdict"],
     }
-    return {name: str(value) for name, value in found.items() if value not in (None, "")}
+    return {name: str(value) for name, value in properties.items() if value not in (None, "")}
 
 
 def document_cases(document: Results, folder: str = "") -> list[Case]:
@@ -227,7 +227,7 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
     objectives = [objective_case(entry, blocks.get(entry["id"])) for entry in judgement["objectives"]]
     judge = Case(PHASES, "judge")
     red = any(case.state in RED for case in (*cases, *objectives))
-    if all("defect" in one for one in judgement["objectives"]) or not (red or judgement["green"]):
+    if all("defect" in entry for entry in judgement["objectives"]) or not (red or judgement["green"]):
         # Add an error case, so that CI never shows only passing tests for a run that exits with code 2.
         judge = Case(PHASES, "judge", "error", 0.0, judgement["verdict"], judgement["summary"])
     return [*cases, judge, Case(PHASES, "report", output=report_output(document, folder)), *objectives]
@@ -294,7 +294,7 @@ def objective_case(judgement: Judgement, problem: Problem | None = None) -> Case
         if state != "failure":
             message = f"{verdict}: {message} {sentence(note, capital=True)}"
         lines = [render_lines(list(problem_lines(problem))), "", *lines]
-    lines += [f"- {one}" for one in judgement.get("advice") or [] if not (problem and one == problem.advice)]
+    lines += [f"- {advice}" for advice in judgement.get("advice") or [] if not (problem and advice == problem.advice)]
     text = "\n".join(lines)
     return Case(
         classname=OBJECTIVES,

@@ -51,7 +51,9 @@ def report_markdown(report: Report) -> str:
         lines += ["**Where the time goes** from a create until its containers are seen running, on average", ""]
         lines += _table(report.anatomy, (2, 3))
     if report.figures:
-        figures = [line for one in report.figures if one.id != "configuration" for line in section_lines(one)]
+        figures = [
+            line for section in report.figures if section.id != "configuration" for line in section_lines(section)
+        ]
         lines += _folded("Figures", _fenced(render(figures)[:_MAX_FIGURES_TEXT], "text"))
     if report.slowest:
         lines += _folded("Slowest calls", _table(report.slowest, (2,)))
@@ -160,11 +162,11 @@ def _findings(findings: t.Sequence[Finding]) -> list[str]:
     if not findings:
         return []
     lines = ["**Findings**", ""]
-    for one in findings[:MOST_FINDINGS]:
-        lines.append(f"- {_SEVERITY_SIGNS.get(one.severity, '-')} {escaped(one.sentence)}")
-        if one.id == "placement" and one.command:
-            lines[-1] += f" {escaped(one.advice)}:"
-            lines += _nested(clean(one.command), "sh")
+    for finding in findings[:MOST_FINDINGS]:
+        lines.append(f"- {_SEVERITY_SIGNS.get(finding.severity, '-')} {escaped(finding.sentence)}")
+        if finding.id == "placement" and finding.command:
+            lines[-1] += f" {escaped(finding.advice)}:"
+            lines += _nested(clean(finding.command), "sh")
     if len(findings) > MOST_FINDINGS:
         lines.append(f"- and {len(findings) - MOST_FINDINGS} more in report.txt")
     return [*lines, ""]

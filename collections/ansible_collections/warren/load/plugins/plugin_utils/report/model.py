@@ -77,7 +77,7 @@ class Problem:
 
     def offers(self, offer: str) -> bool:
         """Return whether the next step is that of a finding with this offer."""
-        return any(one.offer == offer and one.command == self.command for one in self.findings)
+        return any(finding.offer == offer and finding.command == self.command for finding in self.findings)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -70,8 +70,8 @@ def containers_by_node(document: Results) -> list[int]:
 def starts(document: Results) -> Starts | None:
     """Return the nodes' start times, or None if too few nodes have one or the times cannot be trusted."""
     awaited = tree_at(document["measurements"], "await")
-    times = ((node, value_of(one)) for node, one in tree_at(awaited, "start_by_node").items())
-    seconds = {node: one for node, one in times if one is not None}
+    times = ((node, value_of(reading)) for node, reading in tree_at(awaited, "start_by_node").items())
+    seconds = {node: took for node, took in times if took is not None}
     polling = value_at(awaited, "create_to_running_resolution_max")
     unreliable = count_at(awaited, "impossible") or _truncated(document, "await.start_by_node")
     if len(seconds) < MIN_NODES or polling is None or unreliable:
@@ -110,7 +110,7 @@ def section(document: Results) -> Iterator[Entry]:
     # If the load was uneven, a finding says so.
     entry = (
         fact
-        if any(one.get("id") == "placement" and one["severity"] != "note" for one in document["findings"])
+        if any(finding.get("id") == "placement" and finding["severity"] != "note" for finding in document["findings"])
         else main_fact
     )
     yield entry("Spread", counts_text(counts) + (", summed over all rounds" if in_rounds(measured) else ""))
@@ -136,22 +136,22 @@ def counts_text(counts: list[int]) -> str:
 def slowest_text(document: Results) -> str:
     """Name the node that was slowest to run its containers, if it differs by more than noise. Empty if not measured."""
     awaited = tree_at(document["measurements"], "await")
-    found = starts(document)
-    if not found:
+    start_times = starts(document)
+    if not start_times:
         return ""
-    if idle := [node for node in counts_at(awaited, "placement") if node not in found.seconds]:
+    if idle := [node for node in counts_at(awaited, "placement") if node not in start_times.seconds]:
         return f"{some(idle, 3)}, on which no container ran"
     if waiting := count_at(awaited, "not_running"):
         return f"unknown, because {many(waiting, 'container')} never ran"
-    longest = number(max(found.seconds.values()))
-    if not (slow := found.slow):
+    longest = number(max(start_times.seconds.values()))
+    if not (slow := start_times.slow):
         return f"none stands out (up to {longest}s)"
     others = f", and {len(slow) - 1} more" if slow[1:] else ""
-    return f"{slow[0]} ({longest}s, median {number(found.median)}s){others}"
+    return f"{slow[0]} ({longest}s, median {number(start_times.median)}s){others}"
 
 
 def _missed_deadlines(hollow: Measurements) -> Iterator[Entry]:
-    missed = sum((Counter(counts_at(one)) for one in tree_at(hollow, "missed_by").values()), Counter[str]())
+    missed = sum((Counter(counts_at(by_node)) for by_node in tree_at(hollow, "missed_by").values()), Counter[str]())
     # Earlier releases stored the counts of only one process, since its start. Those can differ from the run's total.
     if missed and missed.total() == count_at(hollow, "missed_deadlines"):
         most = max(missed.values())

@@ -56,7 +56,7 @@ class Group:
     @property
     def is_crash(self) -> bool:
         return "crash" in map(causes.family, self.rows[:1]) or start_crashes.FINDING in (
-            one.id for one in self.findings
+            finding.id for finding in self.findings
         )
 
 
@@ -87,8 +87,8 @@ def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding], documen
 
 def busy_host(findings: Sequence[Finding]) -> Finding | None:
     """Return the one finding that speaks for all those about a busy host or generator."""
-    busy = (one for one in findings if one.role == BUSY)
-    return min(busy, key=lambda one: one.id != "manager-disturbed", default=None)
+    busy = (finding for finding in findings if finding.role == BUSY)
+    return min(busy, key=lambda finding: finding.id != "manager-disturbed", default=None)
 
 
 def describe(group: Group, document: Results) -> Problem:
@@ -96,19 +96,19 @@ def describe(group: Group, document: Results) -> Problem:
         lead = group.test_bed or group.findings[0]
         brief = "" if group.test_bed or lead.phase else lead.sentence.rstrip(".")
         effects, (advice, command) = _effects(group.rows, group.findings, [lead]), _remedy([lead])
-        found = Problem(group.verdict, lead.sentence, _details(lead), (), effects, advice, command, brief)
+        problem = Problem(group.verdict, lead.sentence, _details(lead), (), effects, advice, command, brief)
     elif group.verdict == "not judged":
-        evidence = [one.sentence for one in group.findings if one.severity == "problem"]
+        evidence = [finding.sentence for finding in group.findings if finding.severity == "problem"]
         evidence += [f"{row['label']}: {row['note']}." for row in group.rows]
         advice, command = _remedy(group.findings)
         advice = advice or "Run again, and if the data is still missing, check that the scenario measures it."
-        found = Problem(group.verdict, "Required objectives could not be judged", (), evidence, (), advice, command)
+        problem = Problem(group.verdict, "Required objectives could not be judged", (), evidence, (), advice, command)
     else:
-        found = (_listed_defect if group.rows[0].get("defect") in DEFECTS else _miss)(group, document)
+        problem = (_listed_defect if group.rows[0].get("defect") in DEFECTS else _miss)(group, document)
     return dataclasses.replace(
-        found,
-        title=sentence(found.title, capital=bool(group.test_bed)),
-        effects=[*found.effects, *_timer_limits(group.rows), *_doubt(group, document)],
+        problem,
+        title=sentence(problem.title, capital=bool(group.test_bed)),
+        effects=[*problem.effects, *_timer_limits(group.rows), *_doubt(group, document)],
         objectives=[row["id"] for row in group.rows],
         findings=group.findings,
     )
@@ -116,11 +116,11 @@ def describe(group: Group, document: Results) -> Problem:
 
 def _listed_defect(group: Group, document: Results) -> Problem:
     listed = [DEFECTS[row["defect"]] for row in group.rows if "defect" in row]
-    names, several, quoted = all_of([one.id for one in listed]), len(listed) > 1, group.findings[:1]
+    names, several, quoted = all_of([defect.id for defect in listed]), len(listed) > 1, group.findings[:1]
     subject = f"The defects {names} are" if several else f"The defect {names} is"
-    title = f"{subject} listed as fixed, but {', and '.join(one.symptom for one in listed)}"
-    evidence = [text for one in quoted for text in (one.sentence, *one.details)]
-    evidence = evidence or [sentence(text_at(document, f"measurements.defects.{one.id}.note")) for one in listed]
+    title = f"{subject} listed as fixed, but {', and '.join(defect.symptom for defect in listed)}"
+    evidence = [text for finding in quoted for text in (finding.sentence, *finding.details)]
+    evidence = evidence or [sentence(text_at(document, f"measurements.defects.{defect.id}.note")) for defect in listed]
     # All such problems of a run get the same advice, which is therefore shown once.
     seen = [
         row["defect"] for row in document["judgement"]["objectives"] if "defect" in row and row["verdict"] == "fail"
@@ -141,19 +141,21 @@ def _listed_defect(group: Group, document: Results) -> Problem:
 def _miss(group: Group, document: Results) -> Problem:
     lead, named = group.rows[0], named_causes(group.rows, group.findings, document)
     stating = [
-        one for one in group.findings if one.objective == causes.objective(lead) and not one.phase and one.role != BUSY
+        finding
+        for finding in group.findings
+        if finding.objective == causes.objective(lead) and not finding.phase and finding.role != BUSY
     ]
     head = stating[:1] if group.verdict != "inconclusive" else []
     title, details = (head[0].sentence, _details(head[0])) if head else (miss_text(lead), ())
     stack, details = (details, ()) if group.is_crash else ((), details)
     # Next to a stack or a certain cause, the symptoms add nothing.
-    symptoms = stating if stack else [] if any(one.role == CAUSE for one in named) else _symptoms(group)
+    symptoms = stating if stack else [] if any(finding.role == CAUSE for finding in named) else _symptoms(group)
     evidence = [
         *([sentence(lead["note"], capital=True)] if lead["note"] and not head and group.verdict != "invalid" else []),
-        *(f"{one.sentence} {one.because}".strip() for one in group.findings if one.role == PREMISE),
-        *(one.sentence for one in named if one not in head),
+        *(f"{finding.sentence} {finding.because}".strip() for finding in group.findings if finding.role == PREMISE),
+        *(finding.sentence for finding in named if finding not in head),
         *details,
-        *(one.sentence for one in symptoms if one not in head),
+        *(finding.sentence for finding in symptoms if finding not in head),
         *([] if named or group.is_crash else _causes_of_effects(group, document)),
     ]
     brief = ""
@@ -167,10 +169,10 @@ def _miss(group: Group, document: Results) -> Problem:
         text_at(document, "audit.managers.disturbance") or shortages_by_phase(document["measurements"])
     ):
         brief = f"The host was too busy to judge {many(len(group.rows), 'objective')}"
-    own = [one for one in symptoms if causes.family(lead) in one.families and one.advice]
-    step = _next_step(group, [*named, *head, *own], document)
+    with_advice = [finding for finding in symptoms if causes.family(lead) in finding.families and finding.advice]
+    step = _next_step(group, [*named, *head, *with_advice], document)
     effects = _effects(
-        group.rows[1:], group.findings, [one for one in symptoms if one.sentence in evidence[:MAX_EVIDENCE]]
+        group.rows[1:], group.findings, [finding for finding in symptoms if finding.sentence in evidence[:MAX_EVIDENCE]]
     )
     return Problem(group.verdict, title, stack, list(dict.fromkeys(evidence)), effects, *step, brief)
 
@@ -182,20 +184,20 @@ def _causes_of_effects(group: Group, document: Results) -> list[str]:
 def _symptoms(group: Group) -> list[Finding]:
     """Return the symptoms to quote, best first. A failed phase is only named if its error says nothing new."""
     lead = group.rows[0]
-    found = [
-        one
-        for one in group.findings
-        if not one.role and not (one.phase and (one.objective or causes.blocks_later_steps(lead)))
-        if group.verdict != "invalid" or one.severity == "problem" or one.advice
+    symptoms = [
+        finding
+        for finding in group.findings
+        if not finding.role and not (finding.phase and (finding.objective or causes.blocks_later_steps(lead)))
+        if group.verdict != "invalid" or finding.severity == "problem" or finding.advice
     ]
     return sorted(
-        found,
-        key=lambda one: (
-            causes.blocks_later_steps(lead) and causes.family(lead) not in one.families,
-            not one.objective,
-            not one.phase,
-            one.severity != "problem",
-            causes.family(lead) not in one.families,
+        symptoms,
+        key=lambda finding: (
+            causes.blocks_later_steps(lead) and causes.family(lead) not in finding.families,
+            not finding.objective,
+            not finding.phase,
+            finding.severity != "problem",
+            causes.family(lead) not in finding.families,
         ),
     )
 
@@ -207,7 +209,7 @@ def _details(finding: Finding) -> Sequence[str]:
 
 def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Sequence[Finding]) -> list[str]:
     failed = [row["label"] for row in rows if row["verdict"] == "fail"]
-    failed += [f"the phase {one.phase}" for one in findings if one.phase and one not in quoted]
+    failed += [f"the phase {finding.phase}" for finding in findings if finding.phase and finding not in quoted]
     parts = {"Also failed": failed, "Also in doubt": [row["label"] for row in rows if row["verdict"] != "fail"]}
     return [f"{name}: {some(labels, MAX_LABELS)}." for name, labels in parts.items() if labels]
 
@@ -239,10 +241,10 @@ def _doubt(group: Group, document: Results) -> Iterator[str]:
 
 def _remedy(findings: Sequence[Finding]) -> tuple[str, str]:
     """Return the advice and the command of the first finding that has any."""
-    for one in findings:
-        if one.advice:
-            return one.advice, one.command
-        for name in filter(DEFECTS.__contains__, one.defects):
+    for finding in findings:
+        if finding.advice:
+            return finding.advice, finding.command
+        for name in filter(DEFECTS.__contains__, finding.defects):
             return f"Repair the known defect {name}: see {DEFECTS[name].reference}.", ""
     return "", ""
 
@@ -251,9 +253,9 @@ def _next_step(group: Group, findings: Sequence[Finding], document: Results) -> 
     lead, family = group.rows[0], causes.family(group.rows[0])
     # Running again cannot change a failed verdict, or a sleep in Warren's code.
     if document["judgement"]["verdict"] == "fail" or (findings and findings[0].role in (CODE, CAUSE)):
-        found = _remedy(findings)
-        if found[0] or group.verdict != "fail":
-            return found
+        remedy = _remedy(findings)
+        if remedy[0] or group.verdict != "fail":
+            return remedy
         profile = "To find the code, run again with -e profile=true." * (lead["direction"] != "equal")
         return undeclared.advice_and_command(next(iter(lead["advice"]), profile))
     if family == "capacity":

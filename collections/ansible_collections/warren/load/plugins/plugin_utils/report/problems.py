@@ -29,29 +29,33 @@ _ORDER = ("fail", "error", "invalid", "not judged", "inconclusive")
 
 def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, ...]:
     """Return the problems of a run, causes first. Each objective and each finding belongs to at most one."""
-    late = [one for one in findings if one.phase in LAST_PHASES]  # always told, because something may be left
-    unsorted = _Unsorted(document, [one for one in findings if one.severity != "note" and one not in late])
+    late = [
+        finding for finding in findings if finding.phase in LAST_PHASES
+    ]  # always told, because something may be left
+    unsorted = _Unsorted(
+        document, [finding for finding in findings if finding.severity != "note" and finding not in late]
+    )
     groups = unsorted.groups() if document["judgement"]["verdict"] != "pass" else []
-    found: list[Problem] = []
-    for group in (*groups, *(Group("error", [], [one]) for one in late)):
+    described: list[Problem] = []
+    for group in (*groups, *(Group("error", [], [finding]) for finding in late)):
         problem = describe(group, document)
-        repeated = any((one.advice, one.command) == (problem.advice, problem.command) for one in found)
-        found.append(dataclasses.replace(problem, advice="", command="") if repeated else problem)
-    return tuple(found)
+        repeated = any((earlier.advice, earlier.command) == (problem.advice, problem.command) for earlier in described)
+        described.append(dataclasses.replace(problem, advice="", command="") if repeated else problem)
+    return tuple(described)
 
 
-def verdict_reason(document: Results, found: Sequence[Problem]) -> str:
+def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
     """Name the problem that decided the verdict. Return "" if the judgement's own reason says it as well."""
     judgement = document["judgement"]
-    deciding = [one for one in found if one.verdict in (judgement["verdict"], "error")]
+    deciding = [problem for problem in described if problem.verdict in (judgement["verdict"], "error")]
     if not (deciding and deciding[0].brief):
         return ""
-    back = {one["id"]: one["defect"] for one in judgement["objectives"] if "defect" in one and one["verdict"] == "fail"}
+    back = {row["id"]: row["defect"] for row in judgement["objectives"] if "defect" in row and row["verdict"] == "fail"}
     reason, others = deciding[0].brief, deciding[1:]
     if back.keys() & deciding[0].objectives:
         verb = "are" if len(back) > 1 else "is"
         reason = f"The run saw {many(len(back), 'defect')} that {verb} listed as fixed: {all_of(list(back.values()))}"
-        others = [one for one in others if back.keys().isdisjoint(one.objectives)]
+        others = [problem for problem in others if back.keys().isdisjoint(problem.objectives)]
     return f"{reason}. The run has {many(len(others), 'more failure')}" if others else reason
 
 
@@ -62,7 +66,7 @@ class _Unsorted:
         self._document, self._findings = document, findings
         self._leading = leading_objective(document["measurements"])
         self._rows = [
-            one for one in document["judgement"]["objectives"] if one["verdict"] not in ("pass", "not judged")
+            row for row in document["judgement"]["objectives"] if row["verdict"] not in ("pass", "not judged")
         ]
 
     def groups(self) -> list[Group]:
@@ -70,14 +74,14 @@ class _Unsorted:
         if bed and verdict == ("error" if bed["kind"] == NOT_UNDONE else "invalid"):
             # Whatever else went wrong may follow from the broken test bed.
             failure = Finding("test-bed", "problem", text_at(bed, "failure"), advice=text_at(bed, "remedy"))
-            return [Group(verdict, self._rows, self._take(lambda one: one.severity == "problem"), failure)]
+            return [Group(verdict, self._rows, self._take(lambda finding: finding.severity == "problem"), failure)]
         groups = [*self._listed_defects(), *self._failures(), *self._start_crashes()]
         groups += self._undecided("invalid")
         if doubtful := [group for group in groups if any(row["verdict"] == "invalid" for row in group.rows)]:
             doubtful[-1].in_doubt = True
-            doubtful[-1].findings += self._take(lambda one: one.role == BUSY)
-        groups += [Group("error", [], [one]) for one in self._take(lambda one: one.phase)]
-        if not any(one.phase for group in groups for one in group.findings):
+            doubtful[-1].findings += self._take(lambda finding: finding.role == BUSY)
+        groups += [Group("error", [], [finding]) for finding in self._take(lambda finding: finding.phase)]
+        if not any(finding.phase for group in groups for finding in group.findings):
             groups += self._unproven(groups)
         if verdict == "inconclusive":  # more samples would change no other verdict
             groups += self._undecided(verdict)
@@ -85,12 +89,12 @@ class _Unsorted:
 
     def _take(self, wanted: Callable[[Finding], object]) -> list[Finding]:
         taken = list(filter(wanted, self._findings))
-        self._findings = [one for one in self._findings if not wanted(one)]
+        self._findings = [finding for finding in self._findings if not wanted(finding)]
         return taken
 
     def _take_rows(self, wanted: Callable[[Judgement], object]) -> list[Judgement]:
         taken = list(filter(wanted, self._rows))
-        self._rows = [one for one in self._rows if not wanted(one)]
+        self._rows = [row for row in self._rows if not wanted(row)]
         return taken
 
     def _named(self, rows: Sequence[Judgement]) -> list[Finding]:
@@ -106,13 +110,19 @@ class _Unsorted:
     def _group(self, verdict: str, rows: list[Judgement]) -> Group:
         """Give a group the findings that bear on its objectives, and the failed phases that it explains."""
         families, named = set(map(causes.family, rows)), self._named(rows)
-        own = set(map(causes.objective, rows))
+        objectives = set(map(causes.objective, rows))
 
-        def belongs(one: Finding) -> bool:
-            if one.phase:  # a phase that made the verdict an error is a problem of its own
-                explained = one.objective in own or self._follows(rows, causes.failed_phase(one.phase, one.families))
+        def belongs(finding: Finding) -> bool:
+            if finding.phase:  # a phase that made the verdict an error is a problem of its own
+                explained = finding.objective in objectives or self._follows(
+                    rows, causes.failed_phase(finding.phase, finding.families)
+                )
                 return explained and self._document["judgement"]["verdict"] != "error"
-            return one in named or one.objective in own or (one.role != BUSY and not families.isdisjoint(one.families))
+            return (
+                finding in named
+                or finding.objective in objectives
+                or (finding.role != BUSY and not families.isdisjoint(finding.families))
+            )
 
         return Group(verdict, rows, self._take(belongs))
 
@@ -127,9 +137,9 @@ class _Unsorted:
         names = {row["defect"] for row in listed}
         rows = self._take_rows(lambda row: any(causes.defect_explains(name, row, self._document) for name in names))
         findings = self._take(
-            lambda one: names.intersection(one.defects) or one.objective in map(causes.objective, rows)
+            lambda finding: names.intersection(finding.defects) or finding.objective in map(causes.objective, rows)
         )
-        findings = self._take(lambda one: one.id.startswith(causes.shown_by(names))) + findings
+        findings = self._take(lambda finding: finding.id.startswith(causes.shown_by(names))) + findings
         table = causes.Causes(self._document["measurements"])
         findings += self._take(
             lambda finding: (
@@ -140,14 +150,14 @@ class _Unsorted:
         return Group("fail", [*listed, *rows], self._with_start_phases(findings))
 
     def _start_crashes(self) -> Iterator[Group]:
-        for crash in self._take(lambda one: one.id == start_crashes.FINDING):
+        for crash in self._take(lambda finding: finding.id == start_crashes.FINDING):
             yield Group("error", [], self._with_start_phases([crash]))
 
     def _with_start_phases(self, findings: list[Finding]) -> list[Finding]:
-        crashed = any(one.id == start_crashes.FINDING for one in findings)
+        crashed = any(finding.id == start_crashes.FINDING for finding in findings)
         table = causes.Causes(self._document["measurements"])
         return findings + self._take(
-            lambda one: crashed and table.explains(START_CRASH, causes.failed_phase(one.phase))
+            lambda finding: crashed and table.explains(START_CRASH, causes.failed_phase(finding.phase))
         )
 
     def _failures(self) -> list[Group]:
@@ -174,10 +184,10 @@ class _Unsorted:
         return [self._group(verdict, group) for group in groups]
 
     def _unproven(self, groups: Sequence[Group]) -> list[Group]:
-        told = [row for group in groups for row in group.rows]
+        grouped = [row for group in groups for row in group.rows]
         rows = [
             row
             for row in self._document["judgement"]["objectives"]
-            if row.get("required") and row["verdict"] == "not judged" and not self._follows(told, row)
+            if row.get("required") and row["verdict"] == "not judged" and not self._follows(grouped, row)
         ]
-        return [self._group("not judged", rows)] if rows and not any(map(causes.blocks_later_steps, told)) else []
+        return [self._group("not judged", rows)] if rows and not any(map(causes.blocks_later_steps, grouped)) else []

@@ -82,9 +82,9 @@ def sections(document: Results) -> tuple[Section, ...]:
         Section(
             name,
             str(entries[0]),
-            tuple(one for one in entries if isinstance(one, Fact)),
-            tuple(one for one in entries if isinstance(one, Table)),
-            tuple(one for one in entries if isinstance(one, Note)),
+            tuple(entry for entry in entries if isinstance(entry, Fact)),
+            tuple(entry for entry in entries if isinstance(entry, Table)),
+            tuple(entry for entry in entries if isinstance(entry, Note)),
         )
         for name, source in sources.items()
         if (entries := list(source(document)))
@@ -211,10 +211,12 @@ def _results(document: Results) -> Iterator[Entry]:
     if purged is not None:
         left = (count_at(measured, "cleanup.containers_left") or 0) + (count_at(measured, "cleanup.services_left") or 0)
         spent = value_at(measured, "cleanup.duration")
-        own = count_at(measured, "cleanup.containers_removed_by_warren")
-        text = f"{purged} records purged, " + (f"{own} removed by Warren, " if own else "") + f"{left} left"
+        by_warren = count_at(measured, "cleanup.containers_removed_by_warren")
+        text = f"{purged} records purged, " + (f"{by_warren} removed by Warren, " if by_warren else "") + f"{left} left"
         if (discarded := count_at(measured, "cleanup.containers_discarded")) is not None:
-            text = f"{discarded} records discarded with the cluster" + (f", {own} removed by Warren" if own else "")
+            text = f"{discarded} records discarded with the cluster" + (
+                f", {by_warren} removed by Warren" if by_warren else ""
+            )
         yield fact("Cleanup", text + (f", {number(spent)}s" if spent else ""))
 
 
@@ -252,11 +254,11 @@ def _latency(measured: Measurements) -> Iterator[Entry]:
     A closed loop has no planned send times, so it reports service times instead of response times.
     """
     methods = rows_at(measured, "latency.methods")
-    names = [str(lookup(measured, "latency.method")), *(f"  {one['method']}" for one in methods)]
+    names = [str(lookup(measured, "latency.method")), *(f"  {row['method']}" for row in methods)]
     closed = value_at(measured, "latency.rate_planned") is None
     title = f"API Latency ({'all calls' if len(methods) > 1 else names[0]}{', closed loop' if closed else ''})"
-    for name, one in zip([title, *names[1:]], [lookup(measured, "latency"), *methods], strict=True):
-        times = lookup(one, "service_time" if closed else "response_time")
+    for name, calls in zip([title, *names[1:]], [lookup(measured, "latency"), *methods], strict=True):
+        times = lookup(calls, "service_time" if closed else "response_time")
         yield from percentiles(name, times, "p50 p95 p99 max")
         if len(methods) < 2:
             break
@@ -269,18 +271,18 @@ def _steps(document: Results) -> Iterator[Entry]:
     """
     shown_apart = rollouts.rollouts(document["measurements"]) | kills(document["measurements"])
     recorded = tree_at(document["measurements"], "steps")
-    steps = {key: tree_at(one) for key, one in recorded.items() if key not in shown_apart}
+    steps = {key: tree_at(step) for key, step in recorded.items() if key not in shown_apart}
     if steps:
         yield "Steps"
-    for key, found in steps.items():
-        calls = tree_at(found, "planned") or found
+    for key, step in steps.items():
+        calls = tree_at(step, "planned") or step
         if "response_time" in calls and "method" in calls:
             yield from percentiles(key, calls["response_time"], "p50 p95 p99 max")
             continue
         figures = (
-            STEP_FIGURES if any(isinstance(one, list) or name == "causes" for name, one in found.items()) else found
+            STEP_FIGURES if any(isinstance(value, list) or name == "causes" for name, value in step.items()) else step
         )
-        values = ((name, value_of(found.get(name)), text_at(found, f"{name}.unit")) for name in figures)
+        values = ((name, value_of(step.get(name)), text_at(step, f"{name}.unit")) for name in figures)
         texts = (
             f"{name} {quantity(value, 's' if name == 'duration' else unit or '1')}"
             for name, value, unit in values
@@ -294,14 +296,14 @@ def _costs(document: Results) -> Iterator[Entry]:
     lines = []
     for kind in ("manager", "worker"):
         rows = rows_at(document["measurements"], f"resources.{kind}s")
-        row = max(rows, key=lambda one: value_at(one, "cpu_share") or 0.0, default={})
+        row = max(rows, key=lambda row: value_at(row, "cpu_share") or 0.0, default={})
         known = [(name, value, unit) for name, path, unit in _COSTS if (value := value_at(row, path)) is not None]
         # A file system in memory counts no writes, although the folder grows.
-        known = [one for one in known if one[1] or one[2] == "%"]
+        known = [figure for figure in known if figure[1] or figure[2] == "%"]
         if known:
             known = [
-                (name, one / 1024, "MB") if unit == "KB" and one >= 1024 else (name, one, unit)
-                for name, one, unit in known
+                (name, value / 1024, "MB") if unit == "KB" and value >= 1024 else (name, value, unit)
+                for name, value, unit in known
             ]
             text = ", ".join(name + quantity(value, unit).replace(" ", "") for name, value, unit in known)
             lines.append(main_fact(f"{kind.capitalize()} Cost", text))
@@ -368,9 +370,9 @@ def _rpcs(document: Results) -> Iterator[Entry]:
         return
     yield "All Calls"
     cells: list[tuple[str, ...]] = []
-    for caller, own in itertools.groupby(rows, key=lambda row: text_at(row, "caller")):
+    for caller, caller_rows in itertools.groupby(rows, key=lambda row: text_at(row, "caller")):
         cells.append((f"from the {caller}",))
-        for row in own:
+        for row in caller_rows:
             times = (f"{time}ms" if (time := read(row, name)) else "–" for name in ("p50", "p99", "max"))
             cells.append((text_at(row, "method"), str(row["calls"]), str(row["failed"]), *times))
     yield Table(("RPC", "Calls", "Failed", "p50", "p99", "max"), tuple(cells), (22, 8, 7, 9, 9, 9))

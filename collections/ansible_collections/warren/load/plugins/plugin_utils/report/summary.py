@@ -46,7 +46,7 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
     incomplete = report.trust and report.trust.incomplete
     blocks = (
         _text(f"INCOMPLETE: {incomplete}.", "", columns, "error") if incomplete else [],
-        *(problem_lines(one, columns, MAX_EVIDENCE) for one in report.problems),
+        *(problem_lines(problem, columns, MAX_EVIDENCE) for problem in report.problems),
         *_figures(report, columns),
         *(block(report, columns) for block in (_objectives, _warnings, _caveats)),
         verdict,
@@ -98,22 +98,30 @@ def _objectives(report: Report, columns: int) -> Iterator[Line]:
 
 
 def _warnings(report: Report, columns: int) -> Iterator[Line]:
-    offers = [one for one in report.findings if one.id == "placement" and one.command]
-    optional = [one for one in report.warnings if one.role not in (NOTICE, HARDWARE, BUSY) and one not in offers]
+    offers = [finding for finding in report.findings if finding.id == "placement" and finding.command]
+    optional = [
+        finding for finding in report.warnings if finding.role not in (NOTICE, HARDWARE, BUSY) and finding not in offers
+    ]
     hidden = optional[MAX_WARNINGS * (1 if report.problems else 2) :]
-    for one in report.warnings:
-        if one in hidden or one in offers:
+    for finding in report.warnings:
+        if finding in hidden or finding in offers:
             continue
-        sign = f"{FINDING_SIGNS.get(one.severity, '-')} "
-        if one.id == "given" and one.command:
-            yield from with_command(f"{one.sentence} {one.advice}", one.command, sign, columns, one.severity)
+        sign = f"{FINDING_SIGNS.get(finding.severity, '-')} "
+        if finding.id == "given" and finding.command:
+            yield from with_command(
+                f"{finding.sentence} {finding.advice}", finding.command, sign, columns, finding.severity
+            )
         else:
-            yield from _text(one.sentence, sign, columns, one.severity)
-    for one in offers:
-        text = f"{one.sentence} {one.advice}" if one in report.warnings else f"{one.advice} despite that placement"
-        yield from with_command(text, one.command, "! ", columns, one.severity)
-    left = [one for one in report.findings if one.offer == CLEANUP]
-    if left and not any(one.offers(CLEANUP) for one in report.problems):
+            yield from _text(finding.sentence, sign, columns, finding.severity)
+    for finding in offers:
+        text = (
+            f"{finding.sentence} {finding.advice}"
+            if finding in report.warnings
+            else f"{finding.advice} despite that placement"
+        )
+        yield from with_command(text, finding.command, "! ", columns, finding.severity)
+    left = [finding for finding in report.findings if finding.offer == CLEANUP]
+    if left and not any(problem.offers(CLEANUP) for problem in report.problems):
         yield from with_command(left[0].advice, left[0].command, "! ", columns, "warning")
     if hidden:
         yield from _text(f"The report has {many(len(hidden), 'more finding')}.", "  ", columns, "dim")
@@ -125,7 +133,7 @@ def _caveats(report: Report, columns: int) -> Iterator[Line]:
     for text, option in report.defects:
         yield from with_command(text, option, "", columns) if option else _text(text, "", columns)
     starred = {mark for row in report.objectives if row.listed for mark in row.marks}
-    busy = any(one.role == BUSY for one in report.findings)
+    busy = any(finding.role == BUSY for finding in report.findings)
     for mark in report.trust.marks:
         if not (busy and mark.name == "shared-host"):
             yield from _text(mark.text, "* " * (mark.name in starred), columns, "mark")

@@ -135,10 +135,10 @@ def verdict_with_basis(entry: Judgement) -> str:
 
 def audit_text(document: Results) -> str:
     """Describe in one line whether the load generator performed well enough for its measurements to be valid."""
-    found = (document.get("audit") or {}).get("generator")
+    audit = (document.get("audit") or {}).get("generator")
     if standalone_phase(document):
         return "audited at each size; the result of the search says if the generator was the limit"
-    if not isinstance(found, dict):
+    if not isinstance(audit, dict):
         if lookup(document, "measurements.latency.turns"):
             return "not audited, as both clusters of the round had the same generator"
         killed = lookup(document, "run.incomplete")
@@ -149,20 +149,20 @@ def audit_text(document: Results) -> str:
         ("pressure {} %", "cpu_pressure_percent"),
         ("longest stall {} ms", "loop_stall_max_ms"),
     ]
-    parts = [text.format(number(found[key])) for text, key in figures if isinstance(found.get(key), (int, float))]
-    less = ["sent less than planned"] if found.get("offered") is False else []
-    fit = "fit to measure" if found.get("valid", True) else "not fit to measure"
+    parts = [text.format(number(audit[key])) for text, key in figures if isinstance(audit.get(key), (int, float))]
+    less = ["sent less than planned"] if audit.get("offered") is False else []
+    fit = "fit to measure" if audit.get("valid", True) else "not fit to measure"
     return "; ".join([", ".join([fit, *less]), *([", ".join(parts)] if parts else [])])
 
 
 def calibration_text(document: Results) -> str:
     """Describe the baseline latency and stalls of the generator's host in one line. Empty if not measured."""
-    found = lookup(document, "measurements.latency.calibration")
-    if not isinstance(found, dict):
+    calibration = lookup(document, "measurements.latency.calibration")
+    if not isinstance(calibration, dict):
         return ""
-    times = [(name, found["response_time"][name]["value"]) for name in ("p50", "p99")]
+    times = [(name, calibration["response_time"][name]["value"]) for name in ("p50", "p99")]
     parts = [f"{name} {number(value)} ms" for name, value in times if value is not None]
-    share, longest = (number(found[name]["value"]) for name in ("stalled", "stall_max"))
+    share, longest = (number(calibration[name]["value"]) for name in ("stalled", "stall_max"))
     stalls = f"the host stalled for {share} % of the time (longest stall {longest} ms)"
     return "; ".join([", ".join(parts), stalls]) if parts else ""
 
@@ -204,11 +204,11 @@ def mark_sentence(mark: str, document: Results, *, advise: bool = True) -> str:
 
 def _imitated_worker(document: Results) -> str:
     """Name the worker that the hollow ones imitate, by their own statistics or else by the run's settings."""
-    own, settings = tree_at(document, "measurements.hollow"), tree_at(document, "run.settings")
+    stats, settings = tree_at(document, "measurements.hollow"), tree_at(document, "run.settings")
     asked = hollow_repairs(texts_at(settings, "repairs"), texts_at(settings, "fixed"))
-    lifted = texts_at(own, "repairs") if "repairs" in own else asked
+    lifted = texts_at(stats, "repairs") if "repairs" in stats else asked
     repaired = f" with a worker-side fix for {all_of(lifted)}" if lifted else ""
-    changes = own.get("mode", settings.get("heartbeats")) == "changes"
+    changes = stats.get("mode", settings.get("heartbeats")) == "changes"
     return IMITATED_WORKER + repaired + ", but report only changes" * changes
 
 
@@ -306,10 +306,10 @@ def host_text(host: Host) -> str:
 
 def _hosts_by_description(environment: Environment) -> list[tuple[str, list[str]]]:
     """Group the host names by their description."""
-    found: dict[str, list[str]] = {}
+    groups: dict[str, list[str]] = {}
     for host in environment.get("hosts") or []:
-        found.setdefault(host_text(host), []).append(str(host.get("name")))
-    return list(found.items())
+        groups.setdefault(host_text(host), []).append(str(host.get("name")))
+    return list(groups.items())
 
 
 def _dimension(unit: str) -> str:

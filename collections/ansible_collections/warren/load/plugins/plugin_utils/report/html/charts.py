@@ -48,10 +48,10 @@ BUILDERS = (
 def charts(document: Results, folder: str | os.PathLike[str]) -> list[Chart]:
     """Return the charts for which the run in ``folder`` has data. A chart whose data is malformed is skipped."""
     run = Run(document, Path(folder))
-    found = []
+    built = []
     for build in BUILDERS:
         with contextlib.suppress(*MALFORMED_DATA_ERRORS, OSError):
             for chart in build(run):
                 json.dumps(chart.figure, allow_nan=False)  # raise on NaN, which would break every chart on the page
-                found.append(chart)
-    return found
+                built.append(chart)
+    return built

@@ -45,9 +45,9 @@ def _cell(cell: object) -> str:
 
 def title_with_caveats(run: Run, title: str, *marks: str) -> str:
     """Append caveats such as "(simulated)" to a chart's title: those in ``marks`` that apply to the run."""
-    words = {"simulator": "simulated", "hollow": "hollow workers"}
-    own = [words[mark] for mark in marks if mark in (run.get("run.marks") or [])]
-    return f"{title} ({', '.join(own)})" if own else title
+    labels = {"simulator": "simulated", "hollow": "hollow workers"}
+    caveats = [labels[mark] for mark in marks if mark in (run.get("run.marks") or [])]
+    return f"{title} ({', '.join(caveats)})" if caveats else title
 
 
 def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, **style: object) -> Row:
@@ -60,7 +60,7 @@ def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, *
     if any(alone):  # add markers, because an isolated point is invisible in a line trace
         trace |= {
             "mode": "lines+markers",
-            "marker": {"size": [5 * one for one in alone], "opacity": 1, "line": {"width": 0}},
+            "marker": {"size": [5 * isolated for isolated in alone], "opacity": 1, "line": {"width": 0}},
         }
     return trace
 

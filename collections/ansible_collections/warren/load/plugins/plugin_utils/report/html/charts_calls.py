@@ -53,7 +53,9 @@ def _log_axis(low: float, high: float) -> Row:
 
 def _markers(run: Run, name: str, points: Points, color: str, symbol: str) -> list[Row]:
     """Return a trace that marks the slowest call in each time bin."""
-    slowest = [(x, max(own)) for x, own in zip(run.bin_centers, run.binned(points), strict=True) if own]
+    slowest = [
+        (x, max(latencies)) for x, latencies in zip(run.bin_centers, run.binned(points), strict=True) if latencies
+    ]
     trace: Row = {"type": "scatter", "mode": "markers", "name": name, "marker": {"color": color, "symbol": symbol}}
     trace |= {"x": [x for x, _y in slowest], "y": [round(max(y, MIN_PLOTTED_MS), 3) for _x, y in slowest]}
     return [trace | {"hovertemplate": "%{y:,.2f} ms"}] if slowest else []
@@ -66,9 +68,9 @@ def _failures(run: Run) -> list[Row]:
 def _limits(run: Run) -> list[tuple[str, float]]:
     """Return the run's API latency limits as (statistic, milliseconds)."""
     return [
-        (one["id"].removeprefix("api-latency-"), float(one["limit"]))
-        for one in run.get("judgement.objectives") or []
-        if one["id"] in ("api-latency-p50", "api-latency-p99") and one.get("limit") and one.get("unit") == "ms"
+        (entry["id"].removeprefix("api-latency-"), float(entry["limit"]))
+        for entry in run.get("judgement.objectives") or []
+        if entry["id"] in ("api-latency-p50", "api-latency-p99") and entry.get("limit") and entry.get("unit") == "ms"
     ]
 
 
@@ -78,14 +80,14 @@ def percentiles(run: Run) -> Iterator[Chart]:
     If a typical bin has too few reads to estimate the p99, the maximum is drawn instead.
     """
     reads = _answered(run, "reads", "polls")
-    bins = [sorted(own) for own in run.binned(reads)]
-    typical = statistics.median_low([len(own) for own in bins if own] or [0])
+    bins = [sorted(latencies) for latencies in run.binned(reads)]
+    typical = statistics.median_low([len(latencies) for latencies in bins if latencies] or [0])
     tail, top = ("p99", 0.99) if has_enough_samples(typical, 0.99) else ("max", 1.0)
     middle = [("p95", 0.95, base.TEAL)] if has_enough_samples(typical, 0.95) else []
     data = []
     if reads:
         for name, share, color in (("p50", 0.5, base.BLUE), *middle, (tail, top, base.ORANGE)):
-            values = [max(quantile(own, share), MIN_PLOTTED_MS) if own else None for own in bins]
+            values = [max(quantile(latencies, share), MIN_PLOTTED_MS) if latencies else None for latencies in bins]
             data.append(base.line(name, run.bin_centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
     data += _markers(run, "slowest create", _answered(run, "creates"), base.GREEN, "diamond")
     data += _markers(run, "slowest delete", _answered(run, "deletes"), base.PURPLE, "square")
@@ -96,12 +98,12 @@ def percentiles(run: Run) -> Iterator[Chart]:
     limits = [(name, value) for name, value in _limits(run) if name == "p99" and value < 3 * max(plotted)]
     yaxis = _log_axis(min(plotted), max(plotted + [value for _name, value in limits]))
     shapes = [base.limit_line(f"{name} limit", value) for name, value in limits]
-    worst = sorted((at for at, own in enumerate(bins) if own), key=lambda at: -quantile(bins[at], top))[:5]
+    worst = sorted((at for at, latencies in enumerate(bins) if latencies), key=lambda at: -quantile(bins[at], top))[:5]
     rows = [(at * run.bin_width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], top)) for at in worst]
     summary = f"Response time of reads and outage polls per {run.bin_width} s, counted from the planned send time"
     for limited, value in _limits(run):
         name, share = ("p50", 0.5) if limited == "p50" else (tail, top)
-        if over := [at for at, own in enumerate(bins) if own and quantile(own, share) > value]:
+        if over := [at for at, latencies in enumerate(bins) if latencies and quantile(latencies, share) > value]:
             summary += f"; {name} first exceeded {quantity(value, 'ms')} at {over[0] * run.bin_width} s"
     if rows:
         summary += f"; {tail} was highest at {rows[0][0]} s, with {quantity(rows[0][3], 'ms')}"
@@ -124,8 +126,8 @@ def heat_map(run: Run) -> Iterator[Chart]:
     high = max(4 * low, *times)
     edges = [round(low * (high / low) ** (row / HEAT_ROWS), 4) for row in range(HEAT_ROWS + 1)]
     cells = [[0] * len(run.bin_centers) for _row in range(HEAT_ROWS)]
-    for column, own in enumerate(run.binned(calls)):
-        for took in own:
+    for column, latencies in enumerate(run.binned(calls)):
+        for took in latencies:
             cells[bisect.bisect_right(edges, took, 1, HEAT_ROWS) - 1][column] += 1
     heat = {
         "type": "heatmap",
@@ -180,7 +182,7 @@ def throughput(run: Run) -> Iterator[Chart]:
             "name": kind,
             "x": run.bin_centers,
             "width": run.bin_width,
-            "y": [round(len(own) / run.bin_width, 3) or None for own in run.binned(calls)],
+            "y": [round(len(latencies) / run.bin_width, 3) or None for latencies in run.binned(calls)],
             "marker": {"color": COLORS.get(kind, base.RED), "line": {"width": 0}},
         }
         for kind, calls in kinds.items()
@@ -192,7 +194,7 @@ def throughput(run: Run) -> Iterator[Chart]:
     for at, _took, error in failed:
         errors[error].append(at)
     rows = [(kind, [at for at, _took in calls]) for kind, calls in kinds.items() if calls and kind != "failed"]
-    rows += [(f"failed: {error}", own) for error, own in sorted(errors.items(), key=lambda one: -len(one[1]))]
+    rows += [(f"failed: {error}", times) for error, times in sorted(errors.items(), key=lambda pair: -len(pair[1]))]
     outcome = "none failed"
     if failed:
         codes = [match[1] for error in errors if (match := re.search(r"\(([A-Z_]+)\)$", error))]
@@ -217,19 +219,23 @@ def distribution(run: Run) -> Iterator[Chart]:
     groups: dict[str, list[float]] = defaultdict(list)
     for calls in run.calls:
         groups[_name(calls)] += [took for _at, took in calls.answered]
-    ordered = {name: sorted(own) for name, own in sorted(groups.items(), key=lambda one: -len(one[1])) if own}
+    ordered = {
+        name: sorted(latencies)
+        for name, latencies in sorted(groups.items(), key=lambda pair: -len(pair[1]))
+        if latencies
+    }
     if not ordered:
         return
     data = []
     spare = itertools.cycle((base.BLUE, base.ORANGE, base.PINK, base.BROWN, base.GRAY))
-    for name, own in itertools.islice(ordered.items(), base.TABLE_ROWS):
+    for name, latencies in itertools.islice(ordered.items(), base.TABLE_ROWS):
         color = COLORS.get(name) or next(spare)
         # The quantile q is drawn at x = 1 / (1 - q). The curve ends at the slowest call.
-        x = sorted({2, len(own), *(round(10 ** (step / 20), 2) for step in range(140))})
-        x = [one for one in x if one <= len(own)]
-        y = [max(quantile(own, 1 - 1 / one), MIN_PLOTTED_MS) for one in x]
-        trace = base.line(name, [*x, len(own)], [*y, max(own[-1], MIN_PLOTTED_MS)], color)
-        trace["customdata"] = [*(f"p{100 - 100 / one:.5g}" for one in x), "max"]
+        x = sorted({2, len(latencies), *(round(10 ** (step / 20), 2) for step in range(140))})
+        x = [position for position in x if position <= len(latencies)]
+        y = [max(quantile(latencies, 1 - 1 / position), MIN_PLOTTED_MS) for position in x]
+        trace = base.line(name, [*x, len(latencies)], [*y, max(latencies[-1], MIN_PLOTTED_MS)], color)
+        trace["customdata"] = [*(f"p{100 - 100 / position:.5g}" for position in x), "max"]
         data.append(trace | {"hovertemplate": "%{customdata}: %{y:,.2f} ms"})
     limits = _limits(run)
     if limits:
@@ -265,11 +271,14 @@ def distribution(run: Run) -> Iterator[Chart]:
             [
                 (
                     name,
-                    len(own),
-                    *(quantile(own, q) if has_enough_samples(len(own), q) else "–" for q in (0.5, 0.95, 0.99)),
-                    own[-1],
+                    len(latencies),
+                    *(
+                        quantile(latencies, q) if has_enough_samples(len(latencies), q) else "–"
+                        for q in (0.5, 0.95, 0.99)
+                    ),
+                    latencies[-1],
                 )
-                for name, own in ordered.items()
+                for name, latencies in ordered.items()
             ],
         ),
     )

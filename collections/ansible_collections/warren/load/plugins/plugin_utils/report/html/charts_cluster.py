@@ -33,7 +33,7 @@ SPAN_COLORS = {"step": base.BLUE, "beside": base.GRAY, "leader": base.GREEN, "fa
 
 def timeline(run: Run) -> Iterator[Chart]:
     """Chart each step, fault and outage as a row of bars."""
-    failed = {one["name"] for one in run.get("run.phases") or [] if one["status"] not in ("ok", "skipped")}
+    failed = {phase["name"] for phase in run.get("run.phases") or [] if phase["status"] not in ("ok", "skipped")}
     lanes: dict[str, list[Span]] = defaultdict(list)
     for span in run.spans:
         lanes[without_round(span.name) if span.kind == "step" else span.name].append(span)
@@ -156,7 +156,7 @@ def _running_total(run: Run, changes: Points) -> Points:
     tick = max(0.01, run.end / MAX_CURVE_POINTS)
     last: dict[int, tuple[float, float]] = {}
     total = 0.0
-    for at, change in sorted(one for one in changes if one[0] <= run.end):
+    for at, change in sorted(point for point in changes if point[0] <= run.end):
         total += change
         last[int(max(at, 0) / tick)] = (round(max(at, 0), 3), total)
     return [(0, 0), *last.values(), (run.end, total)]
@@ -191,7 +191,7 @@ def containers(run: Run) -> Iterator[Chart]:
         changes["running"] += _changes(service.running, service.deleted)
         for container, placed in service.placed.items():
             changes["scheduled"] += _changes([(placed, 1)], min(service.deleted, ended.get(container, math.inf)))
-    curves = {name: _running_total(run, own) for name, own in changes.items()}
+    curves = {name: _running_total(run, points) for name, points in changes.items()}
     peaks = {name: max(curve, key=lambda point: point[1]) for name, curve in curves.items()}
     data = [
         _steps("created", curves["created"], base.GRAY, dash="dot"),
@@ -235,10 +235,10 @@ def workers(run: Run) -> Iterator[Chart]:
         curves["ready"] = ([(0.0, finite_float(first))] if first else []) + sorted(polled, key=lambda point: point[0])
     # Warren's node gauge keeps its last value when a count drops to 0, so use it only to show that workers were lost.
     for process, metrics in run.metrics.items():
-        if points := [one for one in metrics.get(NODES + 'role="worker",status="down"}', []) if one[1] > 0]:
+        if points := [point for point in metrics.get(NODES + 'role="worker",status="down"}', []) if point[1] > 0]:
             curves[f"down, per {process.name}'s metrics"] = points
     most = max((count for _at, count in curves.get("ready", [])), default=0)
-    losses = [at for name, own in curves.items() for at, count in own if name != "ready" or count < most]
+    losses = [at for name, points in curves.items() for at, count in points if name != "ready" or count < most]
     if not losses:
         return
     summary = f"The first worker went missing at {number(min(losses))} s"
@@ -246,14 +246,14 @@ def workers(run: Run) -> Iterator[Chart]:
         at, fewest = min(curves["ready"], key=lambda point: point[1])
         summary += f"; the low was {fewest:.0f} of {most:.0f} ready, at {number(at)} s"
     data = [
-        _steps(name, own, base.GREEN if name == "ready" else base.RED)
+        _steps(name, points, base.GREEN if name == "ready" else base.RED)
         | {"mode": "lines+markers", "marker": {"size": 5}}
-        for name, own in curves.items()
+        for name, points in curves.items()
     ]
     changed = [
         (name, *point)
-        for name, own in curves.items()
-        for _y, same in itertools.groupby(own, lambda one: one[1])
+        for name, points in curves.items()
+        for _y, same in itertools.groupby(points, lambda point: point[1])
         for point in itertools.islice(same, 1)
     ]
     yield Chart(
@@ -267,22 +267,25 @@ def workers(run: Run) -> Iterator[Chart]:
 
 def start_time(run: Run) -> Iterator[Chart]:
     """Chart the mean time of each stage between a create call and its containers running."""
-    stages = [one for one in run.get("anatomy") or [] if one["low"] is not None and one["high"] is not None]
+    stages = [stage for stage in run.get("anatomy") or [] if stage["low"] is not None and stage["high"] is not None]
     if not stages:
         return
-    names = [base.escape_label(one["step"]) for one in stages]
-    spans = [quantity(one["high"], "s") if number(one["low"]) == number(one["high"]) else None for one in stages]
+    names = [base.escape_label(stage["step"]) for stage in stages]
+    spans = [
+        quantity(stage["high"], "s") if number(stage["low"]) == number(stage["high"]) else None for stage in stages
+    ]
     texts = [
-        text or f"{number(one['low'])} to {quantity(one['high'], 's')}" for text, one in zip(spans, stages, strict=True)
+        text or f"{number(stage['low'])} to {quantity(stage['high'], 's')}"
+        for text, stage in zip(spans, stages, strict=True)
     ]
     trace = {"type": "bar", "orientation": "h", "y": names, "hoverinfo": "skip"}
     data = [
-        trace | {"name": "at least", "x": [one["low"] for one in stages], "marker": {"color": base.BLUE}},
+        trace | {"name": "at least", "x": [stage["low"] for stage in stages], "marker": {"color": base.BLUE}},
         trace
-        | {"name": "at most", "x": [round(one["high"] - one["low"], 6) for one in stages], "text": texts}
+        | {"name": "at most", "x": [round(stage["high"] - stage["low"], 6) for stage in stages], "text": texts}
         | {"marker": {"color": "rgba(59,130,246,0.3)"}, "textposition": "outside", "cliponaxis": False},
     ]
-    longest = max(stages, key=lambda one: one["low"])
+    longest = max(stages, key=lambda stage: stage["low"])
     layout = {
         "height": 110 + 30 * len(stages),
         "barmode": "stack",
@@ -300,8 +303,8 @@ def start_time(run: Run) -> Iterator[Chart]:
         base.table(
             ["Stage", "What happens", "Mean", "Timer (s)"],
             [
-                (one["step"], MEANING.get(one["step"]), text, one.get("timer"))
-                for one, text in zip(stages, texts, strict=True)
+                (stage["step"], MEANING.get(stage["step"]), text, stage.get("timer"))
+                for stage, text in zip(stages, texts, strict=True)
             ],
         ),
     )

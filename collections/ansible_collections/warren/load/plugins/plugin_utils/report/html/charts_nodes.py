@@ -58,16 +58,16 @@ def placement(run: Run) -> Iterator[Chart]:
 
 def start_by_node(run: Run) -> Iterator[Chart]:
     """Chart the start time of each node's slowest container, slowest node first."""
-    found = nodes.starts(run.document)
-    if not found:
+    starts = nodes.starts(run.document)
+    if not starts:
         return
-    bars, slow = list(found.seconds.items()), set(found.slow)
-    colors = [base.ORANGE if node in slow else base.BLUE for node in found.seconds]
+    bars, slow = list(starts.seconds.items()), set(starts.slow)
+    colors = [base.ORANGE if node in slow else base.BLUE for node in starts.seconds]
     yield Chart(
         "start-by-node",
         base.title_with_caveats(run, "Last start by node", "simulator", "hollow"),
         "The longest time from create to running on each node. Timers, scheduling and polling explain up to "
-        f"{number(found.noise)} s above the median. Slowest node: {nodes.slowest_text(run.document)}.",
-        _bars(bars, colors, "seconds", "a node above this line stands out", found.median + found.noise),
+        f"{number(starts.noise)} s above the median. Slowest node: {nodes.slowest_text(run.document)}.",
+        _bars(bars, colors, "seconds", "a node above this line stands out", starts.median + starts.noise),
         base.table(["Node", "Last start (s)"], bars),
     )

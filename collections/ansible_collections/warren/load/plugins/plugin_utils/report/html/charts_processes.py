@@ -51,13 +51,13 @@ def _process_rows(run: Run) -> dict[Process, Row]:
 
 def _kinds(run: Run, processes: t.Iterable[Process]) -> dict[Process, str]:
     known = {process.name: row.get("kind") for process, row in _process_rows(run).items()}
-    guessed = {one["name"]: "manager" for one in run.get("environment.managers") or []}
+    guessed = {manager["name"]: "manager" for manager in run.get("environment.managers") or []}
     guessed |= {"-": "host", "engine": "other", "hollow-workers": "other"}
-    return {one: known.get(one.name) or guessed.get(one.name, "worker") for one in processes}
+    return {process: known.get(process.name) or guessed.get(process.name, "worker") for process in processes}
 
 
 def _peaks(run: Run, points: Points, scale: float = 1.0, most: float = math.inf) -> Curve:
-    return [min(max(own) * scale, most) if own else None for own in run.binned(points)]
+    return [min(max(values) * scale, most) if values else None for values in run.binned(points)]
 
 
 def _rates(points: Points) -> Points:
@@ -69,7 +69,7 @@ def _rates(points: Points) -> Points:
 def _fill_gauge(run: Run, process: Process, points: Points) -> Points:
     """Resample a gauge to one point per time bin while the process ran. The input has points only at changes."""
     alive = run.usage.get(process, {}).get("rss_bytes")
-    last = alive[-1][0] if alive else max(own[-1][0] for own in run.metrics[process].values())
+    last = alive[-1][0] if alive else max(series[-1][0] for series in run.metrics[process].values())
     filled = []
     for (at, value), (until, _next) in itertools.pairwise([*points, (last, math.nan)]):
         if not math.isnan(value):
@@ -123,28 +123,37 @@ def _chart_by_process(
 
     If there are many workers or hosts, they are drawn as one shaded band, and only outliers get their own lines.
     """
-    curves = {one: curve for one, curve in curves.items() if any(value is not None for value in curve)}
+    curves = {process: curve for process, curve in curves.items() if any(value is not None for value in curve)}
     if not curves:
         return
-    kinds, repeated = _kinds(run, curves), Counter(one.name for one in curves)
+    kinds, repeated = _kinds(run, curves), Counter(process.name for process in curves)
     names = {
-        one: one.host if one.name == "-" else f"{one.name} on {one.host}" if repeated[one.name] > 1 else one.name
-        for one in curves
+        process: process.host
+        if process.name == "-"
+        else f"{process.name} on {process.host}"
+        if repeated[process.name] > 1
+        else process.name
+        for process in curves
     }
-    peaks = {one: _peak(curve) for one, curve in curves.items()}
-    ranked = sorted(curves, key=lambda one: -peaks[one])
+    peaks = {process: _peak(curve) for process, curve in curves.items()}
+    ranked = sorted(curves, key=lambda process: -peaks[process])
     bands, lines = [], []
     colors = itertools.cycle(base.PALETTE)
     for kind, plural in (("manager", "managers"), ("worker", "workers"), ("host", "hosts"), ("other", "helpers")):
-        own = [one for one in ranked if kinds[one] == kind]
-        if len(own) > (len(base.PALETTE) if kind == "manager" else MAX_SEPARATE_LINES):
-            bands += _band(run, plural, [curves[one] for one in own])
-            usual = statistics.median(peaks[one] for one in own)
-            own = [one for one in own[:OUTLIERS] if peaks[one] > usual + abs(usual) / 4]
+        group = [process for process in ranked if kinds[process] == kind]
+        if len(group) > (len(base.PALETTE) if kind == "manager" else MAX_SEPARATE_LINES):
+            bands += _band(run, plural, [curves[process] for process in group])
+            usual = statistics.median(peaks[process] for process in group)
+            group = [process for process in group[:OUTLIERS] if peaks[process] > usual + abs(usual) / 4]
         style: Row = {"dash": "dot", "width": 1.3} if kind == "other" else {}
-        lines += [base.line(names[one], *_curve_points(run, curves[one]), next(colors), **style) for one in sorted(own)]
-    rows = [(names[one], peaks[one], curves[one].index(peaks[one]) * run.bin_width) for one in ranked]
-    top = next((row for one, row in zip(ranked, rows, strict=True) if kinds[one] != "other"), rows[0])
+        lines += [
+            base.line(names[process], *_curve_points(run, curves[process]), next(colors), **style)
+            for process in sorted(group)
+        ]
+    rows = [
+        (names[process], peaks[process], curves[process].index(peaks[process]) * run.bin_width) for process in ranked
+    ]
+    top = next((row for process, row in zip(ranked, rows, strict=True) if kinds[process] != "other"), rows[0])
     summary = f"{what}; {top[0]} peaked at {quantity(top[1], unit)} after {top[2]} s"
     traces = [trace | {"connectgaps": True} if connect_gaps else trace for trace in bands + lines]
     axis = base.axis(unit or title.lower(), hoverformat=",.1~f") | (yaxis or {})
@@ -164,23 +173,23 @@ def _chart_by_process(
 
 def cpu(run: Run) -> Iterator[Chart]:
     """Chart each process's CPU use. For a process that the sampler could not observe, use its Prometheus metrics."""
-    counters = {one: own.get("process_cpu_seconds_total", []) for one, own in run.metrics.items()}
-    counters |= {one: own["cpu_s"] for one, own in run.usage.items() if own["cpu_s"]}
-    curves = {one: _peaks(run, _rates(points), 100) for one, points in counters.items()}
+    counters = {process: metrics.get("process_cpu_seconds_total", []) for process, metrics in run.metrics.items()}
+    counters |= {process: usage["cpu_s"] for process, usage in run.usage.items() if usage["cpu_s"]}
+    curves = {process: _peaks(run, _rates(points), 100) for process, points in counters.items()}
     yield from _chart_by_process(run, "cpu", "CPU by process", "CPU use, where 100 % is one core", "%", curves)
 
 
 def host_cpu(run: Run) -> Iterator[Chart]:
     """Chart each host's CPU use."""
-    cores = {host_label(one["name"]): one.get("cores") for one in run.get("environment.hosts") or []}
+    cores = {host_label(host["name"]): host.get("cores") for host in run.get("environment.hosts") or []}
     curves = {
-        one: _peaks(run, _rates(own["cpu_busy_s"]), 100 / cores[one.host], most=100)
-        for one, own in run.metrics.items()
-        if "cpu_busy_s" in own and cores.get(one.host)
+        process: _peaks(run, _rates(metrics["cpu_busy_s"]), 100 / cores[process.host], most=100)
+        for process, metrics in run.metrics.items()
+        if "cpu_busy_s" in metrics and cores.get(process.host)
     }
     what = "CPU use of all programs on a host, where 100 % is all its cores"
     saturated = {
-        one.host: sum((value or 0) >= SATURATED_CPU_PERCENT for value in curve) for one, curve in curves.items()
+        process.host: sum((value or 0) >= SATURATED_CPU_PERCENT for value in curve) for process, curve in curves.items()
     }
     if any(saturated.values()):
         host = max(saturated, key=saturated.__getitem__)
@@ -194,14 +203,20 @@ def host_cpu(run: Run) -> Iterator[Chart]:
 def memory(run: Run) -> Iterator[Chart]:
     """Chart each process's resident memory."""
     gauge = "process_resident_memory_bytes"
-    sizes = {one: _fill_gauge(run, one, own[gauge]) for one, own in run.metrics.items() if gauge in own}
-    sizes |= {one: own["rss_bytes"] for one, own in run.usage.items() if own["rss_bytes"]}
-    curves = {one: _peaks(run, points, 1 / MEGABYTE) for one, points in sizes.items()}
+    sizes = {
+        process: _fill_gauge(run, process, metrics[gauge])
+        for process, metrics in run.metrics.items()
+        if gauge in metrics
+    }
+    sizes |= {process: usage["rss_bytes"] for process, usage in run.usage.items() if usage["rss_bytes"]}
+    curves = {process: _peaks(run, points, 1 / MEGABYTE) for process, points in sizes.items()}
     limits = [
-        base.limit_line(f"{one['label']} limit", one["limit"])
-        for one in run.get("judgement.objectives") or []
+        base.limit_line(f"{entry['label']} limit", entry["limit"])
+        for entry in run.get("judgement.objectives") or []
         # Draw a memory limit only if usage exceeds half of it, because a distant limit would flatten the curves.
-        if one["id"] in ("manager-memory", "worker-memory") and one["limit"] and (one["value"] or 0) > one["limit"] / 2
+        if entry["id"] in ("manager-memory", "worker-memory")
+        and entry["limit"]
+        and (entry["value"] or 0) > entry["limit"] / 2
     ]
     yield from _chart_by_process(run, "memory", "Memory", "Resident memory", "MB", curves, shapes=limits)
 
@@ -209,9 +224,9 @@ def memory(run: Run) -> Iterator[Chart]:
 def goroutines(run: Run) -> Iterator[Chart]:
     """Chart the goroutine count of each process that exports it."""
     curves = {
-        one: _peaks(run, _fill_gauge(run, one, own["go_goroutines"]))
-        for one, own in run.metrics.items()
-        if "go_goroutines" in own
+        process: _peaks(run, _fill_gauge(run, process, metrics["go_goroutines"]))
+        for process, metrics in run.metrics.items()
+        if "go_goroutines" in metrics
     }
     what = "Goroutines of each process that exports them"
     if rate := run.get("measurements.resources.goroutines_growth"):
@@ -222,18 +237,20 @@ def goroutines(run: Run) -> Iterator[Chart]:
 def raft(run: Run) -> Iterator[Chart]:
     """Chart the mean Raft commit time between consecutive metrics scrapes."""
     curves = {}
-    for process, own in run.metrics.items():
-        sums = dict(own.get(f"{RAFT}_sum", []))
-        scrapes = [(at, count, sums[at]) for at, count in own.get(f"{RAFT}_count", []) if at in sums]
+    for process, metrics in run.metrics.items():
+        sums = dict(metrics.get(f"{RAFT}_sum", []))
+        scrapes = [(at, count, sums[at]) for at, count in metrics.get(f"{RAFT}_count", []) if at in sums]
         means = [(at, (s1 - s0) / (n1 - n0)) for (_at, n0, s0), (at, n1, s1) in itertools.pairwise(scrapes) if n1 > n0]
-        curves[process] = [max(one) * 1e3 if one else None for one in run.binned(p for p in means if p[1] >= 0)]
+        curves[process] = [
+            max(values) * 1e3 if values else None for values in run.binned(p for p in means if p[1] >= 0)
+        ]
     what = "Mean time of a Raft commit, averaged between two metrics scrapes"
     yield from _chart_by_process(run, "raft", "Raft commit time", what, "ms", curves, height=230, connect_gaps=True)
 
 
 def soak(run: Run) -> Iterator[Chart]:
     """Chart the growth of memory and open files under steady load, with the measured growth rates."""
-    described = {one.name: row for one, row in _process_rows(run).items()}
+    described = {process.name: row for process, row in _process_rows(run).items()}
     start = run.get("measurements.hold.started")
     if start is None:
         return
@@ -246,10 +263,10 @@ def soak(run: Run) -> Iterator[Chart]:
         ("open_files", "open_files", "open files", "", 1),
     ):
         curves = {}
-        for one, own in run.usage.items():
-            held = [point for point in own[column] if start <= point[0] <= end]
-            if held and described.get(one.name, {}).get("kind") != "other":
-                curves[one] = _peaks(run, [(at, value - held[0][1]) for at, value in held], scale)
+        for process, usage in run.usage.items():
+            held = [point for point in usage[column] if start <= point[0] <= end]
+            if held and described.get(process.name, {}).get("kind") != "other":
+                curves[process] = _peaks(run, [(at, value - held[0][1]) for at, value in held], scale)
         what = f"Change in {title} since the hold began"
         rate = run.get(f"measurements.resources.{key}_growth")
         if rate:

@@ -42,10 +42,12 @@ def flame_graphs(run: Run) -> Iterator[Chart]:
     """
     captures = run.get("measurements.profiles.captures") or []
     for kind, profile in itertools.product(("manager", "worker"), ("cpu", "heap")):
-        own = [row for row in captures if row["kind"] == kind and row["moment"] in ("load", "during", "now")]
-        busiest = max(own, key=lambda row: (row["profile"] == "cpu", row.get("cpu") or 0), default=None)
-        own = [row for row in own if row["profile"] == profile and busiest and row["process"] == busiest["process"]]
-        for row in sorted(own, key=lambda row: -(row.get("cpu" if profile == "cpu" else "rss_before") or 0)):
+        candidates = [row for row in captures if row["kind"] == kind and row["moment"] in ("load", "during", "now")]
+        busiest = max(candidates, key=lambda row: (row["profile"] == "cpu", row.get("cpu") or 0), default=None)
+        candidates = [
+            row for row in candidates if row["profile"] == profile and busiest and row["process"] == busiest["process"]
+        ]
+        for row in sorted(candidates, key=lambda row: -(row.get("cpu" if profile == "cpu" else "rss_before") or 0)):
             try:
                 read = reading.read(run.folder / "profiles" / Path(row["file"]).name)
             except ProfileError:

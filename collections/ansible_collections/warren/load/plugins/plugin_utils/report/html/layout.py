@@ -88,7 +88,7 @@ def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
         return f"{100 * (value - low) / span:.1f}%"
 
     rows = [
-        {"side": name, "mean": x(mean(side)), "dots": [(x(one), number(one)) for one in side]}
+        {"side": name, "mean": x(mean(side)), "dots": [(x(value), number(value)) for value in side]}
         for name, side in sides.items()
         if side
     ]

@@ -125,12 +125,12 @@ class Run:
 
         Files are normally gzipped, but a step that was killed leaves an uncompressed .csv.
         """
-        found = {
+        paths = {
             path.name.removesuffix(suffix): path
             for suffix in (".csv.gz", ".csv")
             for path in (self.folder / "samples").glob(pattern + suffix)
         }
-        return sorted(found.items())
+        return sorted(paths.items())
 
     @functools.cached_property
     def _clocks(self) -> Clocks:
@@ -158,16 +158,16 @@ class Run:
     def journal(self) -> list[Row]:
         """The journal's events, with ``t`` in seconds since the run began."""
         return [
-            {**one, "t": one["t"] - self.start_unix_time}
-            for one in self._events
-            if abs(one["t"] - self.start_unix_time) < LONGEST_RUN
+            {**event, "t": event["t"] - self.start_unix_time}
+            for event in self._events
+            if abs(event["t"] - self.start_unix_time) < LONGEST_RUN
         ]
 
     @functools.cached_property
     def calls(self) -> list[Calls]:
         """All timed calls."""
-        found = (self._calls(name.removesuffix("-samples"), path) for name, path in self.files("*-samples"))
-        return [one for one in found if one.answered or one.failed]
+        per_file = (self._calls(name.removesuffix("-samples"), path) for name, path in self.files("*-samples"))
+        return [calls for calls in per_file if calls.answered or calls.failed]
 
     def _calls(self, name: str, path: Path) -> Calls:
         header = next(_lines(path), "").rstrip().split(",")
@@ -212,20 +212,20 @@ class Run:
     @functools.cached_property
     def usage(self) -> dict[Process, dict[str, Points]]:
         """Each process's time series of ``rss_bytes``, ``private_bytes``, ``cpu_s`` and ``open_files``."""
-        found: dict[Process, dict[str, Points]] = {}
+        by_process: dict[Process, dict[str, Points]] = {}
         columns = ("rss_bytes", "private_bytes", "cpu_s", "open_files")
         for host, zero, path in self._sampler_files("resources"):
             by_name = defaultdict(list)
             for row in rows(path, "name", "time", *columns):
                 by_name[row[0]].append(row)
             by_name.pop("-", None)  # leave out the sampler's own usage
-            for name, own in by_name.items():
-                _names, times, *values = zip(*own, strict=True)
-                found[Process(host, name)] = {
+            for name, samples in by_name.items():
+                _names, times, *values = zip(*samples, strict=True)
+                by_process[Process(host, name)] = {
                     column: _points(zip(times, cells, strict=True), zero)
                     for column, cells in zip(columns, values, strict=True)
                 }
-        return found
+        return by_process
 
     @functools.cached_property
     def metrics(self) -> dict[Process, dict[str, Points]]:
@@ -233,7 +233,7 @@ class Run:
 
         A series has a point only where its value changed. A NaN value marks the end of a series.
         """
-        found: dict[Process, dict[str, Points]] = defaultdict(lambda: defaultdict(list))
+        by_process: dict[Process, dict[str, Points]] = defaultdict(lambda: defaultdict(list))
         wanted = (*GAUGES, f"{RAFT}_sum", f"{RAFT}_count", NODES)
         for host, zero, path in self._sampler_files("metrics"):
             for time, name, metric, value in rows(path, "time", "name", "metric", "value"):
@@ -243,14 +243,14 @@ class Run:
                     except ValueError:
                         continue
                     if abs(point[0]) < LONGEST_RUN:
-                        found[Process(host, name)][metric].append(point)
-        return dict(found)
+                        by_process[Process(host, name)][metric].append(point)
+        return dict(by_process)
 
     @functools.cached_property
     def end(self) -> float:
         """The end of the time axis, just after the last sample or event, in seconds since the run began."""
         times = [event["t"] for event in self.journal]
-        times += [own["rss_bytes"][-1][0] for own in self.usage.values() if own["rss_bytes"]]
+        times += [usage["rss_bytes"][-1][0] for usage in self.usage.values() if usage["rss_bytes"]]
         for calls in self.calls:
             times += [call[0] for call in calls.answered] + [call[0] for call in calls.failed]
         duration = self.get("run.duration")
@@ -301,8 +301,8 @@ class Run:
         return sorted(spans, key=lambda span: span.start)
 
     def _incidents(self) -> Iterator[Span]:
-        for one in self.get("timeline.intervals") or []:
-            kind, what, target = one["kind"], one["what"], one["target"]
+        for interval in self.get("timeline.intervals") or []:
+            kind, what, target = interval["kind"], interval["what"], interval["target"]
             name = {
                 "fault": f"{what} {target}",
                 "outage": f"{target} does not answer" if target else "no writes",
@@ -312,7 +312,10 @@ class Run:
             }.get(kind)
             if name:
                 yield Span(
-                    kind, name, finite_float(one["start"]), None if one["end"] is None else finite_float(one["end"])
+                    kind,
+                    name,
+                    finite_float(interval["start"]),
+                    None if interval["end"] is None else finite_float(interval["end"]),
                 )
 
 
