@@ -58,11 +58,11 @@ class Writer:
 
 def read_stops(stats_file: str, ids: Collection[str]) -> dict[str, float | None]:
     """Return when each of these containers stopped, or None if it still runs. Those that never ran are left out."""
-    found: dict[str, float | None] = {}
+    stops: dict[str, float | None] = {}
     for at, event, subject, _node in _events(stats_file) if ids else ():
         if event in ("start", "stop") and subject in ids:
-            found[subject] = at if event == "stop" else None
-    return found
+            stops[subject] = at if event == "stop" else None
+    return stops
 
 
 def read_exits(stats_file: str, since: float) -> tuple[dict[str, tuple[str, float]], dict[str, list[float]]]:

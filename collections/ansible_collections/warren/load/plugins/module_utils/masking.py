@@ -168,9 +168,9 @@ def _apply_patterns(text: str, forms: tuple[tuple[tuple[str, ...], str], ...]) -
     return text
 
 
-def _replacement(found: re.Match[str]) -> str:
+def _replacement(match: re.Match[str]) -> str:
     """Return the replacement for a matched secret. The name and quotation marks are kept, so JSON stays valid."""
-    named = found.groupdict()
+    named = match.groupdict()
     kept, value = named.get("kept") or "", named.get("value") or ""
     bare = value.lstrip("\\")
     mark = value[: len(value) - len(bare)] + bare[:1]
@@ -187,10 +187,10 @@ class Secrets:
 
     def __init__(self, values: Iterable[str] = (), names: Iterable[str] = ()) -> None:
         known = set(names)
-        found = {part for value in values for part in (str(value), *_long_lines(str(value)))}
+        candidates = {part for value in values for part in (str(value), *_long_lines(str(value)))}
         self._forms = {
             value: _encodings(value) | _partly_masked(value)
-            for value in found
+            for value in candidates
             if value not in known and is_distinctive(value)
         }
         self._sort_values()
@@ -250,13 +250,13 @@ def _partly_masked(value: str) -> set[str]:
     Remote hosts do not know the secret values, so they mask by pattern. A pattern may stop matching at a space or
     punctuation mark inside the secret, and leave the rest visible. The hosts also collapse whitespace.
     """
-    found = set()
+    forms = set()
     for form in (
         (value, " ".join(value.split()), json.dumps(value)[1:-1]) if len(value) <= _MAX_PARTLY_MASKED_LENGTH else ()
     ):
         for text in (form, masked(form)):
-            found |= {text, *(REMOVED + text[mark.start() :] for mark in re.finditer(r"\W(?=\W*\w)", text, re.ASCII))}
-    return {form for form in found if form != REMOVED and is_distinctive(form)}
+            forms |= {text, *(REMOVED + text[mark.start() :] for mark in re.finditer(r"\W(?=\W*\w)", text, re.ASCII))}
+    return {form for form in forms if form != REMOVED and is_distinctive(form)}
 
 
 def _encodings(value: str) -> set[str]:

@@ -86,7 +86,7 @@ class BoundedServer(ThreadingHTTPServer):
         """Admit a new connection, closing an idle one if at the limit. Return False if all connections are busy."""
         with self._lock:
             if len(self._open) >= MAX_CONNECTIONS:
-                silent = next((each for each, asked in self._open.items() if not asked), None)
+                silent = next((connection for connection, asked in self._open.items() if not asked), None)
                 if silent is None:
                     return False
                 del self._open[silent]

@@ -170,9 +170,9 @@ class Cluster:
                     return True
             return False
         finally:
-            for one in attempts:
-                one.cancel()
-            await asyncio.gather(*attempts, *(one.close() for one in opened), return_exceptions=True)
+            for task in attempts:
+                task.cancel()
+            await asyncio.gather(*attempts, *(unused.close() for unused in opened), return_exceptions=True)
 
     async def reach(self, name: str) -> Client:
         """Return a manager's client, connecting first if necessary. Raises Unreachable or SecurityError."""
@@ -216,16 +216,18 @@ class Cluster:
         """Learn the managers' node ids and Raft addresses from the GetClusterInfo reply of manager ``asked``."""
         servers = {server.id: server.address for server in info.servers}
         if len(servers) == 1:
-            found = dict(zip([asked], servers, strict=True))
+            node_ids = dict(zip([asked], servers, strict=True))
         else:
             free = {node: address for node, address in servers.items() if node not in self._node_ids.values()}
             listed = [
-                members.Listed(name, one.api_address, one.raft_address, self.resolved.get(name, PLAINTEXT).certificate)
-                for name, one in self.managers.items()
+                members.Listed(
+                    name, manager.api_address, manager.raft_address, self.resolved.get(name, PLAINTEXT).certificate
+                )
+                for name, manager in self.managers.items()
                 if name not in self._node_ids
             ]
-            found = await asyncio.to_thread(members.match, listed, free) if listed and free else {}
-        for name, node in found.items():
+            node_ids = await asyncio.to_thread(members.match, listed, free) if listed and free else {}
+        for name, node in node_ids.items():
             self._record(name, node, servers[node])
 
     def _record(self, name: str, node_id: str, raft_address: str) -> None:
@@ -274,7 +276,9 @@ class Cluster:
         )
         # Such a leader shares a host with a listed manager, so it has another API port.
         remote_loopback = members.is_host_only(raft_address) and not members.is_host_only(api_address)
-        if remote_loopback or any(members.on_one_host(one.api_address, raft_address) for one in self.managers.values()):
+        if remote_loopback or any(
+            members.on_one_host(manager.api_address, raft_address) for manager in self.managers.values()
+        ):
             raise UnlistedLeader(f"{problem}, each with its warren_load_api_address")
         if not self.security.unlisted:
             raise UnlistedLeader(
@@ -409,7 +413,7 @@ class Cluster:
         barrier = message("DeleteServiceRequest")(id=f"barrier-{name}")
         answer = await self.write("DeleteService", barrier, max(0.1, end - time.monotonic()))
         try:
-            found = await self.read("GetService", message("GetServiceRequest")(name=name), manager=answer.manager)
+            reply = await self.read("GetService", message("GetServiceRequest")(name=name), manager=answer.manager)
         except NotFound:
             return None
-        return found.service
+        return reply.service

@@ -52,7 +52,10 @@ class Defect(t.NamedTuple):
 
 def assuming(*defects: Defect) -> str:
     """Return the sentences that say what is assumed, and how to lift that."""
-    symptoms, ids = ", and that ".join(one.symptom for one in defects), " or ".join(one.id for one in defects)
+    symptoms, ids = (
+        ", and that ".join(defect.symptom for defect in defects),
+        " or ".join(defect.id for defect in defects),
+    )
     return f"This assumes that {symptoms}, as in v1.6.0. If your build is repaired, add {ids} to warren_load_fixed."
 
 
@@ -106,13 +109,13 @@ MANAGER_RESTART = Defect("manager-restart", "a manager cannot restart on its dat
 MANAGER_OUTAGE = Defect("manager-outage", "a manager marks all workers down after its own outage", "manager-outages")
 FAILOVER = Defect("failover", "workers do not follow a new leader", "leader-changes", "hollow", of_worker=True)
 
-DEFECTS = {one.id: one for one in list(globals().values()) if isinstance(one, Defect)}
+DEFECTS = {defect.id: defect for defect in list(globals().values()) if isinstance(defect, Defect)}
 OF_THE_SIMULATOR = tuple(name for name, defect in DEFECTS.items() if defect.switch == "simulator")
 OF_HOLLOW_WORKERS = tuple(name for name, defect in DEFECTS.items() if defect.switch == "hollow")
 
 
 def hollow_repairs(repairs: t.Sequence[str], fixed: t.Sequence[str]) -> list[str]:
     """Return the defects that hollow workers do without, given warren_load_repairs and warren_load_fixed."""
-    own = [name for name in dict.fromkeys([*repairs, *fixed]) if name in OF_HOLLOW_WORKERS]
+    repaired = [name for name in dict.fromkeys([*repairs, *fixed]) if name in OF_HOLLOW_WORKERS]
     # Such a build may delete the records at once, and rely on its workers to stop what has no record.
-    return own + [ORPHANS.id] * (ORPHANS.id in fixed or RECORDS.id in fixed)
+    return repaired + [ORPHANS.id] * (ORPHANS.id in fixed or RECORDS.id in fixed)

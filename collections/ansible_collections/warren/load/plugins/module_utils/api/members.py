@@ -29,20 +29,27 @@ def match(listed: Sequence[Listed], members: Mapping[str, str]) -> dict[str, str
     """
     # An inventory gives every manager the default port. Among several members on one host, that proves nothing.
     listed = [
-        one._replace(raft_address=None) if one.raft_address == _default_raft_address(one) else one for one in listed
+        manager._replace(raft_address=None) if manager.raft_address == _default_raft_address(manager) else manager
+        for manager in listed
     ]
     evidence: list[Callable[[Listed, str], bool]] = [
-        lambda one, node: is_issued_to(one.certificate, node),
-        lambda one, node: one.raft_address == members[node],
-        lambda one, node: addresses.parse(one.raft_address or "").same_as(addresses.parse(members[node])),
-        lambda one, node: on_one_host(one.api_address, members[node]),
+        lambda manager, node: is_issued_to(manager.certificate, node),
+        lambda manager, node: manager.raft_address == members[node],
+        lambda manager, node: addresses.parse(manager.raft_address or "").same_as(addresses.parse(members[node])),
+        lambda manager, node: on_one_host(manager.api_address, members[node]),
     ]
-    found: dict[str, str] = {}
+    node_ids: dict[str, str] = {}
     for fits in evidence:
-        free = [node for node in members if node not in found.values()]
-        pairs = [(one.name, node) for one in listed if one.name not in found for node in free if fits(one, node)]
-        found |= {name: node for name, node in pairs if sum(a == name or b == node for a, b in pairs) == 1}
-    return found
+        free = [node for node in members if node not in node_ids.values()]
+        pairs = [
+            (manager.name, node)
+            for manager in listed
+            if manager.name not in node_ids
+            for node in free
+            if fits(manager, node)
+        ]
+        node_ids |= {name: node for name, node in pairs if sum(a == name or b == node for a, b in pairs) == 1}
+    return node_ids
 
 
 def is_host_only(address: str) -> bool:
@@ -51,8 +58,8 @@ def is_host_only(address: str) -> bool:
     return parsed.is_loopback or parsed.is_wildcard
 
 
-def _default_raft_address(one: Listed) -> str:
-    return f"{one.api_address.rpartition(':')[0]}:7946"
+def _default_raft_address(manager: Listed) -> str:
+    return f"{manager.api_address.rpartition(':')[0]}:7946"
 
 
 def is_issued_to(certificate: bytes, node: str) -> bool:

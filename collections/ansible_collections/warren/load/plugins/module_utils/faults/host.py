@@ -243,8 +243,8 @@ def _limits(lines: list[str], disk: str) -> set[str]:
 def _operations(group: str, disk: str) -> int:
     """Return how many reads and writes a cgroup has done on a disk."""
     lines = process_table.read_text(os.path.join(group, "io.stat")).splitlines()
-    own = (line for line in lines if line.startswith(f"{disk} "))
-    return sum(int(count) for line in own for count in re.findall(r"\b[rw]ios=(\d+)", line))
+    disk_lines = (line for line in lines if line.startswith(f"{disk} "))
+    return sum(int(count) for line in disk_lines for count in re.findall(r"\b[rw]ios=(\d+)", line))
 
 
 def _data_folder(ask: FaultRequest, pid: int) -> str:
@@ -254,8 +254,8 @@ def _data_folder(ask: FaultRequest, pid: int) -> str:
 
 
 def _memory_free() -> int | None:
-    found = re.search(r"^MemAvailable:\s+(\d+) kB", process_table.read_text("/proc/meminfo"), re.MULTILINE)
-    return int(found.group(1)) // 1024 if found else None
+    match = re.search(r"^MemAvailable:\s+(\d+) kB", process_table.read_text("/proc/meminfo"), re.MULTILINE)
+    return int(match.group(1)) // 1024 if match else None
 
 
 def _now() -> float:
@@ -273,10 +273,10 @@ def _set_clock(seconds: float) -> None:
 
 def _control_group(pid: int) -> str | None:
     """Return the folder of the process's cgroup, or None without cgroup v2."""
-    found = re.search(r"^0::(/.*)$", process_table.read_text(f"/proc/{pid}/cgroup"), re.MULTILINE)
-    if found is None or not os.path.exists(os.path.join(CGROUPS, "cgroup.controllers")):
+    match = re.search(r"^0::(/.*)$", process_table.read_text(f"/proc/{pid}/cgroup"), re.MULTILINE)
+    if match is None or not os.path.exists(os.path.join(CGROUPS, "cgroup.controllers")):
         return None
-    return os.path.join(CGROUPS, found.group(1).strip("/"))
+    return os.path.join(CGROUPS, match.group(1).strip("/"))
 
 
 def _unrelated_pids(group: str, pid: int) -> list[int]:
@@ -284,11 +284,11 @@ def _unrelated_pids(group: str, pid: int) -> list[int]:
     family = process_table.with_descendants([pid])
     marker = f"{identity.MARKER_VARIABLE}=".encode()
     while (pid := process_table.parent(pid) or 0) and any(
-        one.startswith(marker) for one in process_table.environment(pid)
+        variable.startswith(marker) for variable in process_table.environment(pid)
     ):
         family.append(pid)
     listed = process_table.read_text(os.path.join(group, "cgroup.procs")).split()
-    return [int(each) for each in listed if int(each) not in family]
+    return [int(member) for member in listed if int(member) not in family]
 
 
 def _disk_number(path: str) -> str | None:

@@ -172,8 +172,8 @@ class Kind:
         except (FaultError, OSError) as error:
             outcome, reason = f"{plan['name']} is as before", f" ({getattr(error, 'strerror', None) or error})"
         if left := self.remnants(plan):
-            problems = " and ".join(dict.fromkeys(one.problem for one in left))
-            repair = " && ".join(one.repair for one in left)
+            problems = " and ".join(dict.fromkeys(remnant.problem for remnant in left))
+            repair = " && ".join(remnant.repair for remnant in left)
             raise FaultError(
                 f"{problems}{reason}: run playbook cleanup, and if that fails, run `{repair}` as root on the host."
             )

@@ -364,9 +364,9 @@ def _login_ports() -> set[str]:
 
 def _default_interface() -> str:
     """Return the default route's interface. Falls back to the only active non-loopback interface, and then to ""."""
-    found = re.search(r"\bdev (\S+)", commands.output(["ip", "-o", "route", "show", "default"]))
-    if found:
-        return found.group(1)
+    match = re.search(r"\bdev (\S+)", commands.output(["ip", "-o", "route", "show", "default"]))
+    if match:
+        return match.group(1)
     names = re.findall(r"^\d+: ([^:@]+)", commands.output(["ip", "-o", "link", "show", "up"]), re.MULTILINE)
     others = [name for name in names if name != "lo"]
     return others[0] if len(others) == 1 else ""

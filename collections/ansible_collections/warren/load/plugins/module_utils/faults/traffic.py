@@ -19,9 +19,13 @@ TIMEOUT = 10  # timeout in seconds for ip
 
 def sockets(pid: int, ask: FaultRequest) -> list[process_table.Socket]:
     """Return the sockets that a process has on Warren's ports."""
-    ports = {addresses.parse(one).port for one in ask.addresses}
-    own, exact = process_table.tcp_sockets(pid)
-    return [one for one in own if exact and ports & {addresses.parse(end).port for end in (one.local, one.remote)}]
+    ports = {addresses.parse(address).port for address in ask.addresses}
+    tcp_sockets, exact = process_table.tcp_sockets(pid)
+    return [
+        sock
+        for sock in tcp_sockets
+        if exact and ports & {addresses.parse(end).port for end in (sock.local, sock.remote)}
+    ]
 
 
 def flows(ask: FaultRequest) -> list[tuple[str, str]]:
@@ -30,14 +34,14 @@ def flows(ask: FaultRequest) -> list[tuple[str, str]]:
     Connections within the host count only if there are no others.
     """
     record = identity.running_record(ask.pid_file) if ask.pid_file else None
-    ports = {addresses.parse(one).port for one in ask.addresses}
-    family, found = process_table.with_descendants([record.pid]) if record else [], {}
-    for one in (one for pid in family for one in sockets(pid, ask)):
-        local, remote = addresses.parse(one.local), addresses.parse(one.remote)
-        if not one.listening:
+    ports = {addresses.parse(address).port for address in ask.addresses}
+    family, flow_by_key = process_table.with_descendants([record.pid]) if record else [], {}
+    for sock in (sock for pid in family for sock in sockets(pid, ask)):
+        local, remote = addresses.parse(sock.local), addresses.parse(sock.remote)
+        if not sock.listening:
             known = [end.port if end.port in ports else 0 for end in (local, remote)]
-            found[(local.host, remote.is_local, *known)] = str(local), str(remote)
-    return [flow for key, flow in sorted(found.items()) if not key[1]] or list(found.values())
+            flow_by_key[(local.host, remote.is_local, *known)] = str(local), str(remote)
+    return [flow for key, flow in sorted(flow_by_key.items()) if not key[1]] or list(flow_by_key.values())
 
 
 def interface_of(flow: tuple[str, str]) -> str | None:

@@ -195,7 +195,7 @@ def undo(folder: str, run_id: str | None = None, fault_id: str | None = None) ->
     """
     if not (state_folder.check(folder) and (os.path.exists(os.path.join(folder, "guard")) or states(folder))):
         return []  # the folder may not be ours, so create no lock in it
-    found, failures = [], []
+    new_states, failures = [], []
     with _fault_lock(folder):
         for state in states(folder):
             wanted = run_id in (None, state.run_id) and fault_id in (None, state.id)
@@ -212,18 +212,18 @@ def undo(folder: str, run_id: str | None = None, fault_id: str | None = None) ->
             current = read(fault_dir) or state
             if current.needs_undo:  # the watchdog was killed, or failed to undo the fault
                 current = _undo_from_record(fault_dir, kind, "undone", "cleanup")
-            found.append(current)
+            new_states.append(current)
             failures += [current.error] if current.error else []
     if failures:
         raise FaultError(failures[0])
-    return found
+    return new_states
 
 
 def states(folder: str) -> list[State]:
     """Return the states of all recorded faults, oldest first."""
     names = os.listdir(folder) if os.path.isdir(folder) else []
-    found = [read(os.path.join(folder, name)) for name in names if os.path.isdir(os.path.join(folder, name))]
-    return sorted((state for state in found if state is not None), key=lambda state: state.armed)
+    records = [read(os.path.join(folder, name)) for name in names if os.path.isdir(os.path.join(folder, name))]
+    return sorted((state for state in records if state is not None), key=lambda state: state.armed)
 
 
 def read(fault_dir: str) -> State | None:
@@ -267,12 +267,12 @@ def create_kind(name: str) -> Kind:
 class Watchdog:
     """Applies the fault that is recorded in the given folder, and later undoes it."""
 
-    def __init__(self, own: str) -> None:
-        self.own = own
+    def __init__(self, fault_dir: str) -> None:
+        self.own = fault_dir
         self.told = False
-        state = read(own)
+        state = read(fault_dir)
         if state is None:
-            raise FaultError(f"There is no fault in {own}.")
+            raise FaultError(f"There is no fault in {fault_dir}.")
         self.state = state
         self.kind = create_kind(state.kind)
 

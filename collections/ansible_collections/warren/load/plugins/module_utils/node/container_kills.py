@@ -58,6 +58,6 @@ def end_hollow(stats_file: str, ids: Collection[str], *, gracefully: bool = Fals
 
 def _poll(ended: Callable[[], set[str]], count: int, timeout: float) -> set[str]:
     deadline = time.monotonic() + timeout
-    while len(found := ended()) < count and time.monotonic() < deadline:
+    while len(ended_ids := ended()) < count and time.monotonic() < deadline:
         time.sleep(POLL_INTERVAL)
-    return found
+    return ended_ids

@@ -105,11 +105,11 @@ def container_states(
         else:
             bad.append(line)
     # A container with no listed task counts as stopped, or as running if part of the task list could not be parsed.
-    found = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad else STOPPED)
+    states = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad else STOPPED)
     if on_unreadable is not None:
-        for line in [*(name for name in names if name and name not in found), *bad]:
+        for line in [*(name for name in names if name and name not in states), *bad]:
             on_unreadable(line)
-    return found | tasks
+    return states | tasks
 
 
 def containers_of(address: str, images: Iterable[str]) -> set[str]:
@@ -125,7 +125,9 @@ def states_with_orphans(address: str) -> dict[str, str]:
     Includes orphans: containers that containerd no longer lists, but whose shim is still running.
     """
     known = container_states(address, TEARDOWN_TIMEOUT)
-    return {one: RUNNING if runs else STOPPED for one, runs in containers.running_by_container(address).items()} | known
+    return {
+        container: RUNNING if runs else STOPPED for container, runs in containers.running_by_container(address).items()
+    } | known
 
 
 def is_hung(address: str) -> bool:
@@ -203,13 +205,15 @@ def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float) -> 
     seen: set[tuple[str, str | None]] = set()
     last_progress = 0.0
     while True:
-        found = {container: state for container, state in states_with_orphans(address).items() if container in wanted}
-        states = {(container, found.get(container)) for container in wanted}
+        remaining = {
+            container: state for container, state in states_with_orphans(address).items() if container in wanted
+        }
+        states = {(container, remaining.get(container)) for container in wanted}
         if states - seen:  # only a container state not seen before counts as progress
             seen |= states
             last_progress = time.monotonic()
-        if not found or time.monotonic() >= last_progress + stall_timeout:
-            return found
+        if not remaining or time.monotonic() >= last_progress + stall_timeout:
+            return remaining
         time.sleep(POLL_INTERVAL)
 
 

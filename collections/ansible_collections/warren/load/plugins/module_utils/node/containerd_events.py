@@ -155,7 +155,7 @@ class EventRecorder(threading.Thread):
         while not stream_ended.is_set():
             listed_at = time.time()
             try:
-                found = containerd.container_states(
+                states = containerd.container_states(
                     address,
                     containerd.CTR_TIMEOUT,
                     lambda line: self._write_event(time.time(), UNREADABLE, containerd.LIST_OUTPUT_LABEL, line),
@@ -163,7 +163,7 @@ class EventRecorder(threading.Thread):
             except containerd.ContainerdError:
                 stream_ended.wait(RETRY_DELAY)
                 continue
-            for container, state in found.items():
+            for container, state in states.items():
                 self._write_event(listed_at, "seen", container, state)
             return
 
@@ -199,7 +199,7 @@ def parse_lifetimes(
     since: float | None = None
     until: float | None = None
     silent: list[list[float | str | None]] = []
-    found: dict[str, list[Any]] = {}
+    lives: dict[str, list[Any]] = {}
     for line in lines:
         written = _WATCH_LINE.fullmatch(line.rstrip("\n"))
         if written is None:
@@ -217,7 +217,7 @@ def parse_lifetimes(
         elif what == "answers" and silent:
             silent[-1][1] = when
         elif container:
-            life = found.setdefault(container, [container, None, None, None, False])
+            life = lives.setdefault(container, [container, None, None, None, False])
             if what == "start":
                 life[1] = when
                 if life[3] is None:
@@ -229,7 +229,7 @@ def parse_lifetimes(
                 life[4] = True
             elif what == "seen" and value == containerd.STOPPED and life[2] is None and when > (life[1] or 0.0):
                 life[2] = when  # the exit time is unknown, so use the time of the listing as an upper bound
-    return {"since": since, "until": until, "silent": silent, "lives": list(found.values())}
+    return {"since": since, "until": until, "silent": silent, "lives": list(lives.values())}
 
 
 def parse_event_line(line: str) -> tuple[float, str, str, str]:
@@ -248,10 +248,10 @@ def parse_event_line(line: str) -> tuple[float, str, str, str]:
 
 
 def _parse_event(line: str) -> tuple[float, str, str, str]:
-    found = EVENT_LINE.fullmatch(line)
-    if found is None:
+    match = EVENT_LINE.fullmatch(line)
+    if match is None:
         raise ValueError("not an event")
-    head, namespace, topic, raw = found.groups()
+    head, namespace, topic, raw = match.groups()
     if namespace != containerd.NAMESPACE or topic not in ("/tasks/start", "/tasks/exit", "/tasks/oom"):
         return _NO_EVENT
     what, fields = topic.removeprefix("/tasks/"), json.loads(raw)
@@ -287,9 +287,9 @@ def parse_timestamp(text: str) -> float:
 
     Raises ValueError.
     """
-    found = TIME.fullmatch(text)
-    if found is None:
+    match = TIME.fullmatch(text)
+    if match is None:
         raise ValueError(f"{text!r} is not a time")
-    day, clock, fraction, sign, hours, minutes = found.groups("0")
+    day, clock, fraction, sign, hours, minutes = match.groups("0")
     ahead = (int(hours) * 3600 + int(minutes) * 60) * (-1 if sign == "-" else 1)
     return calendar.timegm(time.strptime(f"{day} {clock}", "%Y-%m-%d %H:%M:%S")) + float(fraction) - ahead

@@ -45,14 +45,14 @@ def measure_containers(address: str = "") -> ContainerUsage | None:
         return None
     processes = process_table.read_process_table()
     children = process_table.children(processes)
-    found = [pid for pid, words in _shims(processes).items() if not address or _belongs_to(address, pid, words)]
-    inside = [process_table.with_descendants(children.get(shim, []), children) for shim in found]
-    daemons = [pid for pid, (name, _parent) in processes.items() if name == "containerd" and found]
+    shims = [pid for pid, words in _shims(processes).items() if not address or _belongs_to(address, pid, words)]
+    inside = [process_table.with_descendants(children.get(shim, []), children) for shim in shims]
+    daemons = [pid for pid, (name, _parent) in processes.items() if name == "containerd" and shims]
     return ContainerUsage(
-        cpu=sum(map(process_table.cpu_seconds_with_children, {*daemons, *found}.union(*inside))),
+        cpu=sum(map(process_table.cpu_seconds_with_children, {*daemons, *shims}.union(*inside))),
         count=sum(bool(pids) for pids in inside),
         memory=sum(process_memory(pid) for pids in inside for pid in pids),
-        shims=sum(process_memory(pid) for pid in found),
+        shims=sum(process_memory(pid) for pid in shims),
     )
 
 
@@ -60,12 +60,12 @@ def shim_pids(ids: set[str]) -> dict[str, int]:
     """Return the shim's pid by container id, for each of the given containers that has a running shim."""
     if not process_table.has_proc():
         return {}
-    found = {}
+    pids = {}
     for pid, words in _shims(process_table.read_process_table()).items():
         container = _option_value(words, "-id")
         if container in ids:
-            found[container] = pid
-    return found
+            pids[container] = pid
+    return pids
 
 
 def running_by_container(address: str) -> dict[str, bool]:
@@ -118,8 +118,8 @@ def _shims(processes: dict[int, tuple[str, int]]) -> dict[int, list[str]]:
 def process_memory(pid: int) -> int:
     """Return a process's proportional set size (PSS) in bytes, or its RSS if the PSS is not readable."""
     text = process_table.read_text(os.path.join(process_table.PROC, str(pid), "smaps_rollup"))
-    found = re.search(r"^Pss:\s+(\d+) kB", text, re.MULTILINE)
-    if found:
-        return int(found.group(1)) * 1024
+    match = re.search(r"^Pss:\s+(\d+) kB", text, re.MULTILINE)
+    if match:
+        return int(match.group(1)) * 1024
     usage = process_table.usage(pid)
     return usage.rss if usage is not None else 0

@@ -103,8 +103,8 @@ def inspect_host(processes: list[dict[str, Any]], path: str, cluster: list[str] 
 
     Process and disk sizes are in bytes, free memory is in MB, and CPU use is in percent of a core.
     """
-    expected = [_target(one) for one in processes]
-    rows = [_process_row(*found) for found in targets.find_all(expected, cluster)]
+    expected = [_target(spec) for spec in processes]
+    rows = [_process_row(*lookup) for lookup in targets.find_all(expected, cluster)]
     if sum(row["kind"] == "worker" for row in rows[: len(expected)]) == 1 and any(row["containerd"] for row in rows):
         # The host's one listed worker may be a hybrid manager, or several processes.
         rows = [row for row in rows if row["pid"] or row["kind"] != "worker"]
@@ -147,7 +147,9 @@ def _container_counts(sockets: set[str]) -> dict[str, int | str]:
     bad: list[str] = []
     try:
         states = [
-            state for one in sockets for state in containerd.container_states(one, on_unreadable=bad.append).values()
+            state
+            for address in sockets
+            for state in containerd.container_states(address, on_unreadable=bad.append).values()
         ]
     except containerd.ContainerdError as error:
         return {"silent": str(error)}
@@ -222,7 +224,7 @@ def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
     (None if unknown).
     """
     lines = _recent_lines(path, pid)
-    found: dict[str, Symptom] = {}
+    symptoms: dict[str, Symptom] = {}
     for name, pattern in SIGNS.items():
         search = re.compile(pattern).search
         beats = name == "heartbeat"
@@ -230,12 +232,12 @@ def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
             (line, age) for line, age in lines if search(line) or (beats and log_lines.is_heartbeat_error(line))
         ]:
             last, age = matches[0]
-            found[name] = {
+            symptoms[name] = {
                 "count": len(matches),
                 "last": log_lines.format_line(last.decode("utf-8", "replace")),
                 "age": age,
             }
-    return found
+    return symptoms
 
 
 def _recent_lines(path: str, pid: int | None) -> list[tuple[bytes, float | None]]:
@@ -247,22 +249,22 @@ def _recent_lines(path: str, pid: int | None) -> list[tuple[bytes, float | None]
     now = time.time()
     oldest = process_table.age(pid) if pid else None
     written = os.path.getmtime(path) if os.path.isfile(path) else None
-    found = []
+    lines = []
     for line in reversed(_tail(path).splitlines()):
         written = _timestamp(line) or written
         age = None if written is None else max(0.0, round(now - written, 1))
         if (pid and STARTED.match(line)) or (age and oldest is not None and age > oldest + TIMESTAMP_TOLERANCE):
             break
-        found.append((line, age))
-    return found
+        lines.append((line, age))
+    return lines
 
 
 def _timestamp(line: bytes) -> float | None:
     """Return a log line's Unix time, from a leading timestamp or the JSON field `time`; None if it has neither."""
-    found = STAMP.search(line, 0, 48) or STAMP.match(line.partition(b'"time":"')[2])
-    if found is None:
+    match = STAMP.search(line, 0, 48) or STAMP.match(line.partition(b'"time":"')[2])
+    if match is None:
         return None
-    year, month, day, clock, zone = (part.decode() for part in found.groups(b""))
+    year, month, day, clock, zone = (part.decode() for part in match.groups(b""))
     zone = "+00:00" if zone == "Z" else zone and f"{zone[:3]}:{zone[-2:]}"
     try:
         return datetime.fromisoformat(f"{year}-{month}-{day}T{clock}{zone}").timestamp()
@@ -299,9 +301,9 @@ def pack(processes: list[dict[str, Any]], host_state: HostState, target: str, on
                 except (OSError, ValueError) as error:
                     _add_to_archive(archive, f"{spec['name']}.{name}", f"{url}: {error}\n")
         _add_to_archive(archive, "disk.txt", commands.output(["df", "-h"]) + commands.output(["df", "-i"]))
-        own = [row["pid"] for row in host_state["processes"] if row["pid"]]
-        _add_to_archive(archive, "processes.txt", _ps_output(own))
-        _add_to_archive(archive, "sockets.txt", _filter_sockets(own, commands.output(["ss", "-lntup"])))
+        running_pids = [row["pid"] for row in host_state["processes"] if row["pid"]]
+        _add_to_archive(archive, "processes.txt", _ps_output(running_pids))
+        _add_to_archive(archive, "sockets.txt", _filter_sockets(running_pids, commands.output(["ss", "-lntup"])))
         _add_to_archive(archive, "seen.json", json.dumps(host_state, indent=1))
 
 

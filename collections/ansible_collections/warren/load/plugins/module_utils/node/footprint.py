@@ -94,11 +94,11 @@ def database_stats(path: str) -> DatabaseStats | None:
     for _attempt in range(3):
         try:
             with open(path, "rb") as stream:
-                found = read(stream)
+                stats = read(stream)
         except OSError:
             return None
-        if found is not None:
-            return found
+        if stats is not None:
+            return stats
         time.sleep(0.02)
     return None
 
@@ -205,13 +205,13 @@ def _pprof_page(target: Target, pid: int, query: str) -> str:
 
 
 def _search_number(pattern: re.Pattern[str], text: str) -> int | None:
-    found = pattern.search(text)
-    return int(found.group(1)) if found else None
+    match = pattern.search(text)
+    return int(match.group(1)) if match else None
 
 
 def _databases(pid: int) -> dict[str, DatabaseStats]:
     """Return the statistics of Warren's bbolt files that the process has open, by file name."""
-    found: dict[str, DatabaseStats] = {}
+    databases: dict[str, DatabaseStats] = {}
     folder = os.path.join(process_table.PROC, str(pid), "fd")
     try:
         numbers = os.listdir(folder)
@@ -223,12 +223,12 @@ def _databases(pid: int) -> dict[str, DatabaseStats]:
             name = os.path.basename(os.readlink(link))
         except OSError:
             continue
-        if name in (STATE, LOG) and name not in found:
+        if name in (STATE, LOG) and name not in databases:
             # Open the file through /proc/PID/fd, which works even if the process has another mount namespace.
-            database_found = database_stats(link)
-            if database_found is not None:
-                found[name] = database_found
-    return found
+            stats = database_stats(link)
+            if stats is not None:
+                databases[name] = stats
+    return databases
 
 
 def _known_containers(socket: str, unreadable: Tally) -> int | None:

@@ -71,10 +71,10 @@ def open_files_limit(pid: int) -> int | None:
     """Return a process's soft limit on open files, or None if it is unknown or unlimited."""
     try:
         with open(os.path.join(process_table.PROC, str(pid), "limits"), encoding="utf-8") as stream:
-            found = re.search(r"^Max open files\s+(\d+)", stream.read(), re.MULTILINE)
+            match = re.search(r"^Max open files\s+(\d+)", stream.read(), re.MULTILINE)
     except OSError:
         return None
-    return int(found.group(1)) if found else None
+    return int(match.group(1)) if match else None
 
 
 def identify_program(pid: int) -> tuple[ProgramFacts | None, str]:
@@ -132,27 +132,27 @@ def _os_name(system: str) -> str:
     if system == "Darwin":
         return f"macOS {platform.mac_ver()[0]}".strip()
     for path in ("/etc/os-release", "/usr/lib/os-release"):
-        found = re.search(r'^PRETTY_NAME="?([^"\n]+)', process_table.read_text(path), re.MULTILINE)
-        if found:
-            return found.group(1)
+        match = re.search(r'^PRETTY_NAME="?([^"\n]+)', process_table.read_text(path), re.MULTILINE)
+        if match:
+            return match.group(1)
     return system
 
 
 def _cpu_model() -> str | None:
     text = process_table.read_text(os.path.join(process_table.PROC, "cpuinfo"))
     # On ARM, /proc/cpuinfo has no CPU model name, so also accept fields such as `Model` and `Hardware`.
-    found = re.search(r"^(?:model name|Model|Hardware|cpu model)\s*:\s*(\S.*)$", text, re.MULTILINE)
-    if found:
-        return found.group(1).strip()
+    match = re.search(r"^(?:model name|Model|Hardware|cpu model)\s*:\s*(\S.*)$", text, re.MULTILINE)
+    if match:
+        return match.group(1).strip()
     return commands.output(["sysctl", "-n", "machdep.cpu.brand_string"]).strip() or platform.processor() or None
 
 
 def memory() -> tuple[int | None, int | None]:
     """Return the host's total and available memory in MB; each is None if unknown."""
     text = process_table.read_text(os.path.join(process_table.PROC, "meminfo"))
-    found = dict(re.findall(r"^(MemTotal|MemAvailable):\s+(\d+) kB", text, re.MULTILINE))
-    if found:
-        total, free = found.get("MemTotal"), found.get("MemAvailable")
+    kilobytes = dict(re.findall(r"^(MemTotal|MemAvailable):\s+(\d+) kB", text, re.MULTILINE))
+    if kilobytes:
+        total, free = kilobytes.get("MemTotal"), kilobytes.get("MemAvailable")
         return (int(total) // 1024 if total else None, int(free) // 1024 if free else None)
     return _macos_memory()
 

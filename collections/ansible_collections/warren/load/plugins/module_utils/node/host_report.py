@@ -108,4 +108,9 @@ def node_id(process: ProcessFacts) -> str:
 
 def worker_nodes(reports: Iterable[HostReport]) -> dict[str, HostReport]:
     """Return the report of the host on which each real worker or hybrid manager runs, by node id."""
-    return {node_id(one): report for report in reports for one in report.get("processes", ()) if runs_containers(one)}
+    return {
+        node_id(process): report
+        for report in reports
+        for process in report.get("processes", ())
+        if runs_containers(process)
+    }

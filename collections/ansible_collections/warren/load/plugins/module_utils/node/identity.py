@@ -84,17 +84,17 @@ def recover_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | Non
     on one of ``addresses`` (``host:port``) and its command line contains the pid file's folder.
     """
     folder = os.path.dirname(os.path.realpath(pid_file))
-    found = {pid for pid in process_table.pids() if _marked_pid_file(pid) == os.path.realpath(pid_file)}
+    pids = {pid for pid in process_table.pids() if _marked_pid_file(pid) == os.path.realpath(pid_file)}
     for address in addresses:
         host, _colon, port = address.rpartition(":")
         pid = process_table.listener_pid(int(port), host=host)
         if pid is None or process_table.has_own_folder(pid, folder):
             continue
         if any(folder + os.sep in word for word in process_table.command_line(pid)):
-            found.add(pid)
-    for pid in sorted(found):
+            pids.add(pid)
+    for pid in sorted(pids):
         start = process_table.start_time(pid)
-        if start is not None and process_table.parent(pid) not in found:
+        if start is not None and process_table.parent(pid) not in pids:
             return Record(os.path.basename(folder), pid, start, "", {})
     return None
 
@@ -107,12 +107,12 @@ def running_node_names(folder: str) -> list[str]:
     """
     pid_files = filter(None, map(_marked_pid_file, process_table.pids()))
     folders = {os.path.dirname(pid_file) for pid_file in pid_files}
-    return sorted(os.path.basename(one) for one in folders if os.path.dirname(one) == os.path.realpath(folder))
+    return sorted(os.path.basename(path) for path in folders if os.path.dirname(path) == os.path.realpath(folder))
 
 
 def is_ours(pid: int) -> bool:
     """Return whether we started a process, or one of its ancestors."""
-    return any(one.startswith(f"{MARKER_VARIABLE}=".encode()) for one in process_table.environment(pid))
+    return any(variable.startswith(f"{MARKER_VARIABLE}=".encode()) for variable in process_table.environment(pid))
 
 
 def foreign_nodes() -> list[int]:
@@ -175,17 +175,17 @@ def find(
     if api_addresses and (not match or match == generated(match.rpartition("(?#")[0])):
         return warren_nodes.find(kind or "manager", api_addresses, name or "")
     if match:
-        pattern, own = re.compile(match), os.getpid()
-        lines = {pid: line for pid, line in process_table.command_lines().items() if pid != own}
+        pattern, own_pid = re.compile(match), os.getpid()
+        lines = {pid: line for pid, line in process_table.command_lines().items() if pid != own_pid}
         host, _colon, port = (listens or "").rpartition(":")
         matching = sorted({unwrapped(pid) for pid, line in lines.items() if pattern.search(line)})
-        found = [pid for pid in matching if _is_plausible(pid, int(port or 0), host)]
-        if len(found) > 1 and port:
-            found = [pid for pid in found if process_table.is_listening(pid, int(port), host)] or found
-        if len(found) == 1:
-            return found[0], ""
-        if found:
-            return None, f"{len(found)} processes on the host match"
+        plausible = [pid for pid in matching if _is_plausible(pid, int(port or 0), host)]
+        if len(plausible) > 1 and port:
+            plausible = [pid for pid in plausible if process_table.is_listening(pid, int(port), host)] or plausible
+        if len(plausible) == 1:
+            return plausible[0], ""
+        if plausible:
+            return None, f"{len(plausible)} processes on the host match"
         if matching:
             owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(matching[0]))))
             return None, (

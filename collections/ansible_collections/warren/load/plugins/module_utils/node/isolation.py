@@ -57,7 +57,7 @@ _EXTEND = 'NO_PROXY=${NO_PROXY:-$no_proxy}; NO_PROXY=${NO_PROXY:+$NO_PROXY,}$0; 
 
 def bypass_proxy(peers: Sequence[str]) -> list[str]:
     """Return what to put before a command, so that it connects directly to each ``host:port``. The pid stays."""
-    remote = [str(one) for one in map(addresses.parse, peers) if not one.is_loopback]
+    remote = [str(peer) for peer in map(addresses.parse, peers) if not peer.is_loopback]
     return ["/bin/sh", "-c", _EXTEND, ",".join(remote)] if remote else []
 
 

@@ -56,8 +56,8 @@ def last_cursor(location: str) -> str:
     unit: if it comes from another unit, journalctl version 252 skips an entry when it resumes reading.
     """
     last = [*READ, "--lines=1", "--show-cursor"]
-    if found := CURSOR.findall(commands.output([*last, _unit_option(location)], TIMEOUT)):
-        return str(found[-1])  # use the last match, because the entry's text could look like a cursor line
+    if cursors := CURSOR.findall(commands.output([*last, _unit_option(location)], TIMEOUT)):
+        return str(cursors[-1])  # use the last match, because the entry's text could look like a cursor line
     # journalctl v252 fails with --show-cursor if the unit has no entries, so query again without that option.
     if commands.output_or_none([*READ, _unit_option(location), "--lines=1"], TIMEOUT) != "":
         return ""

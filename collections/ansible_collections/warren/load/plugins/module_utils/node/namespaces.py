@@ -78,13 +78,13 @@ def find_holder_pids(prefix: str) -> dict[str, int]:
 
     Only labels that start with ``prefix`` are included.
     """
-    found = {}
+    holders = {}
     wanted = f"{LABEL_VARIABLE}={prefix}".encode()
     for pid in process_table.pids():
         for word in process_table.environment(pid):
             if word.startswith(wanted) and process_table.start_time(pid) is not None:
-                found[os.fsdecode(word).partition("=")[2]] = pid
-    return found
+                holders[os.fsdecode(word).partition("=")[2]] = pid
+    return holders
 
 
 def kill_holders(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
@@ -190,20 +190,20 @@ def mounts_under(folder: str, mountinfo: Iterable[str]) -> list[str]:
 
     Raises OSError if one is a shared mount, because unmounting it would also unmount it outside this namespace.
     """
-    found = []
+    mount_points = []
     for line in mountinfo:
         fields = line.partition(" - ")[0].split()
         # mountinfo escapes spaces and other special characters in octal.
         mount_point = re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), fields[4])
         if mount_point.startswith(folder + "/"):
-            if any(each.startswith("shared:") for each in fields[6:]):
+            if any(tag.startswith("shared:") for tag in fields[6:]):
                 raise OSError(errno.EBUSY, "the mount is shared with the machine", mount_point)
-            found.append(mount_point)
-    return found[::-1]
+            mount_points.append(mount_point)
+    return mount_points[::-1]
 
 
 def _mount(source: str, target: str, kind: str, flags: int) -> None:
-    words = (os.fsencode(each) for each in (source, target, kind))
+    words = (os.fsencode(text) for text in (source, target, kind))
     _call_libc("mount", *words, ctypes.c_ulong(flags), None, name=target)
 
 

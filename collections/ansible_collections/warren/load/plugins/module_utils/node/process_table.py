@@ -153,15 +153,15 @@ def user_ids(pid: int) -> set[int]:
     A setuid program such as `su` has two: root, and the user who started it.
     """
     if has_proc():
-        found = re.search(r"^Uid:\s(.+)$", read_text(os.path.join(PROC, str(pid), "status")), re.MULTILINE)
-        return {int(word) for word in found[1].split()} if found else set()
+        match = re.search(r"^Uid:\s(.+)$", read_text(os.path.join(PROC, str(pid), "status")), re.MULTILINE)
+        return {int(word) for word in match[1].split()} if match else set()
     return {int(word) for word in (_ps(pid, "uid=,ruid=") or "").split()}
 
 
 def is_trusted(pid: int) -> bool:
     """Return whether the process is trusted, meaning that each of its user ids is root or the current user."""
-    found = user_ids(pid)
-    return bool(found) and found <= {0, os.geteuid()}
+    uids = user_ids(pid)
+    return bool(uids) and uids <= {0, os.geteuid()}
 
 
 def environment(pid: int) -> list[bytes]:
@@ -217,33 +217,33 @@ def parent(pid: int) -> int | None:
 
 def read_process_table() -> dict[int, tuple[str, int]]:
     """Return ``{pid: (name, parent's pid)}``, with names cut to 15 characters; empty without /proc."""
-    found: dict[int, tuple[str, int]] = {}
+    processes: dict[int, tuple[str, int]] = {}
     for pid in pids() if has_proc() else []:
         text = read_text(os.path.join(PROC, str(pid), "stat"))
         begin, end = text.find("("), text.rfind(")")
         if end > 0:
-            found[pid] = text[begin + 1 : end], int(text[end + 2 :].split(None, 2)[1])
-    return found
+            processes[pid] = text[begin + 1 : end], int(text[end + 2 :].split(None, 2)[1])
+    return processes
 
 
 def children(processes: dict[int, tuple[str, int]] | None = None) -> dict[int, list[int]]:
     """Map each pid to the pids of its children. ``processes`` defaults to the current process table."""
-    found: dict[int, list[int]] = {}
+    tree: dict[int, list[int]] = {}
     for pid, (_name, parent_pid) in (read_process_table() if processes is None else processes).items():
-        found.setdefault(parent_pid, []).append(pid)
-    return found
+        tree.setdefault(parent_pid, []).append(pid)
+    return tree
 
 
 def with_descendants(roots: list[int], tree: dict[int, list[int]] | None = None) -> list[int]:
     """Return the given pids and all their descendants, parents first. ``tree`` defaults to children()."""
     tree = children() if tree is None else tree
-    found: list[int] = []
+    family: list[int] = []
     waiting = list(roots)
     while waiting:
         pid = waiting.pop()
-        found.append(pid)
+        family.append(pid)
         waiting += tree.get(pid, [])
-    return found
+    return family
 
 
 def pids() -> list[int]:
@@ -488,15 +488,15 @@ def _listening_sockets(port: int, datagrams: bool = False, host: str = "") -> se
 def _read_sockets(process: str, datagrams: bool = False, port: int = 0) -> list[Socket]:
     """Return the listening and connected sockets in a process's network namespace, on one local port or on all."""
     listening, connected, suffix = "07" if datagrams else "0A", "01", f":{port:04X}" if port else ""
-    found: list[Socket] = []
+    sockets: list[Socket] = []
     for table in ("udp", "udp6") if datagrams else ("tcp", "tcp6"):
         rows = map(str.split, read_text(os.path.join(PROC, process, "net", table)).splitlines()[1:])
-        found += [
+        sockets += [
             Socket(_decode(row[1]), _decode(row[2]), row[3] == listening, int(row[7]), f"socket:[{row[9]}]")
             for row in rows
             if len(row) > 9 and row[3] in (listening, connected) and row[1].endswith(suffix)
         ]
-    return found
+    return sockets
 
 
 def _decode(address: str) -> str:

@@ -82,10 +82,10 @@ def build_instructions(host_system: str, host_architecture: str) -> str:
 
 def check_platform(path: str, host_system: str, host_architecture: str, subject: str = "this host is") -> None:
     """Raise ProgramError if the file was built for another system or architecture."""
-    for built, own in ((binary_system(path), host_system), (binary_architecture(path), host_architecture)):
-        if ANY not in (built, own) and built != own:
+    for built, needed in ((binary_system(path), host_system), (binary_architecture(path), host_architecture)):
+        if ANY not in (built, needed) and built != needed:
             raise ProgramError(
-                f"{path} was built for {SYSTEMS.get(built, built)}, and {subject} {SYSTEMS.get(own, own)}: "
+                f"{path} was built for {SYSTEMS.get(built, built)}, and {subject} {SYSTEMS.get(needed, needed)}: "
                 f"{build_instructions(host_system, host_architecture)}."
             )
 
@@ -122,9 +122,9 @@ def remove_old_builds(path: str) -> None:
     if old := sorted(installed, key=installed.__getitem__)[:-KEPT_BUILDS]:
         # A script appears after its interpreter. Nodes are always started by the build's path.
         running = {word for words in process_table.all_arguments().values() for word in words[:2]}
-        for one in set(old) - running - {path}:
+        for build in set(old) - running - {path}:
             with contextlib.suppress(OSError):
-                os.unlink(one)
+                os.unlink(build)
 
 
 def detect_features(path: str) -> Features:

@@ -35,17 +35,17 @@ def socket_of(pid: int) -> str:
 
     Its connection is better evidence than its flags: v1.6.0 ignores --containerd-socket.
     """
-    path = next((one for one in _peers(pid) if os.path.exists(_in_root(pid, f"{one}.ttrpc"))), "") or _by_flags(pid)
+    path = next((peer for peer in _peers(pid) if os.path.exists(_in_root(pid, f"{peer}.ttrpc"))), "") or _by_flags(pid)
     theirs = _in_root(pid, path)
     # In another mount namespace, the same path may be another socket.
     return theirs if path and os.path.exists(theirs) and not _is_same(theirs, path) else path
 
 
-def survey(own: Mapping[int, str]) -> Runtimes:
-    """Tell the tested cluster's containerd from other Warrens'. ``own`` has socket_of() for its nodes, by pid."""
-    others = (pid for pid in process_table.read_process_table() if pid not in own and warren_nodes.is_node(pid))
+def survey(sockets: Mapping[int, str]) -> Runtimes:
+    """Tell the tested cluster's containerd from other Warrens'. ``sockets`` has socket_of() for its nodes, by pid."""
+    others = (pid for pid in process_table.read_process_table() if pid not in sockets and warren_nodes.is_node(pid))
     theirs = [path for path in map(socket_of, others) if path]
-    used, existing = list(filter(None, own.values())), list(filter(os.path.exists, containerd.SOCKETS))
+    used, existing = list(filter(None, sockets.values())), list(filter(os.path.exists, containerd.SOCKETS))
     foreign = [path for path in dict.fromkeys(used + existing) if any(_is_same(path, other) for other in theirs)]
     free = [path for path in existing if path not in foreign]
     default = next(iter(used + free), containerd.SOCKETS[-1])
@@ -78,14 +78,14 @@ def _by_flags(pid: int) -> str:
 
 def _peers(pid: int) -> list[str]:
     """Return the paths of the Unix sockets to which a process is connected, as far as the kernel shows them."""
-    inodes, found = process_table.socket_inodes(pid), []
+    inodes, names = process_table.socket_inodes(pid), []
     if not inodes:
         return []
     with contextlib.suppress(OSError), socket.socket(socket.AF_NETLINK, socket.SOCK_DGRAM, NETLINK_SOCK_DIAG) as link:
         link.settimeout(1.0)
         peers = (_attribute(link, inode, UNIX_DIAG_PEER) for inode in inodes)
-        found = [_attribute(link, struct.unpack("=I", peer)[0], UNIX_DIAG_NAME) for peer in peers if peer]
-    return [os.fsdecode(name.rstrip(b"\0")) for name in found if name.startswith(b"/")]
+        names = [_attribute(link, struct.unpack("=I", peer)[0], UNIX_DIAG_NAME) for peer in peers if peer]
+    return [os.fsdecode(name.rstrip(b"\0")) for name in names if name.startswith(b"/")]
 
 
 def _attribute(link: socket.socket, inode: int, wanted: int) -> bytes:

@@ -39,7 +39,7 @@ def write(path: str, main: ModuleType) -> str:
     """
     modules = [main]
     for module in modules:  # the list grows during the loop, so indirect imports are included
-        modules += [each for each in dict.fromkeys(_imported_modules(module)) if each not in modules]
+        modules += [imported for imported in dict.fromkeys(_imported_modules(module)) if imported not in modules]
     with zipfile.ZipFile(path, "w", zipfile.ZIP_STORED) as packed:
         folders = set()
         for module in modules:
@@ -65,7 +65,7 @@ def _imported_modules(module: ModuleType) -> Iterator[ModuleType]:
             )
             if name.startswith("ansible_collections."):
                 base = importlib.import_module(name)
-                yield from (getattr(base, each.name) for each in node.names) if hasattr(base, "__path__") else [base]
+                yield from (getattr(base, alias.name) for alias in node.names) if hasattr(base, "__path__") else [base]
 
 
 def _bytecode(module: ModuleType) -> bytes:

@@ -68,10 +68,10 @@ def is_known_panic(log: str) -> bool:
     Line numbers, paths and Warren's wording differ between builds, so none of them is required.
     In a build that rewords its start-up lines, another nil pointer in the same function can therefore look the same.
     """
-    own = _LOGGED.sub("", log)
-    if not (panic := _NIL_TOKEN.search(own)):
+    plain_output = _LOGGED.sub("", log)
+    if not (panic := _NIL_TOKEN.search(plain_output)):
         return False
-    printed = own[: panic.start()]
+    printed = plain_output[: panic.start()]
     # The election may end between the request and the panic, but at most the token's heading is printed meanwhile.
     if _LEADS in log and printed.count("\n") - _LOGGED.sub("", log.partition(_LEADS)[0]).count("\n") > 1:
         return False

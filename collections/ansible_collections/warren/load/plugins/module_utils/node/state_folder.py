@@ -198,7 +198,7 @@ def _open_folder(path: str, make: bool) -> int:
             name = names.pop(0)
             where = os.path.normpath(os.path.join(place, name))
             try:
-                found = os.open(name, OPEN_FOLDER_FLAGS, dir_fd=handle)
+                next_handle = os.open(name, OPEN_FOLDER_FLAGS, dir_fd=handle)
             except FileNotFoundError:
                 if not make:
                     raise
@@ -208,7 +208,7 @@ def _open_folder(path: str, make: bool) -> int:
                     pass  # another process created the folder first; it is checked below like any other
                 except OSError as error:  # re-raise with the full path, because the error has only the last component
                     raise type(error)(error.errno, error.strerror, where) from error
-                found = os.open(name, OPEN_FOLDER_FLAGS, dir_fd=handle)
+                next_handle = os.open(name, OPEN_FOLDER_FLAGS, dir_fd=handle)
             except OSError as error:
                 status = os.stat(name, dir_fd=handle, follow_symlinks=False)
                 if not stat.S_ISLNK(status.st_mode):
@@ -223,10 +223,10 @@ def _open_folder(path: str, make: bool) -> int:
                     ) from error
                 target = os.readlink(name, dir_fd=handle)
                 names = _components(target) + names
-                found = os.open("/" if os.path.isabs(target) else ".", OPEN_FOLDER_FLAGS, dir_fd=handle)
+                next_handle = os.open("/" if os.path.isabs(target) else ".", OPEN_FOLDER_FLAGS, dir_fd=handle)
                 where = "/" if os.path.isabs(target) else place
             os.close(handle)
-            handle, place = found, where
+            handle, place = next_handle, where
             private = _check_permissions(place, os.fstat(handle), last=not names)
     except FileNotFoundError as error:
         os.close(handle)
@@ -364,5 +364,5 @@ def _contains_only_our_files(path: str, depth: int = 2) -> bool:
 def _is_pin_file(path: str) -> bool:
     """Return whether a JSON file contains only SHA-256 certificate fingerprints. Raises OSError or ValueError."""
     with open(path, encoding="utf-8") as stream:
-        found = json.load(stream)
-    return isinstance(found, dict) and all(re.fullmatch(r"[0-9a-f]{64}", str(each)) for each in found.values())
+        pins = json.load(stream)
+    return isinstance(pins, dict) and all(re.fullmatch(r"[0-9a-f]{64}", str(pin)) for pin in pins.values())

@@ -26,15 +26,15 @@ def kill(step: str, seconds: float) -> int:
     """
     killed: set[int] = set()
     for _pass in range(MAX_KILL_ROUNDS):
-        found = {
+        pids = {
             pid for pid in _pids_with_env(f"{VARIABLE}={step}") if (process_table.age(pid) or 0.0) <= seconds
         } - killed
-        for pid in found:
+        for pid in pids:
             with contextlib.suppress(OSError):
                 os.kill(pid, signal.SIGKILL)
-        if not found:
+        if not pids:
             break
-        killed |= found
+        killed |= pids
     return len(killed)
 
 
@@ -43,8 +43,8 @@ def _pids_with_env(entry: str) -> list[int]:
     if not process_table.has_proc():
         rows = (row.split() for row in commands.output(["ps", "-axwwE", "-o", "pid=,command="]).splitlines())
         return [int(row[0]) for row in rows if entry in row]
-    found = []
+    pids = []
     for pid in process_table.pids():
         with contextlib.suppress(OSError), open(os.path.join(process_table.PROC, str(pid), "environ"), "rb") as stream:
-            found += [pid] if entry.encode() in stream.read().split(b"\0") else []
-    return found
+            pids += [pid] if entry.encode() in stream.read().split(b"\0") else []
+    return pids

@@ -45,7 +45,7 @@ def start(unit: str, script: str, description: str, folder: str | None, stop_tim
     """Start ``script`` as a transient unit, and return the program's pid. The script can be deleted afterwards."""
     remove_unit(unit)  # a failed unit with the same name may still be loaded
     words = ["systemd-run", "--quiet", f"--unit={unit}", f"--description={description}", "--service-type=exec"]
-    words += [f"--property={each}" for each in (*PROPERTIES, f"TimeoutStopSec={stop_timeout:g}")]
+    words += [f"--property={setting}" for setting in (*PROPERTIES, f"TimeoutStopSec={stop_timeout:g}")]
     words += [f"--working-directory={folder}"] if folder else []
     done = _run([*words, "/bin/sh", script])
     if done.returncode:

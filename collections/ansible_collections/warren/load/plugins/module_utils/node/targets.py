@@ -75,25 +75,27 @@ def find_all(expected: Sequence[Target], cluster: Sequence[str] | None) -> list[
 
     ``cluster`` has the managers' API addresses. If it is None, no other nodes are looked for.
     """
-    found = [(target, *find(target)) for target in expected]
+    lookups = [(target, *find(target)) for target in expected]
     if cluster is None:
-        return found
+        return lookups
     # A listed loopback address is one of the generator's. Only a manager on this host tells what it means here.
-    remote = [one for one in cluster if not addresses.parse(one).is_loopback]
-    if [(target.kind, pid) for target, pid, _why in found if target.kind != "other"] == [("worker", None)]:
-        found += _hybrid_managers(remote)  # the inventory may list its API under another name
-    local = [warren_nodes.command(pid).api_address for target, pid, _why in found if pid and target.kind == "manager"]
+    remote = [address for address in cluster if not addresses.parse(address).is_loopback]
+    if [(target.kind, pid) for target, pid, _why in lookups if target.kind != "other"] == [("worker", None)]:
+        lookups += _hybrid_managers(remote)  # the inventory may list its API under another name
+    local = [warren_nodes.command(pid).api_address for target, pid, _why in lookups if pid and target.kind == "manager"]
     for worker in warren_nodes.workers_of(remote + local):
-        if all(pid != worker for _target, pid, _why in found):
+        if all(pid != worker for _target, pid, _why in lookups):
             name = re.sub(r"[^\w.-]", "_", warren_nodes.command(worker).node_id)
             name += "-worker" if any(target.name == name for target in expected) else ""
-            found.append((Target(name, "worker", pprof_url=WORKER_PPROF, api_addresses=remote + local), worker, ""))
-    return found
+            lookups.append((Target(name, "worker", pprof_url=WORKER_PPROF, api_addresses=remote + local), worker, ""))
+    return lookups
 
 
 def _hybrid_managers(cluster: Sequence[str]) -> list[tuple[Target, int | None, str]]:
-    own = (Target(one, api_addresses=[one]) for one in cluster if addresses.parse(one).is_local)
-    return [(target, pid, "") for target in own if (pid := find(target)[0]) and warren_nodes.is_hybrid(pid)]
+    local_managers = (
+        Target(address, api_addresses=[address]) for address in cluster if addresses.parse(address).is_local
+    )
+    return [(target, pid, "") for target in local_managers if (pid := find(target)[0]) and warren_nodes.is_hybrid(pid)]
 
 
 def serves_metrics_page(target: Target, pid: int | None) -> bool:
@@ -112,8 +114,8 @@ def serves_metrics_page(target: Target, pid: int | None) -> bool:
     if process_table.has_proc():
         return process_table.is_listening(pid, port) is not False
     listed = commands.output(["lsof", "-w", "-nP", "-a", "-p", str(pid), "-iTCP", "-sTCP:LISTEN", "-Fn"])
-    own = [addresses.parse(line[1:]).port for line in listed.splitlines() if line.startswith("n")]
-    return not own or port in own or not _answers(where.hostname, port)
+    ports = [addresses.parse(line[1:]).port for line in listed.splitlines() if line.startswith("n")]
+    return not ports or port in ports or not _answers(where.hostname, port)
 
 
 def _answers(host: str | None, port: int) -> bool:

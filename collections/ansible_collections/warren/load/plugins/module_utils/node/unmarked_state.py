@@ -68,17 +68,17 @@ def _proves_ownership(entry: os.DirEntry[str], cluster: str) -> bool:
     _require(entry.is_dir(follow_symlinks=False))
     inside = list(_entries(entry.path))
     if entry.name == "locks":
-        _require(all(_fits(each, files=rf"{re.escape(cluster)}\.json(\.guard|\.new)?") for each in inside))
-        locks = [each.path for each in inside if each.name == f"{cluster}.json"]
+        _require(all(_fits(child, files=rf"{re.escape(cluster)}\.json(\.guard|\.new)?") for child in inside))
+        locks = [child.path for child in inside if child.name == f"{cluster}.json"]
         return bool(locks) and _require(_json_keys(locks[0]) == LOCK_KEYS)
     if entry.name == "runs":
-        _require(all(_fits(each, folders=RUN_FOLDER) for each in inside))
-        return any(_has_pid_file(each.path) or _has_matching_journal(each.path) for each in inside)
+        _require(all(_fits(run, folders=RUN_FOLDER) for run in inside))
+        return any(_has_pid_file(run.path) or _has_matching_journal(run.path) for run in inside)
     if entry.name == "faults":
-        _require(all(_fits(each, files="guard") or _is_fault(each) for each in inside))
-        return any(_has_pid_file(each.path) for each in inside)
+        _require(all(_fits(child, files="guard") or _is_fault(child) for child in inside))
+        return any(_has_pid_file(child.path) for child in inside)
     if entry.name == "logs":
-        _require(all(_fits(each, files=r".+\.(log|tar\.gz)") for each in inside))
+        _require(all(_fits(child, files=r".+\.(log|tar\.gz)") for child in inside))
         return False
     return _proves_node_ownership(entry.path, inside)
 
@@ -88,10 +88,10 @@ def _proves_node_ownership(path: str, inside: list[os.DirEntry[str]]) -> bool:
 
     The proof is a pid file in our format or, for a stopped node, a log that contains the node's startup banner.
     """
-    _require(all(_fits(each, files=NODE_FILE, folders=NODE_FOLDER) for each in inside))
+    _require(all(_fits(child, files=NODE_FILE, folders=NODE_FOLDER) for child in inside))
     if _has_pid_file(path):
         return True
-    logs = [each.path for each in inside if each.name.startswith("log")]
+    logs = [child.path for child in inside if child.name.startswith("log")]
     node = re.escape(os.fsencode(os.path.basename(path)))
     banner = rb"(?m)^(Initializing|Starting|Joining) .*\n  Node ID: %s$|^Starting \d+ hollow workers \(simulator" % node
     if any(re.search(banner, _head(log)) for log in logs):
@@ -113,7 +113,7 @@ def _is_simulator(path: str) -> bool:
 
 def _is_fault(entry: os.DirEntry[str]) -> bool:
     files = r"fault\.json(\.\d+)?|pid\.json|log(\.1)?|lease|watchdog\.pyz"
-    return entry.is_dir(follow_symlinks=False) and all(_fits(each, files=files) for each in _entries(entry.path))
+    return entry.is_dir(follow_symlinks=False) and all(_fits(child, files=files) for child in _entries(entry.path))
 
 
 def _has_pid_file(folder: str) -> bool:
@@ -136,10 +136,10 @@ def _fits(entry: os.DirEntry[str], files: str = "", folders: str = "") -> bool:
 def _json_keys(path: str) -> set[str]:
     """Return the keys of the JSON object in a file, or an empty set for any other content."""
     try:
-        found = json.loads(_head(path))
+        content = json.loads(_head(path))
     except ValueError:
         return set()
-    return set(found) if isinstance(found, dict) else set()
+    return set(content) if isinstance(content, dict) else set()
 
 
 def _head(path: str) -> bytes:

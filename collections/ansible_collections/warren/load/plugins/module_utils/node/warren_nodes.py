@@ -64,17 +64,21 @@ def find(kind: str, api_addresses: Sequence[str], name: str = "") -> tuple[int |
     wanted = [addresses.parse(address) for address in api_addresses]
     listeners = _listeners(wanted) if kind == "manager" else []
     ranks, rejected = {}, []
-    for one in _candidates(kind, listeners):
-        if one.command.kind == kind and not _runs_warren(one):
+    for process in _candidates(kind, listeners):
+        if process.command.kind == kind and not _runs_warren(process):
             continue
-        fit = max((_manager_fit if kind == "manager" else _worker_fit)(one, address) for address in wanted)
+        fit = max((_manager_fit if kind == "manager" else _worker_fit)(process, address) for address in wanted)
         if not fit:
-            rejected.append(f"the {kind} with pid {one.pid} uses {_printable(one.address)}, not {api_addresses[0]}")
-        elif process_table.is_trusted(one.pid) or (kind == "manager" and _listens_on(one, one.address, *wanted)):
-            ranks[one.pid] = (fit, one.command.node_id == name)
+            rejected.append(
+                f"the {kind} with pid {process.pid} uses {_printable(process.address)}, not {api_addresses[0]}"
+            )
+        elif process_table.is_trusted(process.pid) or (
+            kind == "manager" and _listens_on(process, process.address, *wanted)
+        ):
+            ranks[process.pid] = (fit, process.command.node_id == name)
         else:  # any user can start a process that looks right, but only one can hold the port
-            owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(one.pid))))
-            rejected.insert(0, f"process {one.pid} belongs to {owner}, not to root or the login user")
+            owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(process.pid))))
+            rejected.insert(0, f"process {process.pid} belongs to {owner}, not to root or the login user")
     best = [pid for pid, rank in ranks.items() if rank == max(ranks.values())]
     # A wrapper that cannot be told from Warren by its own evidence is the parent of the real process.
     best = [pid for pid in best if pid not in map(process_table.parent, best)]
@@ -90,15 +94,15 @@ def workers_of(api_addresses: Sequence[str]) -> list[int]:
 
     A worker in another network namespace belongs to another host, as far as an inventory is concerned.
     """
-    here = (one for one in _candidates("worker", ()) if not process_table.has_own_network(one.pid))
-    trusted = (one for one in here if process_table.is_trusted(one.pid) and _runs_warren(one))
-    return [one.pid for one in trusted if connects_to(one.pid, api_addresses)]
+    here = (process for process in _candidates("worker", ()) if not process_table.has_own_network(process.pid))
+    trusted = (process for process in here if process_table.is_trusted(process.pid) and _runs_warren(process))
+    return [process.pid for process in trusted if connects_to(process.pid, api_addresses)]
 
 
 def connects_to(pid: int, api_addresses: Sequence[str]) -> bool:
     """Return whether a worker uses one of the addresses, and not just the same port."""
-    one = _Candidate(pid, command(pid), *process_table.tcp_sockets(pid))
-    return any(_worker_fit(one, addresses.parse(address)) is Fit.EXACT for address in api_addresses)
+    process = _Candidate(pid, command(pid), *process_table.tcp_sockets(pid))
+    return any(_worker_fit(process, addresses.parse(address)) is Fit.EXACT for address in api_addresses)
 
 
 def behind(pid: int) -> int:
@@ -137,8 +141,8 @@ def is_hybrid(pid: int) -> bool:
 
 def _listeners(wanted: Sequence[addresses.Address]) -> list[int]:
     """Return the visible processes that listen on the addresses."""
-    found = (process_table.listener_pid(address.port, host=address.host) for address in wanted)
-    return [pid for pid in found if pid is not None]
+    pids = (process_table.listener_pid(address.port, host=address.host) for address in wanted)
+    return [pid for pid in pids if pid is not None]
 
 
 def _candidates(kind: str, listeners: Sequence[int]) -> Iterator[_Candidate]:
@@ -153,49 +157,51 @@ def _has_signature(pid: int) -> bool | None:
     return process_program.contains(pid, SIGNATURE)
 
 
-def _runs_warren(one: _Candidate) -> bool:
+def _runs_warren(process: _Candidate) -> bool:
     """Return whether a process with a node's arguments is that node, and not a wrapper, an editor or the like."""
-    program = process_program.of(one.pid)
+    program = process_program.of(process.pid)
     if program.is_script:  # the simulator's workers are hollow, so only its managers stand in for Warren
-        return one.command.kind == "manager" and "warren" in program.name and _uses_its_address(one)
+        return process.command.kind == "manager" and "warren" in program.name and _uses_its_address(process)
     # A Go program always has several threads. A child that Warren has just forked has only one.
-    usage = process_table.usage(one.pid)
+    usage = process_table.usage(process.pid)
     if usage is None or usage.threads == 1:
         return False
-    signed = _has_signature(one.pid)
+    signed = _has_signature(process.pid)
     # The file may be compressed, or unreadable. Then the process must also act as its command line says.
     may_be = "warren" in program.name or (signed is None and process_table.has_proc())
-    return bool(signed) or (may_be and _uses_its_address(one))
+    return bool(signed) or (may_be and _uses_its_address(process))
 
 
-def _uses_its_address(one: _Candidate) -> bool:
+def _uses_its_address(process: _Candidate) -> bool:
     """Return whether a process has a socket with the port on its command line, or there is no way to tell."""
     if not process_table.has_proc():
         return True
-    if one.command.kind == "manager":
-        return _listens_on(one, one.address)
-    return any(not row.listening and addresses.parse(row.remote).port == one.address.port for row in one.sockets)
+    if process.command.kind == "manager":
+        return _listens_on(process, process.address)
+    return any(
+        not row.listening and addresses.parse(row.remote).port == process.address.port for row in process.sockets
+    )
 
 
-def _listens_on(one: _Candidate, *wanted: addresses.Address) -> bool:
-    return any(_bound(one, address.port) for address in wanted)
+def _listens_on(process: _Candidate, *wanted: addresses.Address) -> bool:
+    return any(_bound(process, address.port) for address in wanted)
 
 
-def _bound(one: _Candidate, port: int) -> list[addresses.Address]:
-    found = (addresses.parse(row.local) for row in one.sockets if row.listening)
-    return [address for address in found if address.port == port]
+def _bound(process: _Candidate, port: int) -> list[addresses.Address]:
+    listening = (addresses.parse(row.local) for row in process.sockets if row.listening)
+    return [address for address in listening if address.port == port]
 
 
-def _manager_fit(one: _Candidate, wanted: addresses.Address) -> Fit:
-    if process_table.has_own_network(one.pid):
-        reachable = one.address.port == wanted.port and not one.address.is_loopback
+def _manager_fit(process: _Candidate, wanted: addresses.Address) -> Fit:
+    if process_table.has_own_network(process.pid):
+        reachable = process.address.port == wanted.port and not process.address.is_loopback
         return Fit.TRANSLATED if reachable and _may_lead_to_a_container(wanted) else Fit.NONE
-    bound = _bound(one, wanted.port) if one.owns_sockets else []
-    if not bound and one.owns_sockets and _listeners([wanted]):
+    bound = _bound(process, wanted.port) if process.owns_sockets else []
+    if not bound and process.owns_sockets and _listeners([wanted]):
         return Fit.NONE  # it has not got the port that it asks for
     return max(
         Fit.EXACT if address.is_wildcard and address.port == wanted.port else _compare(address, wanted)
-        for address in bound or [one.address]
+        for address in bound or [process.address]
     )
 
 
@@ -204,21 +210,23 @@ def _may_lead_to_a_container(wanted: addresses.Address) -> bool:
     return holders == [PORT_PUBLISHER] if holders else not wanted.is_loopback
 
 
-def _worker_fit(one: _Candidate, wanted: addresses.Address) -> Fit:
-    given = one.address
+def _worker_fit(process: _Candidate, wanted: addresses.Address) -> Fit:
+    given = process.address
     if wanted.host == ANY_HOST:
         return Fit.TRANSLATED if given.port == wanted.port and not given.is_loopback else Fit.NONE
-    peers = (addresses.parse(row.remote) for row in one.sockets if one.owns_sockets and not row.listening)
-    if not process_table.has_own_network(one.pid) and any(peer.same_as(wanted) for peer in peers):
+    peers = (addresses.parse(row.remote) for row in process.sockets if process.owns_sockets and not row.listening)
+    if not process_table.has_own_network(process.pid) and any(peer.same_as(wanted) for peer in peers):
         return Fit.EXACT
     if given.port != wanted.port:
         return Fit.NONE
-    if process_table.has_own_network(one.pid):  # its loopback is not the host's
+    if process_table.has_own_network(process.pid):  # its loopback is not the host's
         return Fit.NONE if given.is_loopback or wanted.is_wildcard else _compare(given, wanted)
     if wanted.is_wildcard:  # every address of this host leads to the manager, if the manager listens on all of them
         bound = map(addresses.parse, process_table.listen_addresses(wanted.port))
         unknown = Fit.NONE if process_table.has_proc() else Fit.TRANSLATED
-        return Fit.NONE if not given.is_local else Fit.EXACT if any(each.is_wildcard for each in bound) else unknown
+        return (
+            Fit.NONE if not given.is_local else Fit.EXACT if any(address.is_wildcard for address in bound) else unknown
+        )
     # Go connects to loopback if it is given a wildcard address.
     return _compare(addresses.Address("localhost", given.port) if given.is_wildcard else given, wanted)
 

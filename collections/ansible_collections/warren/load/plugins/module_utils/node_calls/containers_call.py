@@ -68,26 +68,28 @@ def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
         containerd.container_states(
             address, containerd.TEARDOWN_TIMEOUT, unreadable.callback_for(containerd.LIST_OUTPUT_LABEL)
         )
-    found = containerd.wait_for_removal(address, ids, params["patience"])
+    leftovers = containerd.wait_for_removal(address, ids, params["patience"])
     if strays := params.get("_strays"):
-        new = containerd.containers_of(address, strays["images"]).difference(strays["before"], found)
+        new = containerd.containers_of(address, strays["images"]).difference(strays["before"], leftovers)
         states_now = containerd.states_with_orphans(address) if new else {}
-        found |= {one: containerd.STOPPED for one in new if states_now.get(one) == containerd.STOPPED}
+        leftovers |= {
+            container: containerd.STOPPED for container in new if states_now.get(container) == containerd.STOPPED
+        }
     orphans = {}
     if params["known"] is not None:
         present = containerd.states_with_orphans(address)
         known = ids | set(params["known"])
         orphans = {container: state for container, state in present.items() if container not in known}
     spared = set() if params["orphans"] else set(orphans)
-    to_remove = {*found, *orphans} - spared
-    running_at = {one: time.time() for one, state in found.items() if state == containerd.RUNNING}
+    to_remove = {*leftovers, *orphans} - spared
+    running_at = {container: time.time() for container, state in leftovers.items() if state == containerd.RUNNING}
     remaining = spared | (to_remove if check_mode else containerd.remove(address, to_remove))
-    states = list(found.values())
+    states = list(leftovers.values())
     return {
         "changed": bool(to_remove),
         "running": states.count(containerd.RUNNING),
         "stopped": states.count(containerd.STOPPED),
-        "left": sum(container in remaining for container in found),
+        "left": sum(container in remaining for container in leftovers),
         "orphans": orphans,
         "orphans_left": sum(container in remaining for container in orphans),
         "silent": "",
@@ -107,10 +109,10 @@ def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
 def _combine(first: dict[str, t.Any], second: dict[str, t.Any]) -> dict[str, t.Any]:
     """Combine the results for two containerds on one host."""
 
-    def both(one: t.Any, other: t.Any) -> object:
-        if isinstance(one, str):
-            return "; ".join(filter(None, (one, other)))
-        return one | other if isinstance(one, (bool, dict)) else one + other
+    def both(left: t.Any, right: t.Any) -> object:
+        if isinstance(left, str):
+            return "; ".join(filter(None, (left, right)))
+        return left | right if isinstance(left, (bool, dict)) else left + right
 
     return first | {key: both(first[key], value) if key in first else value for key, value in second.items()}
 

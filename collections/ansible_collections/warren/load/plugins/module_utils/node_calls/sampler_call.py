@@ -96,7 +96,7 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
     if sockets and at_hand is not None:
         with contextlib.suppress(containerd.ContainerdError):
             result["_containers"] = [
-                one for path in set(sockets.values()) for one in containerd.containers_of(path, images)
+                container for path in set(sockets.values()) for container in containerd.containers_of(path, images)
             ]
     return result
 

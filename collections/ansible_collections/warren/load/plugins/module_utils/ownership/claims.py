@@ -74,8 +74,8 @@ def claim_of(service: ServiceRecord) -> Claim | None:
 
 def claims_among(services: Iterable[ServiceRecord]) -> list[Claim]:
     """Return the cluster claims (reservations) stored in the given services, oldest first."""
-    found = (claim_of(service) for service in services)
-    return sorted((claim for claim in found if claim is not None), key=lambda claim: (claim.since, claim.service_id))
+    claims = (claim_of(service) for service in services)
+    return sorted((claim for claim in claims if claim is not None), key=lambda claim: (claim.since, claim.service_id))
 
 
 def leaders_time(nodes: Iterable[NodeRecord]) -> float:
@@ -117,13 +117,13 @@ class Claimant:
         if created.service is None:
             raise created.error or WarrenError("the cluster could not be claimed")
         claims = claims_among(await retries(Observer(cluster, leader_only=True).services))
-        own = next((index for index, claim in enumerate(claims) if claim.service_id == created.service.id), 0)
+        own_index = next((index for index, claim in enumerate(claims) if claim.service_id == created.service.id), 0)
         try:
-            self.check(claims[:own], now)
+            self.check(claims[:own_index], now)
         except Claimed:
             await release(cluster, [created.service.id], retries)
             raise
-        await release(cluster, [claim.service_id for claim in claims[:own]], retries)
+        await release(cluster, [claim.service_id for claim in claims[:own_index]], retries)
 
     def _request(self) -> t.Any:
         fields = {**self.owner, "seconds": round(self.seconds)}

@@ -104,13 +104,13 @@ def controller_pid(pid: int | None = None) -> int | None:
 
     Returns None if there is none, as on a remote host.
     """
-    found = None
+    outermost = None
     pid = os.getpid() if pid is None else pid
     while pid is not None and pid > 1:
         if any(re.match(r"ansible(-playbook|-runner)?$", os.path.basename(word)) for word in _command_head(pid)):
-            found = pid
+            outermost = pid
         pid = process_table.parent(pid)
-    return found
+    return outermost
 
 
 def uptime() -> float:

@@ -54,7 +54,7 @@ class Load:
     def __init__(self, spec: Spec, turns: Turns) -> None:
         self._spec, self._turns, self._sides = spec, turns, turns.sides
         self.work = workload(spec["kinds"], spec["image"], spec["replicas"])
-        self.expected = sum(self.work.of(one + 1).containers(spec["workers"]) for one in range(spec["services"]))
+        self.expected = sum(self.work.of(index + 1).containers(spec["workers"]) for index in range(spec["services"]))
         self._timed = range(spec["services"])[-TIMED_WRITES:]  # indexes into a side's services
         self.parts: dict[str, range] = {}
         self.polls: dict[str, list[tuple[float, list[ContainerRecord]]]] = {side.name: [] for side in self._sides}
@@ -181,12 +181,14 @@ class Load:
         The workers' own heartbeats are too far apart to show the known defect `heartbeats` in a short round.
         """
         request = message("HeartbeatRequest").FromString(self._heartbeats.get(side.name, b""))
-        own = [one for one in self.containers(side) if is_running(one) and one.node_id == request.node_id]
-        began, before = time.monotonic(), await read() if own else None
+        running = [
+            record for record in self.containers(side) if is_running(record) and record.node_id == request.node_id
+        ]
+        began, before = time.monotonic(), await read() if running else None
         if before:
-            for one in own[:UNCHANGED_REPORTS]:
-                if one.id != request.container_statuses[0].container_id:
-                    request.container_statuses.add(**_status(one))
+            for record in running[:UNCHANGED_REPORTS]:
+                if record.id != request.container_statuses[0].container_id:
+                    request.container_statuses.add(**_status(record))
             await side.cluster.write("Heartbeat", request, AWAIT_DEADLINE)
         yield
         if before and (after := await read()):
@@ -227,7 +229,7 @@ class Load:
         await replies.apply(side.recording)
         times = self._times.get(side.name) or call_times.CallTimes()
         for method in set(side.methods):
-            calls = side.recording.only({at for at, one in enumerate(side.methods) if one == method}.__contains__)
+            calls = side.recording.only({at for at, called in enumerate(side.methods) if called == method}.__contains__)
             times.add_many(method, calls.answered().service_time(), calls.call_errors())
         checked: Tree = self._checks[side.name].measurements()
         checked["defect_signs"]["heartbeats"] = self._commits.get(side.name, {})

@@ -59,8 +59,8 @@ def obstacles() -> Iterator[tuple[str, str]]:
 def environment(paths: Iterable[str]) -> dict[str, str]:
     """Return the environment for UNSHARE. Of the host's /run, a round sees only the entries that hold ``paths``."""
     existing = [path for path in paths if os.path.exists(path)]
-    found = (_IN_RUN.match(resolve(path)) for path in existing for resolve in (os.path.abspath, os.path.realpath))
-    return {**os.environ, _KEPT: "/".join(sorted({one[1] for one in found if one}))}
+    matches = (_IN_RUN.match(resolve(path)) for path in existing for resolve in (os.path.abspath, os.path.realpath))
+    return {**os.environ, _KEPT: "/".join(sorted({match[1] for match in matches if match}))}
 
 
 class Network:

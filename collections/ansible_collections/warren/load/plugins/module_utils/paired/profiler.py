@@ -43,8 +43,8 @@ class Profiler:
         return await self._metric(b"warren_raft_commit_duration_seconds_count")
 
     async def _metric(self, name: bytes) -> float | None:
-        found = re.search(rb"^%s (\d[\d.e+]*)$" % name, await self.page("/metrics"), re.MULTILINE)
-        return float(found[1]) if found else None
+        match = re.search(rb"^%s (\d[\d.e+]*)$" % name, await self.page("/metrics"), re.MULTILINE)
+        return float(match[1]) if match else None
 
     async def page(self, path: str) -> bytes:
         """Return a page of the manager's HTTP server, or b"" if that fails."""

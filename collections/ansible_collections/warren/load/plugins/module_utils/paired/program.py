@@ -53,7 +53,9 @@ class Round:
             samplers = await each(reported, lambda side: asyncio.to_thread(side.stop_sampler))
             if self._load and self._usage:
                 await each(reported, self._load.read_back)
-            return {side.name: await self._result(side, one) for side, one in zip(reported, samplers, strict=True)}
+            return {
+                side.name: await self._result(side, sampled) for side, sampled in zip(reported, samplers, strict=True)
+            }
 
     async def _start_and_load(self, stack: contextlib.AsyncExitStack) -> None:
         spec, sides = self._spec, self._sides
@@ -107,21 +109,21 @@ class Round:
             await load.check_containers(side)
 
     async def _result(self, side: Side, sampled: dict[str, t.Any]) -> SideResult:
-        usage, profiler, found = self._usage.get(side.name), self._profilers[side.name], {}
+        usage, profiler, phase_records = self._usage.get(side.name), self._profilers[side.name], {}
         if self._load and not self._spec["trace"]:
             with contextlib.suppress(WarrenError):
-                found[CHECKS] = await self._load.check(side)
-            found |= records.phase_records(self._spec, side, self._load, usage)
+                phase_records[CHECKS] = await self._load.check(side)
+            phase_records |= records.phase_records(self._spec, side, self._load, usage)
             records.add_samples(side)
         if usage and usage.peak_memory:
             # The kernel's peak misses nothing between two samples, and was read before the profiles took memory.
-            for row in (one for one in sampled["rows"] if one["kind"] == "manager"):
+            for row in (row for row in sampled["rows"] if row["kind"] == "manager"):
                 row["rss_peak"]["value"] = round(usage.peak_memory / 2**20, 2)
         profiles = {"captures": profiler.captures, "unavailable": profiler.unavailable}
         return {
             "error": side.error,
             "log": side.log_tail() if side.error else [],
-            "records": found,
+            "records": phase_records,
             "cost": usage.cost() if usage else {},
             "sampler": sampled,
             "start_up": side.start_up(sampled),
@@ -145,7 +147,7 @@ def main() -> None:
     threading.Thread(target=_exit_at_eof, daemon=True).start()
     namespaces.raise_priority(os.getpid())
     try:
-        sides = [Side(one, namespaces.Network(one["name"]), Path("/run", one["name"])) for one in spec["sides"]]
+        sides = [Side(side, namespaces.Network(side["name"]), Path("/run", side["name"])) for side in spec["sides"]]
         _send(sides=loop.run(lambda _stop: Round(spec, sides, lambda phase: _send(progress=phase)).run()))
     except (OSError, state_folder.StateFolderError, supervision.SupervisionError) as error:
         _send(error=work_folder.error_text(error))

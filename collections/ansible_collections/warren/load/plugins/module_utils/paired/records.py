@@ -60,16 +60,16 @@ class Usage:
 def phase_records(spec: Spec, side: Side, load: Load, usage: Usage | None) -> dict[str, Tree]:
     """Return the record of each phase that the round reached. ``usage`` is None if the round broke off."""
     calls = _Calls(side, load)
-    found = {
+    phases = {
         "create": _create(spec, side, load, calls),
         "await": _await(side, load) if "running" in load.parts else {},
         "latency": _latency(spec, side, calls),
     }
     if "delete" in load.parts:
-        found["settle"] = {"delete_time": calls.times("DeleteService", "delete"), "reads": calls.lists("delete")}
+        phases["settle"] = {"delete_time": calls.times("DeleteService", "delete"), "reads": calls.lists("delete")}
     if usage:
-        found["latency"]["turns"] |= usage.cpu_parts()
-    return {name: {"measurements": one} for name, one in found.items() if one}
+        phases["latency"]["turns"] |= usage.cpu_parts()
+    return {name: {"measurements": measurements} for name, measurements in phases.items() if measurements}
 
 
 def add_samples(side: Side) -> None:
@@ -125,13 +125,13 @@ def _create(spec: Spec, side: Side, load: Load, calls: _Calls) -> Tree:
 
 def _await(side: Side, load: Load) -> Tree:
     records, running = load.containers(side), load.running(side)
-    placed = sorted((nanoseconds(one.created_at) / 1e9, one.service_id, one.node_id) for one in records)
+    placed = sorted((nanoseconds(record.created_at) / 1e9, record.service_id, record.node_id) for record in records)
     return {
         "expected": load.expected,
         "records": len(records),
         "running": running,
         "settled": running >= load.expected,
-        "placement": dict(Counter(one.node_id for one in records)),
+        "placement": dict(Counter(record.node_id for record in records)),
         "scheduler": {"placing": scheduler_ticks(placed, [])["placing"]},
     }
 

@@ -78,8 +78,8 @@ class Side:
 
     def peak_memory(self) -> float | None:
         """Return the most bytes that the manager has had resident so far."""
-        found = re.search(r"^VmHWM:\s+(\d+) kB", process_table.read_text(f"/proc/{self.pid}/status"), re.MULTILINE)
-        return 1024 * int(found[1]) if found else None
+        match = re.search(r"^VmHWM:\s+(\d+) kB", process_table.read_text(f"/proc/{self.pid}/status"), re.MULTILINE)
+        return 1024 * int(match[1]) if match else None
 
     def inside(self, function: Callable[[], T]) -> asyncio.Future[T]:
         """Run a function in a thread that sees the manager's loopback interface."""
@@ -165,4 +165,4 @@ def _start(start: Start, prefix: Sequence[str], starts: Starts) -> int:
 def _saved_certificate(home: str) -> str:
     """Return the key and certificate that a manager saved for the CLI, which sort first, or else its own."""
     keys = sorted(Path(home).glob(".warren/certs/*/node.key"))[:1]
-    return "".join(process_table.read_text(str(one)) for key in keys for one in (key, key.with_suffix(".crt")))
+    return "".join(process_table.read_text(str(path)) for key in keys for path in (key, key.with_suffix(".crt")))

@@ -53,13 +53,13 @@ async def _trace_side(side: Side, load: Load, turns: Turns, methods: list[str]) 
             dumps += 1
             await asyncio.sleep(turns.random.uniform(0, 2 * DUMP_PAUSE))
         seconds = time.monotonic() - began
-    found: Trace = {
+    side_trace: Trace = {
         "calls": await calling,
-        "cpu": next((str(one["file"]) for one in profiler.captures), ""),
+        "cpu": next((str(capture["file"]) for capture in profiler.captures), ""),
         "seconds_per_dump": seconds / dumps,
         "stacks": {stack: count for stack, count in stacks.items() if stack not in idle},
     }
-    side.files[TRACE_FILE] = json.dumps(found).encode()
+    side.files[TRACE_FILE] = json.dumps(side_trace).encode()
 
 
 async def _call(side: Side, load: Load, turns: Turns, methods: list[str], end: float) -> int:
@@ -71,7 +71,7 @@ async def _call(side: Side, load: Load, turns: Turns, methods: list[str], end: f
             with blaming(side):
                 service = decode_reply("CreateService", await turns.call(side, "CreateService", request)).service
             await turns.call(side, "DeleteService", delete_request(service))
-        for method in (one for one in methods if one not in _WRITES):
+        for method in (method for method in methods if method not in _WRITES):
             await turns.call(side, method, load.request(method)(side))
         if time.monotonic() > end:
             break
@@ -80,10 +80,12 @@ async def _call(side: Side, load: Load, turns: Turns, methods: list[str], end: f
 
 def _stacks(dump: bytes) -> Counter[str]:
     """Count the goroutines of a dump by stack. A stack has a line ``function file:line`` per frame, innermost first."""
-    found: Counter[str] = Counter()
+    stacks: Counter[str] = Counter()
     for block in dump.decode(errors="replace").partition("\n")[2].split("\n\n"):
         count, _at, rest = block.partition(" @ ")
         frames = [line.split() for line in rest.splitlines() if line.startswith("#\t")]
         if count.isdigit():
-            found["\n".join(f"{one[2].rpartition('+')[0]} {one[-1]}" for one in frames if len(one) > 3)] += int(count)
-    return found
+            stacks["\n".join(f"{frame[2].rpartition('+')[0]} {frame[-1]}" for frame in frames if len(frame) > 3)] += (
+                int(count)
+            )
+    return stacks

@@ -50,13 +50,13 @@ class Turns:
         for side in self.random.sample(self.sides, len(self.sides)):
             encoded = request(side)
             await asyncio.sleep(self._due - time.monotonic())
-            others = [(one, one.cpu_seconds()) for one in self.sides if one is not side]
+            others = [(other, other.cpu_seconds()) for other in self.sides if other is not side]
             began = time.monotonic()
             replies[side.name] = await self.call(side, method, encoded)
             ended = time.monotonic()
-            for one, before in others:
-                self.idle_cpu[one.name] += one.cpu_seconds() - before
-                self.idle_seconds[one.name] += ended - began
+            for other, before in others:
+                self.idle_cpu[other.name] += other.cpu_seconds() - before
+                self.idle_seconds[other.name] += ended - began
             self._due = max(began + self._turn * self.random.uniform(1 - JITTER, 1 + JITTER), ended + REST)
         return [replies[side.name] for side in self.sides]
 

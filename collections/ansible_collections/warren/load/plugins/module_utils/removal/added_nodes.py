@@ -62,14 +62,14 @@ class Removal:
             return False
         self.displaced.update(hollow_nodes.displaced_services(nodes))
         services = {service.id: service for service in await self._observer.services()}
-        attracting = any(one.mode == GLOBAL or is_foreign(one.name) for one in services.values())
+        attracting = any(service.mode == GLOBAL or is_foreign(service.name) for service in services.values())
         closed = not attracting or await self._close(nodes)
         # A pass of the scheduler that began before a node was closed can still place a container on it.
         unsettled = {name for name, at in self._open_at.items() if time.monotonic() - at < SCHEDULER_TICK}
-        records = [one for one in await self._observer.containers() if one.node_id in self.left]
+        records = [record for record in await self._observer.containers() if record.node_id in self.left]
         if closed:
             await self._hand_back(records, services)
-        empty = self.left - unsettled - {one.node_id for one in records}
+        empty = self.left - unsettled - {record.node_id for record in records}
         requests = (message("RemoveNodeRequest")(id=node_id) for node_id in sorted(empty))
         await hollow_nodes.write_all(self._cluster.write, "RemoveNode", requests)
         self.removed |= empty
@@ -88,15 +88,15 @@ class Removal:
     async def _hand_back(self, records: list[ContainerRecord], services: dict[str, ServiceRecord]) -> None:
         """Advance the purge of every record, except those of the load, which must not move to the real workers."""
         self.loaded, reports = set(), []
-        for one in records:
-            service = services.get(one.service_id) if is_active(one) else None
+        for record in records:
+            service = services.get(record.service_id) if is_active(record) else None
             if service and not is_foreign(service.name):
                 if service.mode != GLOBAL:  # the scheduler itself retires a global container on a closed node
-                    self.loaded.add(one.node_id)
+                    self.loaded.add(record.node_id)
                 continue
             if service and service.mode != GLOBAL:
                 self.displaced.add(service.name)
-            if report := next_report(one):
+            if report := next_report(record):
                 reports.append(report)
         await hollow_nodes.write_all(self._cluster.write, "UpdateContainerStatus", reports)
 

@@ -85,8 +85,8 @@ class Leftovers:
 
         This is true if each of those services still has a record whose desired state is "running".
         """
-        old = {one for one, at in self._deleted_earlier.items() if time.time() - at >= MAX_REMOVAL_TIME}
-        return bool(old) and old <= {one.service_id for one in self._present.values() if _should_run(one)}
+        old = {service_id for service_id, at in self._deleted_earlier.items() if time.time() - at >= MAX_REMOVAL_TIME}
+        return bool(old) and old <= {record.service_id for record in self._present.values() if _should_run(record)}
 
     def _since_delete(self) -> float:
         return math.inf if self._deleted_at is None else time.monotonic() - self._deleted_at
@@ -95,8 +95,10 @@ class Leftovers:
         """Update the state from a poll: the container records by id, and the ids of the services that still exist."""
         steps = len(self._stopped) + len(self._vanished)
         self._vanished -= records.keys()  # a lagging follower may omit a record that later reappears
-        should_run = {name: _should_run(one) for name, one in records.items()}
-        self._in_use = {name for name, one in records.items() if one.service_id in services} if services else set()
+        should_run = {name: _should_run(record) for name, record in records.items()}
+        self._in_use = (
+            {name for name, record in records.items() if record.service_id in services} if services else set()
+        )
         self._orphaned -= self._in_use
         for name in records.keys() - self._in_use:
             before = self._seen.get(name)
@@ -130,10 +132,10 @@ class Leftovers:
 
     def to_purge(self) -> list[ContainerRecord]:
         """Return the records that may be purged now. Call this once per poll."""
-        records = [one for one in self._present.values() if one.id not in self._in_use]
+        records = [record for record in self._present.values() if record.id not in self._in_use]
         if self.waiting:
             if self._canary is None:
-                wanted = [one.id for one in records if _should_run(one) and one.id not in self._orphaned]
+                wanted = [record.id for record in records if _should_run(record) and record.id not in self._orphaned]
                 self._canary = wanted[-1] if wanted else None
             canary = self._present.get(self._canary or "")
             passed = canary is None or not _should_run(canary)
@@ -142,28 +144,31 @@ class Leftovers:
             self.waiting = (self._canary is not None and not done) or self.being_removed
             self._reconciler_ran = passed
         if self.discarding:
-            records = [one for one in records if one.id == self._canary]
+            records = [record for record in records if record.id == self._canary]
         elif self.waiting:
             early = self._orphaned | {self._canary}
-            records = [one for one in records if one.id in early]
-        self._reported.update(one.id for one in records)
+            records = [record for record in records if record.id in early]
+        self._reported.update(record.id for record in records)
         return records
 
     def fates(self, *, earlier: bool = False) -> dict[str, str]:
         """Return what became of each record of the services that were deleted just now, or also ``earlier``, by id."""
         ids = self._seen.keys() - self._in_use - (set() if earlier else self._orphaned)
-        found = {one: REMOVED if one in self._vanished else self._fates.get(one, UNDECIDED) for one in ids}
-        others = {fate for one, fate in found.items() if one != self._canary}
+        fates = {
+            record_id: REMOVED if record_id in self._vanished else self._fates.get(record_id, UNDECIDED)
+            for record_id in ids
+        }
+        others = {fate for record_id, fate in fates.items() if record_id != self._canary}
         if self._canary in ids - self._vanished and UNTOUCHED not in others and (self._stopped or self._vanished):
             # The trial purge came before Warren could act, so only the other records tell what it would have done.
             gone = others == {REMOVED} and self._canary not in self._present
-            found[str(self._canary)] = REMOVED if gone else UNDECIDED
-        return found
+            fates[str(self._canary)] = REMOVED if gone else UNDECIDED
+        return fates
 
     @property
     def removed_by_warren(self) -> set[str]:
         """The ids of the records that Warren removed by itself."""
-        return self._vanished | {one for one, fate in self.fates().items() if fate == REMOVED}
+        return self._vanished | {record_id for record_id, fate in self.fates().items() if fate == REMOVED}
 
     @property
     def left_behind(self) -> int:

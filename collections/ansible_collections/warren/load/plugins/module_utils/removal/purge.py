@@ -233,7 +233,7 @@ class Cleanup:
     async def _read(self, observer: Observer) -> None:
         services = [service for service in await observer.services() if self._options.owns(service.name)]
         # A stale list still has services that are gone. That is a wrong reply, and not a delete that failed.
-        listed = {one.id for one in services} & self._acknowledged - self._confirmed_gone
+        listed = {service.id for service in services} & self._acknowledged - self._confirmed_gone
         self._confirmed_gone |= await lost_writes.find_gone(self._cluster, self._reporter, listed)
         services = [service for service in services if service.id not in self._confirmed_gone]
         services += await self._find_unlisted({service.id for service in services})
@@ -251,9 +251,9 @@ class Cleanup:
                 foreign[record.node_id] += 1
         self.foreign = foreign
         # Skip the containers of the reservation placeholder service, because Warren would only replace them.
-        self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
+        self.containers_left = {record.id: record for record in records if record.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)
-        retired = [name for name, one in self.containers_left.items() if one.desired_state != "running"]
+        retired = [name for name, record in self.containers_left.items() if record.desired_state != "running"]
         self._retired = len(retired)
         if not self.services_left:
             self._empty_since = min(self._empty_since, time.monotonic())
@@ -273,7 +273,7 @@ class Cleanup:
     async def _find_unlisted(self, listed: set[str]) -> list[ServiceRecord]:
         """Use GetService to find services whose create was acknowledged but that never appeared in a list reply."""
         self._never_listed -= listed
-        found = []
+        unlisted = []
         for service_id in sorted(self._never_listed):
             try:
                 reply = await self._cluster.read("GetService", message("GetServiceRequest")(id=service_id))
@@ -283,10 +283,10 @@ class Cleanup:
                 self.failures[str(error)] += 1
                 break
             if reply is not None and reply.service.id == service_id and self._options.owns(reply.service.name):
-                found.append(reply.service)
+                unlisted.append(reply.service)
             else:
                 self._never_listed.discard(service_id)
-        return found
+        return unlisted
 
     @property
     def vanished(self) -> int:
@@ -301,13 +301,21 @@ class Cleanup:
     @property
     def probes(self) -> set[str]:
         """The ids of all probe services and canaries seen so far, and of their container records."""
-        services = {one.id for one in self.services.values() if run_id_of_probe(one.name) or run_id_of_canary(one.name)}
-        return services | {one.id for one in self.containers.values() if run_id_of_probe(one.service_name)}
+        services = {
+            service.id
+            for service in self.services.values()
+            if run_id_of_probe(service.name) or run_id_of_canary(service.name)
+        }
+        return services | {record.id for record in self.containers.values() if run_id_of_probe(record.service_name)}
 
     @property
     def undeletable(self) -> set[str]:
         """The ids of the services that could not be deleted. If deletes hang, this is every remaining service."""
-        return {one for one in self.services_left if self.hung or self._attempts[one] >= DELETE_ATTEMPTS}
+        return {
+            service_id
+            for service_id in self.services_left
+            if self.hung or self._attempts[service_id] >= DELETE_ATTEMPTS
+        }
 
     @property
     def left(self) -> int:
@@ -389,7 +397,8 @@ class Cleanup:
         request = message("DeleteServiceRequest")
         # Retry unanswered deletes last: Warren may still be processing them, or they may hang again.
         service_ids = sorted(
-            self.services_left - self.undeletable, key=lambda one: (self._last_unanswered.get(one, 0), one)
+            self.services_left - self.undeletable,
+            key=lambda service_id: (self._last_unanswered.get(service_id, 0), service_id),
         )
         self._reporter.event("delete", ids=service_ids)
         self.leftovers.record_delete()
@@ -404,7 +413,7 @@ class Cleanup:
 
         Return whether there was anything to report.
         """
-        updates = [report for one in self.leftovers.to_purge() if (report := next_report(one)) is not None]
+        updates = [report for record in self.leftovers.to_purge() if (report := next_report(record)) is not None]
         # A slow manager takes only some of the reports, so finish the records that are furthest along.
         updates.sort(key=lambda report: -REPORTED[report.actual_state])
         began = time.monotonic()
@@ -417,9 +426,9 @@ class Cleanup:
         """Find the records whose node is no longer registered. The reconciler never deletes these."""
         nodes = {node.id for node in await self._leader.nodes()}
         self.stuck = {
-            one.id
-            for one in self.containers_left.values()
-            if one.node_id not in nodes and one.desired_state != "running" and one.actual_state == "complete"
+            record.id
+            for record in self.containers_left.values()
+            if record.node_id not in nodes and record.desired_state != "running" and record.actual_state == "complete"
         }
 
     async def step(self) -> bool:
@@ -429,7 +438,7 @@ class Cleanup:
         if self.services_left - self.undeletable:
             await self.delete_services()
             return True
-        purgeable = sum(one.service_id not in self.services_left for one in self.containers_left.values())
+        purgeable = sum(record.service_id not in self.services_left for record in self.containers_left.values())
         if not purgeable or (self.leftovers.discarding and not self.leftovers.waiting):
             self.last_gone = self.last_gone or time.time()
             return time.monotonic() - self.last_delete < SETTLE_TIME and not self.leftovers.discarding
@@ -466,7 +475,7 @@ class Cleanup:
         if not self.forced:
             return max(self._options.interval * jitter, polite)
         racing = time.monotonic() - self._advanced_at > RACE_AFTER and any(
-            one.id in self.forced and one.desired_state == "running" for one in self.containers_left.values()
+            record.id in self.forced and record.desired_state == "running" for record in self.containers_left.values()
         )
         if racing:
             return max(RACE_POLL_INTERVAL, self._observer.last_time) * jitter
@@ -486,9 +495,9 @@ def next_report(record: ContainerRecord) -> t.Any:
 def why_left(records: Iterable[ContainerRecord]) -> list[str]:
     """Explain why container records remain, with one message per combination of desired and actual state."""
     states: Counter[tuple[bool, str]] = Counter()
-    for one in records:
-        wanted = one.desired_state == "running"
-        states[wanted, one.actual_state if one.actual_state == ("failed" if wanted else "complete") else ""] += 1
+    for record in records:
+        wanted = record.desired_state == "running"
+        states[wanted, record.actual_state if record.actual_state == ("failed" if wanted else "complete") else ""] += 1
     reasons = {
         (True, "failed"): "reported failed, but not yet processed by Warren's reconciler",
         (True, ""): "reported running again by the worker, each time before Warren's reconciler saw the failure",

@@ -53,7 +53,7 @@ class TimedDeletes:
         async with TimedReads(self._cluster, self._reporter) as self._reads:
             yield
         if self._deletes:
-            self._reporter.samples(COLUMNS, [(self._origin, *one) for one in self._deletes], "deletes")
+            self._reporter.samples(COLUMNS, [(self._origin, *delete) for delete in self._deletes], "deletes")
 
     def batch(self) -> contextlib.AbstractAsyncContextManager[None]:
         """Return a context manager that sends timed reads while a batch of deletes runs."""
@@ -85,9 +85,9 @@ class TimedDeletes:
         A service's delete latency runs from the start of the first attempt to the end of the last. If the last
         attempt failed, the service counts as a missing sample.
         """
-        first = {one.service_id: one.sent for one in reversed(self._deletes)}
-        last = {one.service_id: one for one in self._deletes}
-        times = [1e3 * (one.done - first[service]) for service, one in last.items() if not one.error]
+        first = {delete.service_id: delete.sent for delete in reversed(self._deletes)}
+        last = {delete.service_id: delete for delete in self._deletes}
+        times = [1e3 * (delete.done - first[service]) for service, delete in last.items() if not delete.error]
         return {
             "delete_time": latency_summary(times, len(last) - len(times)),
             "reads": None if self._reads is None else self._reads.measurements(),

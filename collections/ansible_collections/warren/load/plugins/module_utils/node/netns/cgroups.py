@@ -18,10 +18,10 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
 def cgroup_mounts() -> list[str]:
     """Return the machine's writable cgroup mount points: one for each v1 hierarchy, or a single one for v2."""
     lines = process_table.read_text("/proc/self/mountinfo").splitlines()
-    found = [(line.split()[4], line.partition(" - ")[2].split()[0]) for line in lines]
+    mounts = [(line.split()[4], line.partition(" - ")[2].split()[0]) for line in lines]
     mount_points = [
         mount_point
-        for mount_point, kind in found
+        for mount_point, kind in mounts
         if kind in ("cgroup", "cgroup2") and mount_point.startswith("/sys/fs/cgroup")
     ]
     return [mount_point for mount_point in dict.fromkeys(mount_points) if os.access(mount_point, os.W_OK)]

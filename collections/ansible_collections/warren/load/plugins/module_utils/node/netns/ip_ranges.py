@@ -27,7 +27,7 @@ DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
 def assign_addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
     """Assign the lowest free IP addresses of the network to the host names. Raises NetnsError if too few remain."""
     taken = {host.address for host in network.hosts.values()} | {network.gateway}
-    free = (str(each) for each in ipaddress.ip_network(network.range).hosts() if str(each) not in taken)
+    free = (str(address) for address in ipaddress.ip_network(network.range).hosts() if str(address) not in taken)
     given = dict(zip(names, free))
     if len(given) < len(list(names)):
         raise NetnsError(
@@ -64,5 +64,6 @@ def find_conflict(cidr: str, interfaces: Sequence[Interface], routes: Sequence[R
 def find_free_range(interfaces: Sequence[Interface], routes: Sequence[Route], own_interface: str) -> str:
     """Return the first default address range that is not in use. If all are in use, return the first one."""
     return next(
-        (one for one in DEFAULT_RANGES if not find_conflict(one, interfaces, routes, own_interface)), DEFAULT_RANGES[0]
+        (cidr for cidr in DEFAULT_RANGES if not find_conflict(cidr, interfaces, routes, own_interface)),
+        DEFAULT_RANGES[0],
     )

@@ -73,7 +73,7 @@ def ip(*words: str, may_fail: bool = False) -> None:
 def ip_json(*words: str, inside: int = 0, may_fail: bool = False) -> list[Entry]:
     family = [] if words[0] == "link" else ["-4"]
     text = run([*(nsenter(inside) if inside else []), "ip", *family, "-json", *words], may_fail=may_fail)
-    return [each for each in json.loads(text or "[]") if each]
+    return [entry for entry in json.loads(text or "[]") if entry]
 
 
 def run(words: list[str], stdin: str = "", may_fail: bool = False) -> str:

@@ -125,7 +125,7 @@ def read(directory: str, name: str) -> Network | None:
     try:
         with state_folder.open_trusted(path) as stream:
             raw = json.load(stream)
-        hosts = {each["name"]: Host(**each) for each in raw.pop("hosts")}
+        hosts = {fields["name"]: Host(**fields) for fields in raw.pop("hosts")}
         return Network(**raw, hosts=hosts)
     except (FileNotFoundError, NotADirectoryError):
         return None
@@ -139,15 +139,15 @@ def read(directory: str, name: str) -> Network | None:
 
 def list_networks(directory: str) -> dict[str, Network]:
     """Return ``{name: network}`` for all recorded networks of any owner, skipping corrupt records."""
-    found = {}
+    networks = {}
     for name in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
         try:
             network = read(directory, name)
         except NetnsError:
             continue
         if network:
-            found[name] = network
-    return found
+            networks[name] = network
+    return networks
 
 
 def check_owner(network: Network, owner: str, name: str) -> None:

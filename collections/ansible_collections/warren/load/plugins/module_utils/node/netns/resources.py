@@ -152,7 +152,7 @@ class NetworkResources:
         All networks on the machine are checked, wherever their records are stored, because removing a mount point
         would detach their mounts.
         """
-        others = [each.path for each in os.scandir(self.directory) if each.is_dir()]
+        others = [entry.path for entry in os.scandir(self.directory) if entry.is_dir()]
         return os.path.exists(self.mountpoints) and not others and not namespaces.find_holder_pids("/")
 
     # ---- files and folders
@@ -189,9 +189,9 @@ class NetworkResources:
                 os.makedirs(self._private_path(host, path), mode=0o755, exist_ok=True)
             os.chmod(self._private_path(host, "/"), 0o700)
             for path, content in (("/etc/hosts", text), ("/etc/hostname", host.name + "\n")):
-                own = self._private_path(host, path)
-                if process_table.read_text(own) != content:
-                    with open(own, "w", encoding="utf-8") as stream:
+                private_path = self._private_path(host, path)
+                if process_table.read_text(private_path) != content:
+                    with open(private_path, "w", encoding="utf-8") as stream:
                         stream.write(content)
             for mount_point in cgroup_mounts():
                 make_cgroup(self._cgroup(mount_point), host.name)
@@ -240,15 +240,15 @@ class NetworkResources:
         """
         if CONTROLLER not in self._ready_link_names(switch):
             return False
-        for each in iproute.ip_json("address", "show", "dev", self.interface, may_fail=True):
-            if "LOWER_UP" in each.get("flags", []):
-                return any(address.get("local") == network.gateway for address in each.get("addr_info", []))
+        for interface in iproute.ip_json("address", "show", "dev", self.interface, may_fail=True):
+            if "LOWER_UP" in interface.get("flags", []):
+                return any(address.get("local") == network.gateway for address in interface.get("addr_info", []))
         return False
 
     def _connect(self, switch: int, network: Network) -> None:
         """Create the bridge, and the veth pair that links it to this machine, with forwarding disabled."""
         iproute.ip("link", "delete", self.interface, may_fail=True)
-        links = {each["ifname"] for each in iproute.ip_json("link", "show", inside=switch)}
+        links = {link["ifname"] for link in iproute.ip_json("link", "show", inside=switch)}
         iproute.ip_batch(
             switch,
             "link set lo up",
@@ -272,9 +272,9 @@ class NetworkResources:
         Bringing a link up is the last step of its setup, so a link that is up is complete.
         """
         return {
-            each["ifname"]
-            for each in iproute.ip_json("link", "show", "type", "veth", inside=switch)
-            if each.get("master") == BRIDGE and "LOWER_UP" in each.get("flags", [])
+            link["ifname"]
+            for link in iproute.ip_json("link", "show", "type", "veth", inside=switch)
+            if link.get("master") == BRIDGE and "LOWER_UP" in link.get("flags", [])
         }
 
     def _link_hosts(self, switch: int, network: Network, repaired: Iterable[str]) -> None:
@@ -282,7 +282,7 @@ class NetworkResources:
         for name in repaired:  # delete the host's old link, which can linger briefly after its bridge is gone
             iproute.run([*iproute.nsenter(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
         wired = self._ready_link_names(switch)
-        incomplete = {each["ifname"] for each in iproute.ip_json("link", "show", "type", "veth", inside=switch)} - wired
+        incomplete = {link["ifname"] for link in iproute.ip_json("link", "show", "type", "veth", inside=switch)} - wired
         hosts = [host for host in network.hosts.values() if host.name not in wired]
         lines = [f"link delete {host.name}" for host in hosts if host.name in incomplete]
         for host in hosts:
@@ -301,6 +301,6 @@ class NetworkResources:
 
 def _read_list(path: str) -> list[str]:
     try:
-        return [str(each) for each in json.loads(process_table.read_text(path) or "[]")]
+        return [str(mount_point) for mount_point in json.loads(process_table.read_text(path) or "[]")]
     except ValueError:
         return []

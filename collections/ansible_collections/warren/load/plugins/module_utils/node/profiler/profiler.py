@@ -156,7 +156,9 @@ def _missing_profile_notes(
     rows = profiling.read_rows(folder)
     recorded = {row["process"] for row in rows if row["moment"] == "load" and row["profile"] in ("cpu", "")}
     lost = [
-        each for each in targets if each.kind == "manager" and each.name not in recorded and settings["cpu_seconds"]
+        target
+        for target in targets
+        if target.kind == "manager" and target.name not in recorded and settings["cpu_seconds"]
     ]
     for target in lost:
         where = f"{urlsplit(profiling.base_url(target)).netloc} on {platform.node()}"

@@ -236,9 +236,9 @@ class ProfileCapturer:
         return (after - before) / IDLE_SAMPLE_SECONDS if before is not None and after is not None else 0.0
 
     def _capture_one(
-        self, target: sampling.Target, profile: str, moment: str, found: tuple[int | None, str], idle: float
+        self, target: sampling.Target, profile: str, moment: str, lookup: tuple[int | None, str], idle: float
     ) -> ProfileRow | None:
-        pid, why = found
+        pid, why = lookup
         url = f"{base_url(target)}/{SERVED[profile]}"
         seconds = self.seconds if profile == "cpu" else 0.0
         if seconds:

@@ -46,15 +46,15 @@ def add_contention(
     )
     asleep = read_metric(path, sampling.CPU_IDLE)
     kinds = {row["name"]: row["kind"] for row in rows}
-    own = [each for name, each in series.items() if kinds.get(name) in ("manager", "worker")]
+    warren_series = [samples for name, samples in series.items() if kinds.get(name) in ("manager", "worker")]
     for row in rows:
         if row["kind"] == "manager":
-            share = contention_wait_rate(waited.get(row["name"], {}), busy, own, window)
+            share = contention_wait_rate(waited.get(row["name"], {}), busy, warren_series, window)
             row["disturbed"] = measurement(share, "ms/s", None, 1)
             share = steal_wait_rate(stolen, busy, series.get(row["name"], Series()), window)
             row["stolen"] = measurement(share, "ms/s", None, 1)
         if row["kind"] == "manager" or row["name"] in waited:
-            points = cpu_wait_series(waited.get(row["name"], {}), stolen, busy, own)
+            points = cpu_wait_series(waited.get(row["name"], {}), stolen, busy, warren_series)
             kept = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
             sleeping = sorted(asleep.get(row["name"], {}))[-MAX_WAIT_POINTS:]
             words = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in kept] + [f"@{now:.2f}" for now in sleeping]
@@ -79,13 +79,13 @@ def own_cpu_share(
         if _increase(busy, start, end) >= SATURATED * cores * (end - start)
     ]
     spans = [(start, end) for start, end in spans if (window[0] or 0) <= start <= (window[1] or math.inf)] or spans
-    counters = [dict(zip(each.times, each.cpu)) for each in series]
-    own = sum(_increase(counter, *span) for counter in counters for span in spans)
+    counters = [dict(zip(samples.times, samples.cpu)) for samples in series]
+    own_seconds = sum(_increase(counter, *span) for counter in counters for span in spans)
     for start, end in spans:  # containers are scanned less often, so their mean between two scans stands in
         if 0 < (index := bisect.bisect_right(scans, start)) < len(scans):
             before, after = scans[index - 1 : index + 1]
-            own += _increase(containers, before, after) * (end - start) / (after - before)
-    return min(100.0, 100 * own / sum(_increase(busy, *span) for span in spans)) if spans else None
+            own_seconds += _increase(containers, before, after) * (end - start) / (after - before)
+    return min(100.0, 100 * own_seconds / sum(_increase(busy, *span) for span in spans)) if spans else None
 
 
 def cpu_wait_series(
@@ -103,12 +103,12 @@ def cpu_wait_series(
     All steal time between two samples counts as delay, because a stolen CPU stalls whatever runs on it. Steal time is
     summed over all CPUs, so the delay is capped at the elapsed time times the stolen share of the CPU time wanted.
     """
-    used_by_warren = [dict(zip(each.times, each.cpu)) for each in warren_series]
+    used_by_warren = [dict(zip(samples.times, samples.cpu)) for samples in warren_series]
     times = sorted(busy)
     points = [(now, 0.0) for now in times[:1]]
     for before, now in zip(times, times[1:]):
         used, lost = _increase(busy, before, now), _increase(stolen, before, now)
-        warren = sum(_increase(each, before, now) for each in used_by_warren)
+        warren = sum(_increase(counter, before, now) for counter in used_by_warren)
         delay = _increase(waited, before, now) * (max(0.0, 1 - warren / used) if used else 0.0)
         if lost:
             delay += min(lost, (now - before) * lost / (lost + used))
@@ -139,7 +139,7 @@ def contention_wait_rate(
         return None
     first, last = min(times), max(times)
     used = _increase_between(busy, first, last)
-    warren = sum(_increase_between(dict(zip(each.times, each.cpu)), first, last) for each in warren_series)
+    warren = sum(_increase_between(dict(zip(samples.times, samples.cpu)), first, last) for samples in warren_series)
     others = min(1.0, max(0.0, 1 - warren / used)) if used > 0 else 0.0
     return 1e3 * _increase_between(waited, first, last) * others / (last - first)
 
@@ -168,14 +168,14 @@ def steal_wait_rate(
 
 
 def _shared_times(
-    one: dict[float, float | None], other: dict[float, float | None], window: tuple[float | None, float | None]
+    counter: dict[float, float | None], other: dict[float, float | None], window: tuple[float | None, float | None]
 ) -> list[float]:
     """Return the times within the window at which both counters were read."""
     begin, end = window
-    return [now for now in one if now in other and (begin is None or now >= begin) and (end is None or now <= end)]
+    return [now for now in counter if now in other and (begin is None or now >= begin) and (end is None or now <= end)]
 
 
 def _increase_between(values: dict[float, float | None], first: float, last: float) -> float:
     """Return how much a counter grew from time ``first`` to ``last``, ignoring drops caused by a process restart."""
     known = [value for now, value in sorted(values.items()) if first <= now <= last and value is not None]
-    return sum(max(0.0, later - before) for before, later in zip(known, known[1:]))
+    return sum(max(0.0, current - previous) for previous, current in zip(known, known[1:]))

@@ -49,15 +49,15 @@ def _own_files(folder: str) -> Iterator[str]:
 
 def _scan(folder: str, since: float) -> tuple[Counter[str], Counter[str]]:
     """Return the sizes of all files, and of those that were modified since the Unix time ``since``."""
-    found, modified = Counter[str](), Counter[str]()
+    all_files, modified = Counter[str](), Counter[str]()
     for path in itertools.islice(_own_files(folder), MAX_FILES):
         with contextlib.suppress(OSError):
             status = os.lstat(path)
             pattern, size = _NUMBERS.sub("*", path[len(folder) :].lstrip("/")), status.st_blocks * 512
-            found[pattern] += size
+            all_files[pattern] += size
             if status.st_mtime >= since:
                 modified[pattern] += size
-    return found, modified
+    return all_files, modified
 
 
 class Growth:
@@ -71,9 +71,9 @@ class Growth:
         """Return the growth of the folder and of the files that grew most, and the sizes of rewritten files."""
         now, modified = _scan(self.folder, self._began)
         grown = now - self._before
-        rewritten = Counter({name: one for name, one in modified.items() if name not in grown})
-        found = {GROWTH: max(0, sum(now.values()) - sum(self._before.values()))}
+        rewritten = Counter({name: size for name, size in modified.items() if name not in grown})
+        metrics = {GROWTH: max(0, sum(now.values()) - sum(self._before.values()))}
         for metric, files in ((GROWTH, grown), (REWRITTEN, +rewritten)):
             for name, size in files.most_common(FILES_SHOWN):
-                found[f"{metric}:{untrusted.sanitise_line(name)[:100]}"] = size
-        return found
+                metrics[f"{metric}:{untrusted.sanitise_line(name)[:100]}"] = size
+        return metrics

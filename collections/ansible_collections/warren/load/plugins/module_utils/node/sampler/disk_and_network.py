@@ -39,28 +39,28 @@ TIME_LIMIT = 2.0  # maximum seconds to spend on one measurement of disk sync tim
 def data_files(pid: int) -> dict[str, str]:
     """Return ``{file name: path}`` for a manager's database files. The paths are valid from any mount namespace."""
     process = os.path.join(process_table.PROC, str(pid))
-    found = {}
+    files = {}
     with contextlib.suppress(OSError):
         for number in os.listdir(f"{process}/fd"):
             with contextlib.suppress(OSError):
                 path = os.readlink(f"{process}/fd/{number}")
                 if os.path.basename(path) in SIZES:
-                    found[os.path.basename(path)] = f"{process}/root{path}"
-    return found
+                    files[os.path.basename(path)] = f"{process}/root{path}"
+    return files
 
 
 def usage(pid: int, files: Mapping[str, str]) -> dict[str, int]:
     """Return a process's free disk space, bytes written and database sizes, omitting any that cannot be read."""
-    found = {}
+    metrics = {}
     for name, path in files.items():
         with contextlib.suppress(OSError):
-            found[SIZES[name]] = os.stat(path).st_size
+            metrics[SIZES[name]] = os.stat(path).st_size
             disk = os.statvfs(path)
-            found[FREE] = disk.f_bavail * disk.f_frsize
+            metrics[FREE] = disk.f_bavail * disk.f_frsize
     counters = process_table.read_text(os.path.join(process_table.PROC, str(pid), "io"))
     if written := re.search(r"^write_bytes: (\d+)$", counters, re.MULTILINE):
-        found[WRITTEN] = int(written[1])
-    return found
+        metrics[WRITTEN] = int(written[1])
+    return metrics
 
 
 def measure_sync_times(pid: int) -> list[float]:
@@ -108,24 +108,26 @@ def measure_round_trip(address: str) -> float | None:
 
 def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]], restarts: int) -> dict[str, Measurement]:
     """Summarize a process's disk sync times and disk usage during a run as a result row."""
-    found = {}
+    row = {}
     if syncs:
         times = {"sync_p50": statistics.median(syncs), "sync_max": max(syncs)}
-        found = {name: figure for name, ms in times.items() if (figure := measurement(ms, "ms", len(syncs), 3))}
+        row = {name: figure for name, ms in times.items() if (figure := measurement(ms, "ms", len(syncs), 3))}
     if FREE in metrics:
-        found["free"] = megabytes(metrics[FREE]["end"], 1)
+        row["free"] = megabytes(metrics[FREE]["end"], 1)
     if WRITTEN in metrics and not restarts:  # a restart resets the counter
-        found["written"] = megabytes(metrics[WRITTEN]["end"] - metrics[WRITTEN]["start"], 1)
+        row["written"] = megabytes(metrics[WRITTEN]["end"] - metrics[WRITTEN]["start"], 1)
     for name in (*SIZES.values(), data_folder.GROWTH):
         if name in metrics:
-            found[name.removesuffix("_bytes")] = megabytes(metrics[name]["max"], 1)
-    return found
+            row[name.removesuffix("_bytes")] = megabytes(metrics[name]["max"], 1)
+    return row
 
 
 def largest_files(metrics: Mapping[str, Mapping[str, float]], metric: str) -> dict[str, Measurement]:
     """Return the files of a data folder that have the highest values of a metric of data_folder.py."""
     prefix = f"{metric}:"
-    sizes = sorted(((one["max"], name[len(prefix) :]) for name, one in metrics.items() if name.startswith(prefix)))
+    sizes = sorted(
+        ((values["max"], name[len(prefix) :]) for name, values in metrics.items() if name.startswith(prefix))
+    )
     return {name: megabytes(size, 1) for size, name in reversed(sizes[-data_folder.FILES_SHOWN :])}
 
 

@@ -27,10 +27,10 @@ COUNTERS = (
 def read(path: str) -> dict[str, object]:
     """Return the content of a stats file, or an empty dict if the file is missing or corrupt."""
     try:
-        found = untrusted.load_json(untrusted.read_file(path))
+        stats = untrusted.load_json(untrusted.read_file(path))
     except (OSError, ValueError):
         return {}
-    return found if isinstance(found, dict) else {}
+    return stats if isinstance(stats, dict) else {}
 
 
 def stats_between(before: dict[str, object], now: dict[str, object]) -> dict[str, object]:
@@ -41,11 +41,11 @@ def stats_between(before: dict[str, object], now: dict[str, object]) -> dict[str
     """
     if before.get("pid") != now.get("pid"):
         return now
-    found = {**now, **{name: _subtract(now[name], before.get(name)) for name in COUNTERS if name in now}}
+    stats = {**now, **{name: _subtract(now[name], before.get(name)) for name in COUNTERS if name in now}}
     for name in ("errors", "timeouts"):
-        if isinstance(errors := found.get(name), dict):
-            found[name] = {text: count for text, count in errors.items() if count}
-    return found
+        if isinstance(errors := stats.get(name), dict):
+            stats[name] = {text: count for text, count in errors.items() if count}
+    return stats
 
 
 def _subtract(now: object, before: object) -> object:

@@ -54,14 +54,14 @@ def memory_growth(
     short = f"the load was steady for only {span:.0f} s"
     if span < min_seconds or len(kept) < 4:
         return {**result, "needs": min_seconds, "why": f"{short}, and a trend needs {min_seconds:.0f} s"}
-    found = trends.sustained_trend([now / 60 for now, _size in kept], [size for _now, size in kept], CONFIDENCE)
-    rate = (found.slope, found.low, found.high)
-    gap = max(later[0] - before[0] for before, later in zip(kept, kept[1:]))
-    if found.high is None and gap > span / trends.BLOCKS:
+    trend = trends.sustained_trend([now / 60 for now, _size in kept], [size for _now, size in kept], CONFIDENCE)
+    rate = (trend.slope, trend.low, trend.high)
+    gap = max(current[0] - previous[0] for previous, current in zip(kept, kept[1:]))
+    if trend.high is None and gap > span / trends.BLOCKS:
         return {**result, "why": f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load"}
-    if found.high is None or (found.high >= RESOLUTION and (found.low is None or found.low <= 0)):
+    if trend.high is None or (trend.high >= RESOLUTION and (trend.low is None or trend.low <= 0)):
         # Estimate the observation time needed. The width of a slope's confidence interval is proportional to t ** -1.5.
-        reach = found.high - found.slope if found.high is not None else 0.0
+        reach = trend.high - trend.slope if trend.high is not None else 0.0
         first, longest = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
         needs = f"about {first:.0f} s to detect"
         result["needs"] = longest
@@ -69,7 +69,7 @@ def memory_growth(
             needs += f" growth of {LIMITS[0]:g} MB a minute, and {longest:.0f} s to detect {LIMITS[1]:g}"
         return {**result, "why": f"{short}, and its memory changes so unevenly that a trend needs {needs}"}
     value, low, high = (None if part is None else round(part, 3) for part in rate)
-    result["rate"] = {"value": value, "unit": "MB/min", "low": low, "high": high, "n": int(found.effective)}
+    result["rate"] = {"value": value, "unit": "MB/min", "low": low, "high": high, "n": int(trend.effective)}
     return result
 
 
@@ -89,18 +89,18 @@ def count_growth(
     kept = [(now, float(value)) for now, value in steady if value is not None]
     if len(kept) < 4 or 60 * (kept[-1][0] - kept[0][0]) < min_seconds:
         return None
-    found = trends.sustained_trend([now for now, _value in kept], [value for _now, value in kept], CONFIDENCE)
-    if found.low is None or found.high is None:
+    trend = trends.sustained_trend([now for now, _value in kept], [value for _now, value in kept], CONFIDENCE)
+    if trend.low is None or trend.high is None:
         return None
-    if 2 * len(kept) < len(steady) and found.low <= 0:
+    if 2 * len(kept) < len(steady) and trend.low <= 0:
         return None  # most samples are missing, so there is too little evidence to rule out growth
-    value, low, high = (round(part, 3) for part in (found.slope, found.low, found.high))
-    return {"value": value, "unit": "1/min", "low": low, "high": high, "n": int(found.effective)}
+    value, low, high = (round(part, 3) for part in (trend.slope, trend.low, trend.high))
+    return {"value": value, "unit": "1/min", "low": low, "high": high, "n": int(trend.effective)}
 
 
 def values_at(times: list[float], changes: dict[float, float | None]) -> list[float | None]:
     """Return the value in effect at each of ``times``, given ``{time of change: new value}``; None where unknown."""
-    found: list[float | None] = []
+    values: list[float | None] = []
     ordered = sorted(changes.items(), key=lambda change: change[0])
     index = 0
     last: float | None = None
@@ -108,5 +108,5 @@ def values_at(times: list[float], changes: dict[float, float | None]) -> list[fl
         while index < len(ordered) and ordered[index][0] <= now:
             last = ordered[index][1]
             index += 1
-        found.append(last)
-    return found
+        values.append(last)
+    return values

@@ -68,9 +68,9 @@ class Follower:
 
 def from_journal(location: str, cursor: str) -> dict[float, float | None]:
     """Return ``{Unix time: errors so far}`` for the journal's entries after ``cursor``, as far as they can be read."""
-    found: dict[float, float | None] = {}
+    counts: dict[float, float | None] = {}
     with contextlib.suppress(OSError), journald.open_log(location, cursor, with_times=True) as stream:
         errors = (entry for entry in map(JOURNAL_ENTRY.match, stream) if entry and is_heartbeat_error(entry[2]))
         for count, entry in enumerate(errors, 1):
-            found[float(entry[1])] = count
-    return found
+            counts[float(entry[1])] = count
+    return counts

@@ -260,7 +260,7 @@ def count_since(begin: LogPosition) -> Counts | None:
             with journald.open_log(begin.path, begin.cursor) as stream:
                 _count(stream, counts)
             return counts
-        snapshots = [FileSnapshot(*each) for each in begin.held]
+        snapshots = [FileSnapshot(*fields) for fields in begin.held]
         marked = snapshots[-1]
         older = rotated_files(begin.path)
         for file in older:
@@ -285,15 +285,15 @@ def rotated_files(path: str) -> list[str]:
         names = [] if path.startswith(journald.PREFIX) else os.listdir(folder or ".")
     except OSError:
         return []
-    found = []
-    for each in names:
-        match = pattern.fullmatch(each)
-        file = os.path.join(folder, each)
-        if match is None or (each.endswith(PACKED) and each[: -len(PACKED)] in names):
+    rotated = []
+    for file_name in names:
+        match = pattern.fullmatch(file_name)
+        file = os.path.join(folder, file_name)
+        if match is None or (file_name.endswith(PACKED) and file_name[: -len(PACKED)] in names):
             continue  # not a rotated log, or a .gz file that is still being written
         if os.path.realpath(file) != os.path.realpath(path):  # the log may be a symlink to its newest file
-            found.append((-int(match["number"] or 0), each, file))
-    return [file for _number, _name, file in sorted(found)]
+            rotated.append((-int(match["number"] or 0), file_name, file))
+    return [file for _number, _name, file in sorted(rotated)]
 
 
 def format_line(line: str) -> str:
@@ -338,10 +338,10 @@ def _count_new(path: str, snapshots: list[FileSnapshot], counts: Counts) -> None
     """
     with _open_log(path) as stream:
         beginning = stream.read(FINGERPRINT_BYTES)
-        matching = [each for each in snapshots if _hash(beginning[: each.length]) == each.beginning]
+        matching = [snapshot for snapshot in snapshots if _hash(beginning[: snapshot.length]) == snapshot.beginning]
         offset = 0
         if matching:
-            best = max(matching, key=lambda each: each.length)
+            best = max(matching, key=lambda snapshot: snapshot.length)
             snapshots.remove(best)
             offset = best.size
         if offset < ENDLESS:

@@ -91,17 +91,19 @@ def parse_metrics(text: str, on_unreadable: Callable[[str], None] | None = None)
     if "\nwarren_" not in "\n" + text:
         raise ValueError("it is not the metrics page of a Warren manager")
     parts = SAMPLE.split(text)  # the split yields four items per sample: preceding text, name, labels, value
-    found = {name + (labels or ""): float(value) for name, labels, value in zip(parts[1::4], parts[2::4], parts[3::4])}
+    metrics = {
+        name + (labels or ""): float(value) for name, labels, value in zip(parts[1::4], parts[2::4], parts[3::4])
+    }
     if on_unreadable is not None:
         for line in "".join(parts[::4]).split("\n"):
             if not NO_VALUE_LINE.match(line):
                 on_unreadable(line)
-    return {name: value for name, value in found.items() if math.isfinite(value) and not NOISE.search(name)}
+    return {name: value for name, value in metrics.items() if math.isfinite(value) and not NOISE.search(name)}
 
 
 def parse_goroutine_count(text: str) -> int:
     """Return the goroutine count from the first line of /debug/pprof/goroutine?debug=1. Raises ValueError if absent."""
-    found = GOROUTINES.match(text)
-    if found is None:
+    match = GOROUTINES.match(text)
+    if match is None:
         raise ValueError("it is not a goroutine profile")
-    return int(found.group(1))
+    return int(match.group(1))

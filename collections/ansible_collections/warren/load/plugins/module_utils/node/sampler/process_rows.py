@@ -190,17 +190,19 @@ def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -
         for name in (sampling.CPU_USED, sampling.PAGE_CPU, sampling.ALLOCATED, disk_and_network.WRITTEN)
     )
     commits, commit_time = (read_metric(path, f"{RAFT_COMMITS}_{part}") for part in ("count", "sum"))
-    for row in (one for one in rows if one["kind"] != "other"):
+    for row in (row for row in rows if row["kind"] != "other"):
         name = row["name"]
-        own = series.get(name, Series())
+        samples = series.get(name, Series())
         restarts = sorted(
-            now for now, one, last in zip(own.times[1:], own.identities[1:], own.identities) if one != last
+            now
+            for now, current, previous in zip(samples.times[1:], samples.identities[1:], samples.identities)
+            if current != previous
         )
-        cpu = used.get(name) or dict(zip(own.times, own.cpu)) or page_cpu.get(name, {})
+        cpu = used.get(name) or dict(zip(samples.times, samples.cpu)) or page_cpu.get(name, {})
         row["counters"] = {
             "cpu": counters.encode(cpu, restarts),
             "allocated": counters.encode(allocated.get(name, {}), restarts),
-            "rss": counters.encode(dict(zip(own.times, own.rss)), restarts),
+            "rss": counters.encode(dict(zip(samples.times, samples.rss)), restarts),
             "written": counters.encode(written.get(name, {}), restarts),
             "commits": counters.encode(commits.get(name, {}), restarts),
             "commit_time": counters.encode(commit_time.get(name, {}), restarts),
@@ -219,24 +221,24 @@ def add_heartbeat_errors(rows: list[ProcessRow], marks: dict[str, LogPosition], 
             row["counters"][heartbeat_errors.METRIC] = counters.encode(counts, [])
 
 
-def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float) -> SamplerRow | None:
+def sampler_row(samples: Series, pages: dict[str, dict[str, float]], interval: float) -> SamplerRow | None:
     """Return a result row with the sampler's own overhead, or None if it recorded no samples."""
-    if not own.times:
+    if not samples.times:
         return None
-    cpu = cpu_use(own)[0]
-    span = own.times[-1] - own.times[0]
+    cpu = cpu_use(samples)[0]
+    span = samples.times[-1] - samples.times[0]
     scrapes, spent, failed, work = (
         pages.get(name, {}).get("end", 0.0) for name in ("scrapes", "scrape_s", "scrapes_failed", "work_s")
     )
     return {
         "host": platform.node(),
-        "samples": len(own.times),
-        "began": own.times[0],
-        "ended": own.times[-1],
+        "samples": len(samples.times),
+        "began": samples.times[0],
+        "ended": samples.times[-1],
         "interval": measurement(interval, "s", None, 2),
         "duration": measurement(span, "s", None, 1),
-        "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", len(own.times), 2),
-        "rss": megabytes(max(own.rss), len(own.times)),
+        "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", len(samples.times), 2),
+        "rss": megabytes(max(samples.rss), len(samples.times)),
         "scrapes": int(scrapes),
         "scrape_time": measurement(1000 * spent / scrapes if scrapes else None, "ms", int(scrapes), 2),
         "scrapes_failed": int(failed),

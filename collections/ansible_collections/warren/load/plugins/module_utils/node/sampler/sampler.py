@@ -196,7 +196,7 @@ def collect(
     series = read_series(os.path.join(folder, FILES["resources"]), unreadable.callback_for(FILES["resources"]))
     metrics = read_metrics(os.path.join(folder, FILES["metrics"]), unreadable.callback_for(FILES["metrics"]))
     goroutines = read_metric(os.path.join(folder, FILES["metrics"]), sampling.GOROUTINES)
-    own = series.pop(sampling.OWN, Series())
+    own_series = series.pop(sampling.OWN, Series())
     result: SamplerResults = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
     missing: dict[str, list[str]] = {}
     captured = captures.Captures(folder, {})
@@ -251,33 +251,33 @@ def collect(
     add_contention(result["rows"], series, os.path.join(folder, FILES["metrics"]), window)
     add_counters(result["rows"], series, os.path.join(folder, FILES["metrics"]))
     add_heartbeat_errors(result["rows"], marks, os.path.join(folder, FILES["metrics"]))
-    if not ran and own.times:
+    if not ran and own_series.times:
         result["unavailable"].append(
-            f"The sampler on {platform.node()} ended {now - own.times[-1]:.0f} s before the run did: there is no data "
-            "for that time."
+            f"The sampler on {platform.node()} ended {now - own_series.times[-1]:.0f} s before the run did: there is "
+            "no data for that time."
         )
     if not process_table.has_proc():
         result["unavailable"].append(
             f"{platform.node()} has no /proc: its processes were sampled with ps, without open files and threads."
         )
-    result["sampler"] = sampler_row(own, metrics.get(sampling.OWN, {}), settings["interval"])
+    result["sampler"] = sampler_row(own_series, metrics.get(sampling.OWN, {}), settings["interval"])
     if result["sampler"]:
         result["sampler"]["free"] = disk_and_network.free_megabytes(folder)
         share = own_cpu_share(
-            [own, *series.values()], os.path.join(folder, FILES["metrics"]), window, os.cpu_count() or 1
+            [own_series, *series.values()], os.path.join(folder, FILES["metrics"]), window, os.cpu_count() or 1
         )
         result["sampler"]["own_cpu"] = None if share is None else round(share, 1)
         result["sampler"]["machine"] = process_table.boot_id()[:8]
-        result["sampler"]["missed"] = 0.0 if ran else round(now - own.times[-1], 1)
+        result["sampler"]["missed"] = 0.0 if ran else round(now - own_series.times[-1], 1)
     result["files"] = [_compress(folder, name) for name in FILES.values()]
     result["unreadable"] = unreadable.rows()
     result["captures"], result["capture_errors"] = captured.pack(), captured.errors()
     stats = {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file}
     result["hollow"] = [
-        fleet_stats.stats_between(settings["stats"][name], found) for name, found in stats.items() if found
+        fleet_stats.stats_between(settings["stats"][name], latest) for name, latest in stats.items() if latest
     ]
     for path in filter(None, (target.stats_file for target in targets)):
-        exits, misses = hollow_log.read_exits(path, own.times[0] if own.times else now)
+        exits, misses = hollow_log.read_exits(path, own_series.times[0] if own_series.times else now)
         if exits:
             result["_exits"] = {**result.get("_exits", {}), **exits}
             result["_missed_heartbeats"] = {**result.get("_missed_heartbeats", {}), **misses}
@@ -290,9 +290,9 @@ def collect(
             os.path.join(folder, containerd_events.WATCH_FILE), events.callback_for(containerd_events.WATCH_FILE)
         )
         seen = containerd_events.parse_lifetimes(lines, events.add)
-        stale = bool(own.times) and now - own.times[-1] > settings["interval"] + STALE_SECONDS
+        stale = bool(own_series.times) and now - own_series.times[-1] > settings["interval"] + STALE_SECONDS
         if (stale or not ran) and seen["until"] is None:
-            seen["until"] = own.times[-1] if own.times else seen["since"]
+            seen["until"] = own_series.times[-1] if own_series.times else seen["since"]
         result["containerd"] = {**seen, "unreadable": events.rows(), "image_at_hand": settings["image_at_hand"]}
     return result
 
@@ -316,7 +316,7 @@ def _capture_suspects(captured: captures.Captures, target: sampling.Target, row:
 def images_present(images: Sequence[str], sockets: Sequence[str] = ()) -> bool | None:
     """Return whether containerd already has all of the images, or None if containerd cannot be queried."""
     try:
-        return not any(containerd.missing_images(one, images) for one in sockets or [containerd.socket_path()])
+        return not any(containerd.missing_images(address, images) for address in sockets or [containerd.socket_path()])
     except containerd.ContainerdError:
         return None
 

@@ -184,10 +184,13 @@ class Sampler:
             self.rounds += 1
             lines = [self._scrape_target(watch, now, clock) for watch in self.watches]
             lines += [self._disk_lines(watch, now) for watch in self.watches]
-            nodes = [one for one in self.watches if one.target.kind == "worker" or one.target.name in self.hybrids]
+            nodes = [
+                watch for watch in self.watches if watch.target.kind == "worker" or watch.target.name in self.hybrids
+            ]
             # The containers of a containerd count once, however many nodes use it.
             workers = {
-                self.sockets.get(one.target.name, ""): one for one in [one for one in nodes if one.seen] or nodes
+                self.sockets.get(watch.target.name, ""): watch
+                for watch in [watch for watch in nodes if watch.seen] or nodes
             }
             if workers and clock >= self._next_container_scan:
                 begun = time.process_time()
@@ -197,12 +200,12 @@ class Sampler:
                 lines.append(
                     f"{now:.2f},{OWN},{CONTAINERS_CPU},{sum(scan.cpu for scan in seen.values() if scan):.2f}\n"
                 )
-            own = {
+            own_metrics = {
                 "scrapes": self.scrapes,
                 "scrape_s": round(self.scrape_seconds, 4),
                 "scrapes_failed": self.scrapes_failed,
             }
-            lines += [f"{now:.2f},{OWN},{name},{value}\n" for name, value in own.items() if value is not None]
+            lines += [f"{now:.2f},{OWN},{name},{value}\n" for name, value in own_metrics.items() if value is not None]
             self._write(self._metrics, "".join(lines))
 
     def watch_containers(self) -> None:
@@ -282,8 +285,8 @@ class Sampler:
             watch.data_files = disk_and_network.data_files(watch.pid)
         if watch.growth is None and (folder := data_folder.find(watch.pid, watch.data_files)):
             watch.growth = data_folder.Growth(folder)
-        found = disk_and_network.usage(watch.pid, watch.data_files) | (watch.growth.metrics() if watch.growth else {})
-        values = ((csv_cells.format_cell(name), value) for name, value in found.items())
+        metrics = disk_and_network.usage(watch.pid, watch.data_files) | (watch.growth.metrics() if watch.growth else {})
+        values = ((csv_cells.format_cell(name), value) for name, value in metrics.items())
         return "".join(
             f"{now:.2f},{csv_cells.format_cell(watch.target.name)},{name},{value}\n" for name, value in values
         )
@@ -331,7 +334,7 @@ class Sampler:
                 return self._mark_unavailable(watch, now)
             page = metrics_page.get(url, SCRAPE_TIMEOUT, first_line=not target.metrics_url)
             received = now + time.monotonic() - clock
-            found = self._parse(watch, page)
+            metrics = self._parse(watch, page)
             self.scrapes += 1
             watch.failures, watch.answered = 0, True
         except (OSError, ValueError):
@@ -343,9 +346,11 @@ class Sampler:
             return self._mark_unavailable(watch, now)
         finally:
             self.scrape_seconds += time.monotonic() - began
-        changed = [(name, value) for name, value in found.items() if name in COUNTERS or watch.told.get(name) != value]
-        gone = "" if GOROUTINES in found else self._mark_unavailable(watch, now)
-        watch.told = found
+        changed = [
+            (name, value) for name, value in metrics.items() if name in COUNTERS or watch.told.get(name) != value
+        ]
+        gone = "" if GOROUTINES in metrics else self._mark_unavailable(watch, now)
+        watch.told = metrics
         process, timestamps = csv_cells.format_cell(target.name), dict.fromkeys(COUNTERS, received)
         return gone + "".join(
             f"{timestamps.get(name, now):.2f},{process},{csv_cells.format_cell(name)},{value:.15g}\n"
@@ -357,18 +362,18 @@ class Sampler:
         bad: list[str] = []
         try:
             if watch.target.metrics_url:
-                found = metrics_page.parse_metrics(text, bad.append)
+                metrics = metrics_page.parse_metrics(text, bad.append)
             else:
-                found = {GOROUTINES: float(metrics_page.parse_goroutine_count(text))}
+                metrics = {GOROUTINES: float(metrics_page.parse_goroutine_count(text))}
         except ValueError:
             if watch.answered:  # report a parse error only if an earlier scrape of this page succeeded
                 self._record_unreadable(PAGE, watch, [text or "an empty page"])
             raise
-        watch.expected |= found.keys() & REQUIRED_METRICS
+        watch.expected |= metrics.keys() & REQUIRED_METRICS
         self._record_unreadable(
-            PAGE, watch, bad or [f"a page without {name}" for name in sorted(watch.expected - found.keys())]
+            PAGE, watch, bad or [f"a page without {name}" for name in sorted(watch.expected - metrics.keys())]
         )
-        return found
+        return metrics
 
     @staticmethod
     def _mark_unavailable(watch: TargetState, now: float) -> str:

@@ -57,7 +57,7 @@ def read_parse_failures(path: str) -> Tally:
 
 def read_series(path: str, on_unreadable: Callable[[str], None] = _ignore) -> dict[str, Series]:
     """Read resources.csv into a Series for each process name. ``on_unreadable`` is called with each corrupt line."""
-    found: dict[str, Series] = {}
+    series_by_name: dict[str, Series] = {}
     for line in data_lines(path, on_unreadable):
         words = line.rstrip("\n").split(",")
         # A full disk can truncate a line, and the next line is then joined to it.
@@ -67,7 +67,7 @@ def read_series(path: str, on_unreadable: Callable[[str], None] = _ignore) -> di
         # The process name comes from the inventory, and is the only field that may contain commas.
         name = parse_cell(",".join(words[1:-7]))
         pid, start_time, rss, private, cpu, files, threads = words[-7:]
-        series = found.setdefault(name, Series())
+        series = series_by_name.setdefault(name, Series())
         try:
             if not any(words[-7:]):
                 series.absent = True
@@ -86,18 +86,18 @@ def read_series(path: str, on_unreadable: Callable[[str], None] = _ignore) -> di
         series.cpu.append(rest[0])
         series.open_files.append(rest[1])
         series.threads.append(rest[2])
-    return found
+    return series_by_name
 
 
 def read_metrics(path: str, on_unreadable: Callable[[str], None] = _ignore) -> dict[str, dict[str, dict[str, float]]]:
     """Return each metric's first, last and highest value in metrics.csv: ``{process: {metric: {start, end, max}}}``."""
-    found: dict[str, dict[str, dict[str, float]]] = {}
+    metrics: dict[str, dict[str, dict[str, float]]] = {}
     for _time, name, metric, value in _metric_lines(path, on_unreadable):
         if value is not None:
-            known = found.setdefault(name, {}).setdefault(metric, {"start": value, "end": value, "max": value})
+            known = metrics.setdefault(name, {}).setdefault(metric, {"start": value, "end": value, "max": value})
             known["end"] = value
             known["max"] = max(known["max"], value)
-    return found
+    return metrics
 
 
 def read_metric(path: str, metric: str) -> dict[str, dict[float, float | None]]:
@@ -105,11 +105,11 @@ def read_metric(path: str, metric: str) -> dict[str, dict[float, float | None]]:
 
     Most metrics are recorded only when they change. A value of None marks when the metric became unavailable.
     """
-    found: dict[str, dict[float, float | None]] = {}
-    for when, name, each, value in _metric_lines(path, _ignore, metric):
-        if each == metric:
-            found.setdefault(name, {})[when] = value
-    return found
+    values: dict[str, dict[float, float | None]] = {}
+    for when, name, line_metric, value in _metric_lines(path, _ignore, metric):
+        if line_metric == metric:
+            values.setdefault(name, {})[when] = value
+    return values
 
 
 def _metric_lines(

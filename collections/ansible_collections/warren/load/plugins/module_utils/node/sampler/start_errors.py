@@ -64,7 +64,7 @@ class StartErrors:
         if reason in self._found or len(self._found) < (MAX_REASONS if certain else MAX_REASONS // 2):
             row = self._found.setdefault(reason, {"text": reason, "count": 0, "ids": [], "certain": certain})
             row["count"] += 1
-            row["ids"] += sorted({one[:ID_CHARS] for one in ids})[: MAX_IDS - len(row["ids"])]
+            row["ids"] += sorted({full_id[:ID_CHARS] for full_id in ids})[: MAX_IDS - len(row["ids"])]
 
     def rows(self) -> list[StartError]:
         """Return the most frequent reasons, those that are certain first."""
