@@ -117,5 +117,7 @@ OF_HOLLOW_WORKERS = tuple(name for name, defect in DEFECTS.items() if defect.swi
 def hollow_repairs(repairs: t.Sequence[str], fixed: t.Sequence[str]) -> list[str]:
     """Return the defects that hollow workers do without, given warren_load_repairs and warren_load_fixed."""
     repaired = [name for name in dict.fromkeys([*repairs, *fixed]) if name in OF_HOLLOW_WORKERS]
-    # Such a build may delete the records at once, and rely on its workers to stop what has no record.
-    return repaired + [ORPHANS.id] * (ORPHANS.id in fixed or RECORDS.id in fixed)
+    if ORPHANS.id in fixed or RECORDS.id in fixed:
+        # Such a build may delete the records at once, and rely on its workers to stop what has no record.
+        repaired.append(ORPHANS.id)
+    return repaired

@@ -73,7 +73,8 @@ def _supervise(spec: Spec, status: Status, lease: Lease) -> dict[str, SideResult
                 raise RoundError(message["error"])
             else:
                 status.update(0, 0, "", message["progress"], now=True)
-    raise RoundError(f"its process ended with exit code {process.returncode}" + f" ({other})" * bool(other))
+    detail = f" ({other})" if other else ""
+    raise RoundError(f"its process ended with exit code {process.returncode}{detail}")
 
 
 @contextlib.contextmanager
