@@ -4,7 +4,7 @@
 """Check that all live managers have the same services and containers of a run. PRIVATE to the collection.
 
 The managers cannot be read at one instant, and records change meanwhile. So a follower agrees on a record as soon as it
-shows any version of it that the leader has shown during the check. That the record does not exist is a version too.
+shows any version of it that the leader has shown during the check. A record's absence counts as a version too.
 """
 
 from __future__ import annotations
@@ -23,8 +23,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-# A follower has stopped catching up if it came no closer for this many seconds. Raft's leader may wait about 10 s
-# before it tries a follower again that was unreachable.
+# A follower has stopped catching up if it has made no progress for this many seconds. Raft's leader may wait about
+# 10 s before it retries a follower that was unreachable.
 MAX_LAG = 15.0
 TIMEOUT = 60.0
 POLL_INTERVAL = 0.5
@@ -46,7 +46,7 @@ Snapshot = dict[Key, Version]
 
 
 class Difference(t.TypedDict):
-    """How many records a manager has in another version than the leader, and one of them."""
+    """The number of records in which a manager differs from the leader, and one example."""
 
     manager: str
     records: int

@@ -33,7 +33,7 @@ def first_placement(
     """Count where the replicas of new services were placed, up to the first fault.
 
     Even v1.6.0 spreads global services, scale-ups and replacements, so those are left out. ``spread`` counts the
-    services that did not land wholly on the same node as the service before. The loss of a node adds only one.
+    services that did not land entirely on the same node as the previous service, so losing a node adds only 1 to it.
     ``first_replicas`` counts by worker, without the ``unequal`` ones. ``foreign`` counts other containers by node.
     """
     until = min((event.get("t", 0.0) for event in events if event.get("phase") in FAULT_PHASES), default=math.inf)

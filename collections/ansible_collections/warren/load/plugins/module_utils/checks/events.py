@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The journal events that the checks replay, and the fields that each must have. PRIVATE to the collection.
 
-Damaged events are sorted out here. The code that replays the others therefore catches no exception, and an error in it
-cannot drop evidence unnoticed.
+Damaged events are filtered out here. The code that replays the others therefore catches no exceptions, so a bug in it
+cannot silently drop evidence.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ BACK = "back"
 # The journal event at the end of a user's step, which began at ``since`` and changed the services in ``ids``.
 EDITED = "edited"
 # The journal event for the containers that a step kills from ``since`` on. It is repeated with ``until`` once their
-# services are whole again.
+# services have all their replicas again.
 KILLED = "killed"
 # The journal event at the end of a step that wrote to the services in ``ids`` from ``since`` on. ``altered`` has the
 # names of the fields that changed although it did not write them, by service id, and ``gone`` the lost services.

@@ -78,7 +78,7 @@ class History:
         self.services: dict[str, Service] = {}
         self.containers: dict[str, Container] = {}
         self.writes: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}  # lost creates and deletes: id to name
-        self.killed: dict[str, Period] = {}  # by container id, until its service was whole again
+        self.killed: dict[str, Period] = {}  # by container id, until its service had all replicas again
         self._nodes = nodes
         self._creates: dict[str, Mapping[str, t.Any]] = {}
         self._retired: set[str] = set()
@@ -132,7 +132,7 @@ class History:
     def excused_periods(self) -> dict[str, tuple[float, float | None]]:
         """Return the period in which a container may be missing, for those that the run or a user's task can end.
 
-        The end is None if nothing need take the container's place.
+        The end is None if the container need not be replaced.
         """
         periods: dict[str, tuple[float, float | None]] = {}
         for container in self.containers.values():

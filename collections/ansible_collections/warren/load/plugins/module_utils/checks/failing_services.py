@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measure what the services that are expected to fail cost: replacements, and records that Warren never deletes."""
+"""Measure the cost of services that are expected to fail: replacements, and records that Warren never deletes."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def measure(events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRe
     age = max([MIN_LEAK_AGE, *(2 * seconds for seconds in removal_ages)])
     due = {container_id for container_id, when in ended.items() if when <= at - age}
     leaked = [record for record in records if record.id in due]
-    minutes = (at - age - began) / 60  # the time in which the containers that are due ended
+    minutes = (at - age - began) / 60  # the period in which the containers in `due` ended
     per_minute = 1 / minutes if due and minutes > 0 else None
     node, seconds = _reply_limit(records, leaked, minutes) if per_minute and leaked else (None, None)
     replicas = sum(service.replicas for service in services)

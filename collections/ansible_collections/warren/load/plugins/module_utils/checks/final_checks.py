@@ -126,7 +126,7 @@ class FinalChecks:
                 self._workers = [node for node in nodes if node.id in self._ready]
 
     async def compare_managers(self, run_id: str | None) -> None:
-        """Check that the managers agree on the run's records. They need not while a fault is still in effect."""
+        """Check that the managers agree on the run's records, unless a fault is still in effect."""
         if not (self._reporter.run_dir / journal.FAULT_STAYS).exists():
             try:
                 self._agreement = await agreement.check(self._cluster, self._reporter, run_id)
@@ -154,7 +154,7 @@ class FinalChecks:
         return {name: retirement for name, retirement in retired.items() if retirement["due"] <= time.time()}
 
     def reported_running(self, *, hollow: bool) -> reported.Reported:
-        """Return until when Warren reported the run's containers as running. Call this after before_deletes()."""
+        """Return when Warren last reported each of the run's containers as running. Call after before_deletes()."""
         events = read_intact(self._reporter.journal.path, Tally())
         return reported.running_until(events, self._records, self.polled_at, hollow=hollow)
 

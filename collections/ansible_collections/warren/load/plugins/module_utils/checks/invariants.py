@@ -106,7 +106,7 @@ def extra_containers(history: History, service: Service) -> Counter[str]:
 
 def _downtime_changes(history: History, service: Service) -> list[tuple[float, int]]:
     """Return a (time, increment) pair for each change in the number of containers that are unexpectedly down."""
-    # While a fault's containers are being replaced, the count says nothing. The ids of those that ended still do.
+    # The running count is meaningless while containers are replaced after a fault. Stops are still detected by id.
     faults = {history.fault_period(container) for container in service.containers if history.may_be_replaced(container)}
     most = math.inf if service.is_global else max(service.replicas, service.scaled_to or 0)
     changes, expected, missing = [], 0, 0

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check that a service is what its acknowledged writes made it.
+"""Check that a service's record reflects its acknowledged writes.
 
 Each canary is created, updated twice and deleted. It is read back right after each write, and the list must have all
 canaries after the creates and after the updates. That finds a manager that answers before it commits, serves stale
@@ -40,11 +40,11 @@ if t.TYPE_CHECKING:
 
 T = t.TypeVar("T")
 
-# With its data in memory, a manager that answers first loses the race only about once in ten times.
+# With its data in memory, a manager that replies before it commits is caught by only about one read in ten.
 CREATES, CREATES_ON_RUNNING_CLUSTER = 200, 20
 LONG_LIST = 300
 CONCURRENCY = 4  # commits that queue up make an early answer easier to see
-# After these seconds, a stage takes no further canary. Where commits are slow, a few canaries show an early answer.
+# Each stage starts no new canary after this many seconds. If commits are slow, a few canaries reveal an early reply.
 CREATE_SECONDS, UPDATE_SECONDS, DELETE_SECONDS = 2.0, 1.5, 1.0
 LONG_LIST_SECONDS = 90.0  # for the creates of a list that must have a certain length
 BY_NAME = 4  # every nth canary is also read by name
@@ -57,7 +57,7 @@ class Summary(t.TypedDict):
 
     creates: int  # how many were read back
     missed: int  # how many of those were not found
-    listed: int  # how many canaries the first list had to have
+    listed: int  # how many canaries the first list was expected to contain
     lives: int  # how many canaries were read back after every write; 0 if a list was missing or too short
     removed: bool  # whether all canaries are gone again
     replies: ReplySummary
@@ -103,7 +103,7 @@ class _Lives:
         self.errors: list[WarrenError] = []
         self.mismatches: list[_Mismatch] = []
         self.replies = self.creates = self.missed = 0
-        self.lists: list[int] = []  # how many canaries each list had to have
+        self.lists: list[int] = []  # how many canaries each list was expected to contain
 
     async def run(self, leader: Client, count: int, create_seconds: float) -> None:
         """Raises WarrenError if a list fails."""
@@ -208,7 +208,7 @@ def _mismatch(method: str, canary: _Canary, record: ServiceRecord | None) -> _Mi
 async def check(
     cluster: Cluster, run_id: str, reporter: Reporter, count: int, *, own_cluster: bool = True, long_list: bool = False
 ) -> Summary:
-    """Take up to ``count`` canaries through their lives on the leader. With ``long_list``, all must be created."""
+    """Create, update and delete up to ``count`` canaries on the leader. With ``long_list``, all must be created."""
     lives, manager, led = _Lives(cluster, run_id, reporter, own_cluster=own_cluster), "", False
     with call_times.recording():  # keeps these calls out of the run's counts
         try:

@@ -46,8 +46,8 @@ if t.TYPE_CHECKING:
     Fields = dict[str, object]  # the fields of a record that are set, by name
 
 ROUNDS = 3
-# If those find nothing, each read is repeated up to this many calls. They show a defect of 10 % of the replies with a
-# chance of 96 %.
+# If the rounds find nothing, each read is repeated up to this many calls in total. That gives a 96 % chance of
+# detecting a defect that affects 10 % of the replies.
 CALLS = 30
 ROUNDS_TIME_LIMIT = 10.0  # start no new round of checks after this many seconds, to limit the time on a slow manager
 TIMEOUT = 5.0  # seconds for one call

@@ -154,7 +154,7 @@ class ReplyChecks(ReplyTally):
         expected = ExpectedServices(journal.read(self._reporter.journal.path))
         recording.clock_error += self._reporter.journal.clock_step()  # the calls are timed by the monotonic clock
         managers = self._cluster.managers.keys()
-        # The only manager has no other state to lag behind.
+        # A single manager cannot lag, so ignore faults on it.
         hit = [
             episode
             for episode in read_episodes(self._reporter.run_dir)

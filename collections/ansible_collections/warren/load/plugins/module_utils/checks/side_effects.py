@@ -4,8 +4,8 @@
 """Check that a step changes only what it writes.
 
 A step that resizes, updates or deletes services, or kills containers, compares the services' records before and after,
-and journals what else has changed. The final checks add the containers that stopped or appeared meanwhile without
-need. Only they can tell, because a fault beside the step journals its excuses when it ends.
+and journals what else has changed. The final checks add the containers that stopped or appeared unexpectedly during the
+step. That must wait until then, because a concurrent fault journals the changes that it excuses only when it ends.
 """
 
 from __future__ import annotations
@@ -74,7 +74,7 @@ class Baseline:
             )
 
     def _changed_fields(self, old: ServiceRecord, new: ServiceRecord) -> list[str]:
-        """Warren may fill in a field that was not set, except for the environment."""
+        """Return the changed fields. Those that were unset are ignored, except env, as Warren may fill them in."""
         names = {"env", *(field.name for field, _value in t.cast("Message", old).ListFields())}
         names -= {*_TIMESTAMPS, self._field if old.id in self._written else ""}
         return sorted(name for name in names if getattr(old, name) != getattr(new, name))
@@ -99,7 +99,7 @@ def _harms(history: History, step: Mapping[str, t.Any]) -> Iterator[Harm]:
         if service.failing:
             continue
         stops = history.unexcused_stops(service)
-        # The replacement of a stopped container is no second harm, least of all of the next step.
+        # Do not count a stopped container's replacement as another side effect, of this step or of the next.
         extra = 0 if stops else extra_containers(history, service).total()
         arrivals = (container.came for container in service.containers)
         new = sum(during(came) and not history.may_change(service, came) for came in arrivals)

@@ -29,9 +29,9 @@ class MemoryNeed(t.TypedDict, total=False):
 
 
 class Spread(t.TypedDict):
-    """That a build is said to spread its replicas."""
+    """The claim that a build spreads replicas over the workers."""
 
-    trusted: bool  # false if the user's own workloads would suffer, were that wrong
+    trusted: bool  # false if the user's own workloads would suffer if the claim were wrong
     lost: int  # how many workers a fault takes away
 
 
@@ -55,7 +55,7 @@ class Forecast:
         return math.ceil(round(self.share_of(nodes) * self.replicas, 6)) + self.per_node * len(nodes)
 
     def by_machine(self, hosts: Mapping[str, HostFacts]) -> list[list[str]]:
-        """Group the workers that get containers by their kernel. Namespace hosts, for one, share its memory."""
+        """Group the workers that get containers by kernel, since hosts such as namespaces share its memory."""
         machines = collections.defaultdict(list)
         for node in sorted(hosts.keys() & self.workers):
             if self.per_node or self.share_of([node]):
@@ -63,7 +63,7 @@ class Forecast:
         return list(machines.values())
 
     def tightest_fit(self, hosts: Mapping[str, HostFacts], container_mb: float) -> MemoryNeed:
-        """Return the need on the machine that containers of ``container_mb`` MB fill first. ``hosts`` is by node id."""
+        """Return the memory need of the machine that fills up first. ``hosts`` is keyed by node id."""
         needs = []
         for nodes in self.by_machine(_by_memory(hosts)) if container_mb else ():
             if (free := hosts[nodes[0]].get("memory_available")) is not None:
@@ -91,7 +91,7 @@ class Forecast:
 
 
 def _by_memory(hosts: Mapping[str, HostFacts]) -> dict[str, HostFacts]:
-    """Make a machine of each host that has memory of its own."""
+    """Treat each host that has its own memory as a separate machine."""
     return {
         node: {**host, "machine": host["process_space"]} if host.get("own_memory") else host
         for node, host in hosts.items()
@@ -99,7 +99,7 @@ def _by_memory(hosts: Mapping[str, HostFacts]) -> dict[str, HostFacts]:
 
 
 def holder(need: MemoryNeed) -> str:
-    """Name the worker or the machine whose memory is meant."""
+    """Return the name of the worker, or a description of the shared machine, that ``need`` refers to."""
     return f"the machine that {need['workers']} workers share" if "workers" in need else need["name"]
 
 

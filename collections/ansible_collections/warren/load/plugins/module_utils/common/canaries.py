@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Create, list and remove canaries: services without replicas, which show whether Warren keeps a write.
 
-They are no part of the load, so none of these calls is counted among the run's.
+Canaries are not part of the load, so these calls are excluded from the run's RPC statistics.
 """
 
 from __future__ import annotations

@@ -73,5 +73,5 @@ class ClusterView(t.TypedDict):
     ended: dict[str, float]
     claims: t.NotRequired[list[dict[str, t.Any]]]
     container_ids: t.NotRequired[dict[str, list[str]]]
-    _leader_ahead: t.NotRequired[float]  # of this host's clock, in seconds
+    _leader_ahead: t.NotRequired[float]  # seconds by which the leader's clock is ahead of this host's
     retries: t.NotRequired[dict[str, int]]

@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 POLL_INTERVAL = 1.0
-KIND = "foreign"  # of the failure of the test bed
+KIND = "foreign"  # the kind of test bed failure that is recorded
 REMEDY = "Run again when that service will not be scaled or rescheduled, or leave out the hollow workers."
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Get what a cluster that we started demands of its clients and nodes: a client certificate, and join tokens."""
+"""Obtain the credentials for a cluster that we started: a client certificate, and join tokens for its nodes."""
 
 from __future__ import annotations
 
@@ -146,7 +146,7 @@ async def _request(client: Client, token: str) -> t.Any:
 
 
 async def _printed_for(role: str, client: Client, printed: Sequence[str]) -> str:
-    """Return a valid token for ``role``, or "". The certificate that a token buys is named after the token's role."""
+    """Return a valid token for ``role``, or "". A certificate issued for a token is named after its role."""
     for token in dict.fromkeys(printed):
         with contextlib.suppress(WarrenError, ValueError):
             certificate = ssl.PEM_cert_to_DER_cert((await _request(client, token)).certificate.decode())

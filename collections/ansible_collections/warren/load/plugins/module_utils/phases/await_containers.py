@@ -148,7 +148,7 @@ class _Services:
         return None in self.sizes.values()
 
     def leader_ahead(self) -> float:
-        """Return how many seconds the leader's clock is ahead of this host's, by the create that it stamped soonest."""
+        """Estimate how many seconds the leader's clock is ahead of this host's, from the fastest create."""
         gaps = (stamp / 1e9 - sent for name, stamp in self.stamps.items() if stamp and (sent := self.sent.get(name)))
         return min(gaps, default=0.0)
 

@@ -216,7 +216,7 @@ async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, repor
 
 
 async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
-    """Find what there is to clean up. Canaries that a step has left go first, so that no check or timing sees them."""
+    """List what must be cleaned up. Delete leftover canaries first, so that they affect no check or timing."""
     cleanup = await _look(cluster, options, reporter)
     left = [service.id for service in cleanup.services.values() if run_id_of_canary(service.name)]
     if not (left and options.one_run and options.run_id) or options.check_mode:

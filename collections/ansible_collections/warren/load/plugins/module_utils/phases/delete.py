@@ -54,7 +54,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     ids = [service.id for service in services if service.id in temporary]
     if not ids:
         raise ValueError("the cluster lists no temporary service of the run, so there is nothing to delete")
-    await retries(poll)  # what has changed by now is no effect of the deletes
+    await retries(poll)  # so that earlier changes are not blamed on the deletes
     baseline, began = Baseline(services, ids, DELETED), time.monotonic()
     for service_id in ids:
         reporter.event("delete", ids=[service_id])

@@ -233,7 +233,7 @@ async def _wait_until_due(folder: Path, after: float) -> None:
 
 
 def _check_load_running(folder: Path) -> None:
-    # A link in place of the lease has revoked it. Like a full disk, that may keep the markers from ever appearing.
+    # A symlink in place of the lease means that it was revoked. Then, as on a full disk, the markers may never appear.
     if (folder / "lease").is_symlink() or is_disk_full(str(folder)):
         raise ValueError("the run was ended before the fault was due, so no fault was injected")
     if (folder / LOAD_OVER).exists():

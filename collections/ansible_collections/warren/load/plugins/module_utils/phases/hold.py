@@ -54,7 +54,7 @@ ROWS = 120
 MAX_SAMPLES = 20_000  # number of recent samples kept for percentiles
 GRACE_PERIOD = 60.0  # seconds allowed for replacing a deleted service, and for a new service's containers to start
 PURGE_GRACE = 120.0  # extra grace period in seconds for a service whose replacement waits for a purge
-RECONNECT_PATIENCE = 5.0  # seconds to try new connections for, after a poll that a fault made fail
+RECONNECT_PATIENCE = 5.0  # seconds to spend reconnecting after a fault made a poll fail
 WRITE_DEADLINE = 10.0
 CREATE_DEADLINE = 30.0
 
@@ -221,7 +221,7 @@ class _Hold:
         live = {name: len(nodes) if size is None else size for name, size in sizes.items()}
         up = {record.id: (record.service_name, record.node_id) for record in ours if is_running(record)}
         running = _count_running(up.values(), sizes, nodes)
-        # Until the cluster has recovered from a fault, the containers that ran on the worker it hit are not missed.
+        # Until the cluster has recovered from a fault, the containers of the worker that it hit count as running.
         hit = {
             node
             for episode in read_episodes(self._reporter.run_dir)
@@ -420,7 +420,7 @@ class _Hold:
     # --- results ------------------------------------------------------------------------------------------------------
 
     def _fate(self, orphan: str) -> str:
-        """Judge a record that is still there. Warren gets twice the longest time that it has taken to remove one."""
+        """Classify a leftover record. Warren is allowed twice the longest time that it has taken to remove one."""
         fate, allowed = (MARKED, removal_time(self.removal)) if orphan in self.marked else (UNTOUCHED, 2 * self.removal)
         return fate if time.monotonic() - self.orphans[orphan] >= allowed else UNDECIDED
 

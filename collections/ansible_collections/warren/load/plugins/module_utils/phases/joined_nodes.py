@@ -38,7 +38,7 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
 
 
 async def _absent_workers(cluster: Cluster, options: Options, query: Query) -> set[str]:
-    """Times are only tested for a change, so no two clocks need to agree.
+    """Return the workers that did not join. Timestamps are only checked for a change, so clocks need not agree.
 
     The heartbeat that the first poll shows proves nothing, because it may be from the worker's previous process.
     """

@@ -194,7 +194,7 @@ class LeaderTracker:
         self._by_raft_address = by_raft_address
         self._last: dict[str, str] = {}
         self._last_moment: dict[str, float] = {}
-        self._periods: dict[str, list[tuple[float, str]]] = {}  # by manager: since when which reply is the nearest
+        self._periods: dict[str, list[tuple[float, str]]] = {}  # (start time, reported leader), by manager
 
     def see(self, moment: float, manager: str, reply: bytes) -> None:
         """Record the leader named in a manager's GetClusterInfo reply, if it has changed."""
@@ -208,7 +208,7 @@ class LeaderTracker:
         self._last_moment[manager] = moment
 
     def follows_live_leader(self, manager: str, moment: float) -> bool:
-        """Return whether the manager names another as the leader, which has just confirmed that."""
+        """Return whether the manager follows another manager that has just reported itself as the leader."""
         leader = self._last.get(manager, manager)
         confirmed = self._last.get(leader) == leader and moment - self._last_moment[leader] < LEADER_SILENCE
         return leader != manager and confirmed
@@ -260,7 +260,7 @@ async def _poll(
 
         async def call(index: int) -> None:
             line, method, request = ways[index % width]
-            # A forwarded poll costs a commit and times nothing. Together with the canaries, those could overload the
+            # A forwarded write poll costs a commit and measures nothing. With the canaries, they could overload the
             # leader, which would look like an outage.
             if method == WRITE and sending_canaries() and views.follows_live_leader(line.name, clock() - start):
                 replaced.add(index)

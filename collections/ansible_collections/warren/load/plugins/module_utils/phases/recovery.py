@@ -73,7 +73,7 @@ NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK
 DETECTION_TIMEOUT = 240.0  # maximum seconds to wait for Warren to mark an unresponsive worker as down
 STALL_TIMEOUT = 60.0  # give up if the containers and ready workers do not change for this many seconds
 RETURN_TIMEOUT = 90.0  # maximum seconds to wait for the workers' heartbeats after a fault has ended
-RECONNECT_PATIENCE = 5.0  # seconds to try new connections for, between two looks at the markers
+RECONNECT_PATIENCE = 5.0  # seconds to spend reconnecting before the markers are checked again
 MARKER_DELAY = fault_marks.MARKER_DELAY
 MAX_STATUS_CHANGES = 200  # maximum number of node status changes in the results
 

@@ -58,7 +58,7 @@ class Options:
 
 
 class Tracker:
-    """What the polls say of the killed containers. Times are Unix times."""
+    """Tracks the replacement of the killed containers across polls. Times are Unix times."""
 
     def __init__(self, killed: Sequence[Killed]) -> None:
         self._killed = killed
@@ -94,7 +94,7 @@ class Tracker:
         self.polled = now
 
     def longest_time(self) -> dict[str, object]:
-        """Return the longest time from a kill until the service was whole, which is a lower bound if one is not."""
+        """Return the longest time from a kill to its replacement. It is a lower bound if any is still missing."""
         spans = [
             [max(0.0, moment - victim["at"]) for moment in self._whole.get(victim["id"], (self.polled, self.polled))]
             for victim in self._killed
@@ -106,7 +106,7 @@ class Tracker:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, object]:
-    """Poll the leader until every service is whole or nothing changes any more, and return the measurements."""
+    """Poll the leader until all killed containers are replaced or progress stops, and return the measurements."""
     leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     tracker, retries, changes = Tracker(options.killed), Retries(reporter), Changes(reporter)
     total = len(options.killed)

@@ -36,7 +36,7 @@ if t.TYPE_CHECKING:
 
 POLL_INTERVAL = 0.2
 PAUSE_FACTOR = 4  # large lists keep a manager that is catching up busy for at most a fifth of the time
-# A manager has failed if it came no closer for this many seconds after the fault: the acceptable time for a restart.
+# A manager has failed if it makes no progress for this many seconds after the fault: the acceptable time for a restart.
 STALL_TIMEOUT = 60.0
 KINDS = ("node", "service", "container")
 
@@ -127,7 +127,7 @@ class RestartWatch:
         return fault_marks.read_episode(self._folder) is not None
 
     def remember(self, state: State) -> None:
-        """Keep a state that has just been read, unless a restarted manager may have given it."""
+        """Save a freshly read state as the baseline, unless it may have come from a restarted manager."""
         if not self.has_begun:
             self._before = state
 

@@ -70,7 +70,7 @@ class Rollout:
         return self._nodes if size_of(service) is None else service.replicas
 
     async def wait_for_services(self) -> list[ServiceRecord]:
-        """Wait until every service of the run has all its replicas running, and return those that are no bystanders.
+        """Wait until every service of the run has all its replicas running, and return all but the bystanders.
 
         Raise ValueError on timeout.
         """

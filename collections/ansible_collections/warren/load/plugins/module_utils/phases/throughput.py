@@ -458,8 +458,8 @@ class _ThroughputTest:
     def _add_to_progress(self, recording: Recording, *, fixed_count: bool = True) -> None:
         """Add a finished loop's calls to the progress count.
 
-        Pass ``whole=False`` if the loop did not send a predetermined number of calls. The expected total is then set to
-        the number of calls sent so far.
+        Pass ``fixed_count=False`` if the loop did not send a predetermined number of calls. The expected total is then
+        set to the number of calls sent so far.
         """
         self._done += len(recording)
         if fixed_count:

@@ -73,9 +73,9 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
 def choose(
     services: Iterable[ServiceRecord], records: Iterable[ContainerRecord], nodes: Collection[str]
 ) -> list[Victim]:
-    """Return one running container each of a few whole services, on as many of ``nodes`` as possible.
+    """Return one container from each of a few fully running services, on as many of ``nodes`` as possible.
 
-    One is of a global service, if there is any. The last of several gets SIGTERM.
+    One belongs to a global service, if there is any. If there are several victims, the last gets SIGTERM.
     """
     grouped = by_service(records)
     reachable: dict[str, list[ContainerRecord]] = {}

@@ -121,7 +121,7 @@ class WritesAtRisk:
             await asyncio.sleep(MARKER_INTERVAL)
 
     async def _follow_leader(self) -> None:
-        """Let the canaries be deleted that the leader lists. Deleting any other could hide that it was lost."""
+        """Mark the canaries that the leader lists as deletable. Deleting any other could hide a lost create."""
         while await self._sending.wait():
             with contextlib.suppress(WarrenError):
                 _name, leader = await self._cluster.leader(LIST_INTERVAL)
@@ -193,7 +193,7 @@ class WritesAtRisk:
     async def check(self) -> dict[str, object]:
         """Compare the writes with the leader's list, and delete the canaries. Return the counts.
 
-        They lack ``broken`` if no leader could be asked. The cleanup then deletes the canaries.
+        The counts omit ``broken`` if no leader could be reached. The cleanup then deletes the canaries.
         """
         cluster, reporter, writes = self._cluster, self._reporter, list(self._writes.values())
         episode = fault_marks.read_episode(self._markers)

@@ -187,7 +187,7 @@ class Calls:
         self.reply_bytes = 0
         self.streams = 0
         self.closed = Counter[str]()
-        self.excused: set[int] = set()  # the numbers of the calls that are not judged, because a fault touched them
+        self.excused: set[int] = set()  # the numbers of the calls that are not judged, because a fault affected them
         self.reconnect: Callable[[], None] = lambda: None
         turns = {name: itertools.cycle(encoded[name]) for name in mix}
         self._requests = [next(turns[name]) for name in self.plan]

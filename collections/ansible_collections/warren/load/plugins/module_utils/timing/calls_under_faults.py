@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Timed calls beside faults: which calls a fault can have touched, and the latency before, during and after it."""
+"""Timed calls during faults: which calls a fault may have affected, and the latency before, during and after it."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import Episode
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 
-POLL_INTERVAL = 0.1  # seconds between looks at the markers
+POLL_INTERVAL = 0.1  # seconds between checks of the marker files
 RECONNECT_TIME = 0.5  # seconds that the generator gets after a fault to see its end and open a new connection
 
 
@@ -74,10 +74,10 @@ async def reconnecting(run_dir: Path, manager: str, reconnect: Callable[[], None
 def touched(
     recording: Recording, episodes: Sequence[Episode], manager: str, managers: Collection[str]
 ) -> tuple[set[int], float]:
-    """Return the numbers of the calls to ``manager`` that a fault can have touched, and for how many seconds.
+    """Return the numbers of the calls to ``manager`` that a fault may have affected, and for how many seconds.
 
     These are the calls that were under way while that manager was hit, and those that it refused because a fault on a
-    manager had moved the leadership. A fault on another node touches no call.
+    manager had moved the leadership. A fault on another node affects no call.
     """
     periods = [
         (episode.began - recording.origin, episode.end_on(manager) + RECONNECT_TIME - recording.origin)
