@@ -30,6 +30,6 @@ def _words(name: str) -> list[str]:
 
 
 def _misspells(word: str, meant: str) -> bool:
-    """Return whether two words differ only by a slip, which adds at most one letter."""
+    """Return whether two words differ only by a typo, which adds at most one letter."""
     similar = difflib.SequenceMatcher(None, word, meant).ratio() >= SIMILAR
     return similar and word.isalnum() and len(word) <= len(meant) + 1

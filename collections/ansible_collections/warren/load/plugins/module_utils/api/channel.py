@@ -59,7 +59,7 @@ class HandshakeRefused(SecurityError):
 
 
 def refuses_client(error: WarrenError) -> bool:
-    """Return whether a call failed because of who the caller is."""
+    """Return whether a call failed authentication or authorization."""
     # Warren's handlers return most errors without a code.
     plain = error.code == "UNKNOWN" and bool(error.method) and "certificate" in error.details.lower()
     return plain or error.code in ("UNAUTHENTICATED", "PERMISSION_DENIED")

@@ -240,7 +240,7 @@ class Cluster:
         known = (name for name in self._node_ids if self.managers[name].raft_address == info.leader_addr)
         if name := next(known, None):
             return name
-        # Behind NAT or a tunnel, no address tells who leads.
+        # Behind NAT or a tunnel, the addresses do not identify the leader.
         others = [name for name in self.managers if name not in self._node_ids]
         answers = dict(zip(others, await asyncio.gather(*map(self._accepts_writes, others)), strict=True))
         if accepting := [name for name in others if answers[name]]:
@@ -254,7 +254,7 @@ class Cluster:
         return self._add_unlisted_leader(asked, info.leader_id, info.leader_addr)
 
     async def _accepts_writes(self, name: str) -> bool | None:
-        """Return whether a manager leads, or None if it does not say. The update names no service, so it fails."""
+        """Return whether a manager leads, or None if unknown. Probes with an update of a nonexistent service."""
         request = message("UpdateServiceRequest")(id="warren-load-leader-check")
         try:
             await (await self.reach(name)).call("UpdateService", request, 2.0)

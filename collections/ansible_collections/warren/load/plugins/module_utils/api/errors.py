@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
 # The facts of an ErrorText.
 TIMEOUT = "timeout"  # no reply came in time, which a busy host can cause
 REFUSAL = "refusal"  # an error that no retry cures
-FROM_HANDLER = "from-handler"  # a handler answered with a status that a broken connection has too
+FROM_HANDLER = "from-handler"  # a handler returned a status that a broken connection also produces
 ABOUT_LEADER = "about-leader"  # Warren's text mentions the leader, as every refusal of a follower does
 WRONG_REPLY = "wrong-reply"  # the call was answered, but the reply failed its check
 
@@ -145,7 +145,7 @@ _UNKNOWN_OUTCOME = re.compile(
     r"leadership (was )?(lost|changed)|lost (\w+ )?leadership|\b(during|while) (the )?(commit|appl|replicat)"
     r"|timed out enqueuing operation|raft is already shutdown"
 )
-# A follower that forwards a call wraps the status of that call, or describes its own trouble in reaching the leader.
+# A follower that forwards a call wraps the status of that call, or reports its own failure to reach the leader.
 _FORWARDING = re.compile(r"(?<![\w\"'/-])(leader|(forward|relay)(ing|ed)?)(?![\w\"/-])", re.IGNORECASE)
 _WRAPPED = re.compile(r"(.*?)rpc error: code = (\w+) desc = (.*)")
 _BROKEN = re.compile(r"\beof\b|connection (refused|reset|closed)|broken pipe|i/o timeout|context (deadline|cancel)")
@@ -199,7 +199,7 @@ def _innermost(code: str, details: str) -> tuple[str, str]:
     wrapped = _WRAPPED.fullmatch(details)
     if wrapped and code not in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
         if wrapped[2] in ("Unavailable", "DeadlineExceeded", "Canceled"):
-            return "ABORTED", wrapped[3].lower()  # our own connection is sound
+            return "ABORTED", wrapped[3].lower()  # our own connection is healthy
         if not wrapped[1] or _FORWARDING.search(wrapped[1]):
             return _innermost(re.sub(r"\B(?=[A-Z])", "_", wrapped[2]).upper(), wrapped[3])
     return code, details.lower()
@@ -325,7 +325,7 @@ def is_transient(error: WarrenError) -> bool:
 
 
 class ErrorText(str):
-    """A message with the facts that code decides by. JSON drops them, so write them to a field of their own."""
+    """An error message with flags (``facts``) for code to test. JSON drops them, so store them in a separate field."""
 
     facts: frozenset[str]
 

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The known defects of Warren v1.6.0, by id. PRIVATE to the collection.
 
-What must be decided before a cluster runs assumes a defect, unless warren_load_fixed lists it. What is said afterwards
-rests on what the run saw. A version cannot tell which defects a build has, because every release calls itself `dev`.
+Decisions made before a cluster runs assume each defect, unless warren_load_fixed lists it. Findings rest on what the
+run observed. The version does not show which defects a build has, because every release reports `dev`.
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ class Defect(t.NamedTuple):
     section: str
     """The anchor in docs/known-defects.md."""
     switch: t.Literal["simulator", "hollow", ""] = ""
-    """The stand-in that imitates the defect and can do without it. warren_load_repairs takes these ids."""
+    """The stand-in that imitates the defect and can turn it off. warren_load_repairs takes these ids."""
     rare: bool = False
-    """Whether it shows only now and then, so that one run cannot tell that it is absent."""
+    """Whether it is intermittent, so that one run cannot prove that it is absent."""
     of_worker: bool = False
     """Whether only real workers can show that it is absent."""
 
@@ -51,7 +51,7 @@ class Defect(t.NamedTuple):
 
 
 def assuming(*defects: Defect) -> str:
-    """Return the sentences that say what is assumed, and how to lift that."""
+    """Return the sentences that state the assumed defects, and how to turn the assumption off."""
     symptoms, ids = (
         ", and that ".join(defect.symptom for defect in defects),
         " or ".join(defect.id for defect in defects),
@@ -115,9 +115,9 @@ OF_HOLLOW_WORKERS = tuple(name for name, defect in DEFECTS.items() if defect.swi
 
 
 def hollow_repairs(repairs: t.Sequence[str], fixed: t.Sequence[str]) -> list[str]:
-    """Return the defects that hollow workers do without, given warren_load_repairs and warren_load_fixed."""
+    """Return the defects that hollow workers do not imitate, given warren_load_repairs and warren_load_fixed."""
     repaired = [name for name in dict.fromkeys([*repairs, *fixed]) if name in OF_HOLLOW_WORKERS]
     if ORPHANS.id in fixed or RECORDS.id in fixed:
-        # Such a build may delete the records at once, and rely on its workers to stop what has no record.
+        # Such a build may delete the records at once, and rely on its workers to stop containers without a record.
         repaired.append(ORPHANS.id)
     return repaired

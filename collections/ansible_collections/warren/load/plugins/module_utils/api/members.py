@@ -53,7 +53,7 @@ def match(listed: Sequence[Listed], members: Mapping[str, str]) -> dict[str, str
 
 
 def is_host_only(address: str) -> bool:
-    """Return whether an address leads to the host that dials it."""
+    """Return whether an address is loopback or a wildcard, and so refers to the connecting host itself."""
     parsed = addresses.parse(address)
     return parsed.is_loopback or parsed.is_wildcard
 

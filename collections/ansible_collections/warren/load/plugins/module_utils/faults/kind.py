@@ -144,7 +144,7 @@ class Kind:
         raise NotImplementedError
 
     def revert(self, plan: Plan) -> str:
-        """Try to take the fault back, and describe the outcome in a few words. Raises FaultError or OSError.
+        """Try to revert the fault, and describe the outcome in a few words. Raises FaultError or OSError.
 
         Safe to call repeatedly, or after the fault was only partly applied.
         """

@@ -63,8 +63,8 @@ class Cut(Kind):
     Loopback and all other ports, including SSH, keep working. The host no longer acknowledges packets, so incoming
     traffic also stops within one retransmission.
 
-    The only manager is cut off from its own host too, which makes the fault work in the sandbox. Its ports are nobody
-    else's, so the rules can go before the kernel's rule for local traffic.
+    The only manager is cut off from its own host too, which makes the fault work in the sandbox. Nothing else uses
+    its ports, so the rules can go before the kernel's rule for local traffic.
     """
 
     def refusal(self, ask: FaultRequest) -> str | None:
@@ -318,7 +318,7 @@ def _local_rules_before(plan: Plan, family: str) -> list[Rule]:
 
 
 def _rule_conflict(family: str, preference: int) -> str | None:
-    """Return why the host's rules leave no room for a cut at this preference, or None if they do."""
+    """Return how the host's rules conflict with a cut at this preference, or None if there is no conflict."""
     rules = routing_rules.listed(family)
     if any(rule.preference == RULE_PRIORITY for rule in rules):
         return (

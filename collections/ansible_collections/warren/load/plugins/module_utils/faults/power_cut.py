@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Turns a killed manager's loop disk into what a power cut would have left of it.
 
-The kernel also writes unsynced data to a disk, in its own time. If it does so just before the copy, a build that never
-syncs loses nothing. So the disk is watched from a second before the kill, and such a cut can fail but not pass.
+The kernel also writes unsynced data back in the background. If it does so just before the copy, a build that never
+syncs loses nothing. So the disk is watched from a second before the kill, and after such a writeback the test can fail
+but not pass.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on nodes.
 """
@@ -54,7 +55,7 @@ class PowerCut:
     def cut(self) -> Miss | None:
         """Mount a clean copy in place of the disk, and return why the cut proves nothing, or None.
 
-        Without a clean copy the disk stays, because a torn one could lack writes that were synced.
+        Without a clean copy the original disk stays mounted, because a torn copy could lack writes that were synced.
         """
         at_kill = self._disk.counters()
         at_copy = self._copy()

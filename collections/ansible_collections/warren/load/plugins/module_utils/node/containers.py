@@ -90,7 +90,7 @@ def kill(pids: list[int]) -> None:
 
 
 def _belongs_to(address: str, shim: int, words: list[str]) -> bool:
-    """Return whether a shim is of the containerd at ``address``. Another namespace may use the same path."""
+    """Return whether a shim belongs to the containerd at ``address``. Another namespace may use the same path."""
     given = _option_value(words, "-address")
     try:
         return os.path.samefile(f"{process_table.PROC}/{shim}/root{os.path.realpath(given)}", address)

@@ -47,7 +47,7 @@ class ProgramFacts(_Replaced):
 
 
 class Membership(TypedDict):
-    """What tells to which cluster a process belongs. A text is empty if it does not apply."""
+    """The facts that identify a process's cluster. A field is empty if it does not apply."""
 
     api_address: str  # where a manager listens, or a worker connects
     raft_address: str

@@ -144,7 +144,7 @@ def _digest(words: Sequence[str]) -> str:
 
 
 def generated(pattern: str) -> str:
-    """Return a pattern with a checksum in a comment, by which find() tells it from one that a user wrote or edited."""
+    """Return a pattern with a checksum in a comment, so that find() can detect a user's own or edited pattern."""
     return f"{pattern}(?#{_digest([pattern])[:8]})"
 
 
@@ -162,7 +162,7 @@ def find(
     ``pid_file`` is tried first. Then ``match`` is a regular expression for the command line, and ``listens`` is the
     ``host:port`` on which the process should listen. That is checked if several processes match, or if the match
     belongs to an untrusted user. Unless the user gave a ``match``, ``api_addresses`` finds Warren's node of that
-    ``kind`` and ``name`` instead. For a manager or worker, a wrapper stands for the node that it started.
+    ``kind`` and ``name`` instead. For a manager or worker, a wrapper resolves to the node that it started.
     """
 
     def unwrapped(pid: int) -> int:

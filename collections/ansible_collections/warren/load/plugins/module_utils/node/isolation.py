@@ -56,7 +56,10 @@ _EXTEND = 'NO_PROXY=${NO_PROXY:-$no_proxy}; NO_PROXY=${NO_PROXY:+$NO_PROXY,}$0; 
 
 
 def bypass_proxy(peers: Sequence[str]) -> list[str]:
-    """Return what to put before a command, so that it connects directly to each ``host:port``. The pid stays."""
+    """Return a command prefix that makes the command connect directly to each ``host:port``.
+
+    The prefix execs the command, so the pid does not change.
+    """
     remote = [str(peer) for peer in map(addresses.parse, peers) if not peer.is_loopback]
     return ["/bin/sh", "-c", _EXTEND, ",".join(remote)] if remote else []
 
@@ -67,7 +70,10 @@ def pull_settings() -> dict[str, str]:
 
 
 def private_run() -> list[str]:
-    """Return what to put before a command to give it its own socket, or [] if the host forbids that. The pid stays."""
+    """Return a command prefix that gives the command its own socket, or [] if the host forbids that.
+
+    The prefix execs the command, so the pid does not change.
+    """
     prefix = ["unshare", "--mount", "--propagation", "slave", "/bin/sh", "-c", _COVER, _run_folder()]
     return [] if commands.run([*prefix, "true"], TIMEOUT)[1] else prefix
 

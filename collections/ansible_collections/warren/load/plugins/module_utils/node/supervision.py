@@ -50,7 +50,7 @@ MIN_BUSY_CPU_SHARE = 0.1
 # If a program keeps using CPU while it starts up, its ready_timeout is extended by up to this factor.
 MAX_TIMEOUT_FACTOR = 10
 MAX_ROTATED_LOGS = 9  # the number of rotated logs kept from earlier starts
-STARTS_NODES = "starts_nodes"  # the label of a program that is no wrapper, although a node may be its child
+STARTS_NODES = "starts_nodes"  # labels a program that is not a wrapper, although a node may be its child
 TAIL_LINES = 20
 MAX_QUOTED = 500  # characters of a log line in a message
 # Matches the usage text that Warren prints after any error.
@@ -191,7 +191,7 @@ def start(program: Program) -> tuple[Record, float]:
 
 
 def _isolate(program: Program) -> list[str]:
-    """Return what to put before a node's command to keep it off another Warren's paths, or raise SupervisionError."""
+    """Return a command prefix that keeps a node off another Warren's paths, or raise SupervisionError."""
     prefix: list[str] = []
     conflict = ""
     if program.isolation == "worker":
@@ -491,7 +491,7 @@ class _Unit:
         except systemd.SystemdError as error:
             self.clean_up()
             message = f"{program.name} cannot start: {error}."
-            if log_tail(program.log_file):  # or else the program may not have run, and the code is systemd's
+            if log_tail(program.log_file):  # with an empty log, the exit code may be systemd's own
                 raise _exit_error(program, message, error.returncode) from error
             raise SupervisionError(message, [], error.returncode) from error
         finally:
@@ -592,7 +592,7 @@ def _stop_process(record: Record, timeout: float) -> bool:
             return False
         time.sleep(POLL)
     _signal(record.pid, signal.SIGKILL, group=True)
-    if record.is_running:  # a node that a script started leads no group
+    if record.is_running:  # a node that a script started is not a process group leader
         _signal(record.pid, signal.SIGKILL, group=False)
     for _turn in range(100):
         if not record.is_running:

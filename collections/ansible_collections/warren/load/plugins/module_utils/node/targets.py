@@ -78,7 +78,7 @@ def find_all(expected: Sequence[Target], cluster: Sequence[str] | None) -> list[
     lookups = [(target, *find(target)) for target in expected]
     if cluster is None:
         return lookups
-    # A listed loopback address is one of the generator's. Only a manager on this host tells what it means here.
+    # A listed loopback address is relative to the generator. Here, use the address of a manager on this host instead.
     remote = [address for address in cluster if not addresses.parse(address).is_loopback]
     if [(target.kind, pid) for target, pid, _why in lookups if target.kind != "other"] == [("worker", None)]:
         lookups += _hybrid_managers(remote)  # the inventory may list its API under another name

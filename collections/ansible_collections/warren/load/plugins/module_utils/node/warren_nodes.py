@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 NOT_RUNNING = "no such process is running on the host"
 # Every build contains the names of the API and of the Raft library. A client or a gRPC proxy has only the first.
 SIGNATURE = (b"warren.v1.WarrenAPI", b"hashicorp/raft")
-ANY_HOST = "*"  # stands for a manager whose address, as this host knows it, is not known
+ANY_HOST = "*"  # placeholder for a manager whose address, as seen from this host, is unknown
 PORT_PUBLISHER = "docker-proxy"  # listens on the host in place of a process in a container
 
 
@@ -80,7 +80,7 @@ def find(kind: str, api_addresses: Sequence[str], name: str = "") -> tuple[int |
             owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(process.pid))))
             rejected.insert(0, f"process {process.pid} belongs to {owner}, not to root or the login user")
     best = [pid for pid, rank in ranks.items() if rank == max(ranks.values())]
-    # A wrapper that cannot be told from Warren by its own evidence is the parent of the real process.
+    # A wrapper may look exactly like Warren, but it is the parent of the real process.
     best = [pid for pid in best if pid not in map(process_table.parent, best)]
     if len(best) == 1:
         return best[0], ""
@@ -234,7 +234,7 @@ def _worker_fit(process: _Candidate, wanted: addresses.Address) -> Fit:
 def _compare(used: addresses.Address, wanted: addresses.Address) -> Fit:
     if used.same_as(wanted):
         return Fit.EXACT
-    # Nothing translates loopback, or an IP address that this host has.
+    # NAT never applies to loopback, or to one of this host's own IP addresses.
     direct = used.is_loopback or wanted.is_loopback or (not wanted.is_name and wanted.is_local)
     return Fit.NONE if used.port != wanted.port or direct else Fit.TRANSLATED
 

@@ -83,7 +83,7 @@ class Lock:
 class Locked(Exception):
     """Another run holds the cluster's lock. str() is the message for the user.
 
-    ``running_pid`` is the owner's process, if the controller sees it run. No cleanup takes the lock of a live owner.
+    ``running_pid`` is the owner's process, if the controller sees it running. Cleanup never takes a live owner's lock.
     """
 
     def __init__(self, lock: Lock, running_pid: int = 0) -> None:

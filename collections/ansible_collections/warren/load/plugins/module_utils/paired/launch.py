@@ -36,7 +36,7 @@ class RoundError(Exception):
 
 
 def inside() -> None:
-    from . import program  # Ansible packs it all the same, and the module need not compile it
+    from . import program  # Ansible still bundles a late import, and the module need not compile it
 
     program.main()
 
@@ -62,7 +62,7 @@ def run(spec: Spec, work_dir: Path, lock_file: str, deadline: float) -> dict[str
 
 
 def _supervise(spec: Spec, status: Status, lease: Lease) -> dict[str, SideResult]:
-    other = ""  # the last line that is no message, such as the end of a traceback
+    other = ""  # the last line that is not a JSON message, such as the end of a traceback
     with _started(spec) as process:
         for line in _lines(process, lease):
             if not line.startswith('{"'):
@@ -117,7 +117,7 @@ def _lines(process: subprocess.Popen[bytes], lease: Lease) -> Iterator[str]:
 
 
 def _is_recent(lease: Path) -> bool:
-    """Return whether the lease was just renewed. Without the file, nobody is waited for."""
+    """Return whether the lease was just renewed. A missing file counts as renewed, a revoked lease does not."""
     try:
         return time.time() - lease.stat().st_mtime < RECENT_SECONDS
     except OSError:

@@ -255,7 +255,7 @@ async def each(sides: Sequence[Side], act: Callable[[Side], Awaitable[T]]) -> li
 
 @contextlib.contextmanager
 def blaming(side: Side) -> Iterator[None]:
-    """Let an API error in the block end the round, as the side's fault."""
+    """Abort the round on an API error in the block, and attribute the error to the side."""
     try:
         yield
     except WarrenError as error:

@@ -69,7 +69,7 @@ class Network:
     def __init__(self, name: str) -> None:
         self._name = name
         self.prefix = ["ip", "netns", "exec", name, *_PRIVATE_RUN]
-        """What to put before a command, so that it runs in the namespace."""
+        """The command prefix that runs a command in the namespace."""
 
     def create(self) -> None:
         name, address = self._name, ADDRESSES[self._name]

@@ -36,7 +36,7 @@ if t.TYPE_CHECKING:
 
 
 class Round:
-    """A round on ``sides``. ``say`` is told each phase that begins."""
+    """A round on ``sides``. ``say`` is called with the name of each phase as it begins."""
 
     def __init__(self, spec: Spec, sides: Sequence[Side], say: Callable[[str], None]) -> None:
         self._spec, self._sides, self._say = spec, sides, say
@@ -45,7 +45,7 @@ class Round:
         self._usage: dict[str, records.Usage] = {}
 
     async def run(self) -> dict[str, SideResult]:
-        """Return the results of both sides, or only of those that broke the round off."""
+        """Return the results of both sides, or only of those that aborted the round."""
         async with contextlib.AsyncExitStack() as stack:
             with contextlib.suppress(BrokeOffError):
                 await self._start_and_load(stack)
@@ -116,7 +116,7 @@ class Round:
             phase_records |= records.phase_records(self._spec, side, self._load, usage)
             records.add_samples(side)
         if usage and usage.peak_memory:
-            # The kernel's peak misses nothing between two samples, and was read before the profiles took memory.
+            # The kernel's peak covers the time between samples, and was read before profiling used any memory.
             for row in (row for row in sampled["rows"] if row["kind"] == "manager"):
                 row["rss_peak"]["value"] = round(usage.peak_memory / 2**20, 2)
         profiles = {"captures": profiler.captures, "unavailable": profiler.unavailable}

@@ -44,7 +44,7 @@ class Usage:
     peak_memory: float | None
 
     def cost(self) -> Tree:
-        """Return the measurements for ``cost``. They are exact, where those of a run come from samples."""
+        """Return the measurements for ``cost``. They are exact, whereas a normal run's are sampled."""
         return {
             "manager_cpu": number(100 * self.cpu_seconds / self.seconds, "%"),
             "cpu_per_call": number(1e3 * self.cpu_seconds / self.calls, "ms", self.calls),
@@ -58,7 +58,7 @@ class Usage:
 
 
 def phase_records(spec: Spec, side: Side, load: Load, usage: Usage | None) -> dict[str, Tree]:
-    """Return the record of each phase that the round reached. ``usage`` is None if the round broke off."""
+    """Return the record of each phase that the round reached. ``usage`` is None if the round was aborted."""
     calls = _Calls(side, load)
     phases = {
         "create": _create(spec, side, load, calls),

@@ -69,7 +69,7 @@ class Side:
         self._threads = concurrent.futures.ThreadPoolExecutor(2, initializer=network.enter)
 
     def break_off(self, reason: str) -> BrokeOffError:
-        """Record why this side ends the round, and return the error to raise."""
+        """Record why this side aborts the round, and return the error to raise."""
         self.error = self.error or reason
         return BrokeOffError()
 
@@ -77,7 +77,7 @@ class Side:
         return process_table.cpu_clock(self.pid) or 0.0
 
     def peak_memory(self) -> float | None:
-        """Return the most bytes that the manager has had resident so far."""
+        """Return the manager's peak RSS so far, in bytes."""
         match = re.search(r"^VmHWM:\s+(\d+) kB", process_table.read_text(f"/proc/{self.pid}/status"), re.MULTILINE)
         return 1024 * int(match[1]) if match else None
 
@@ -101,7 +101,7 @@ class Side:
             raise self.break_off(error.with_last_words()) from error
 
     def start_up(self, sampled: Tree) -> Tree:
-        """Return how the manager started. An exit that its sampler came too late to see is a crash at start-up."""
+        """Return how the manager started. An exit before the sampler saw it counts as a crash at start-up."""
         manager, crash = self.spec["manager"], self._crash
         if (
             self.error
@@ -135,7 +135,7 @@ class Side:
         sampler.start(self._sampler, self.run_id, targets, interval=1.0, scrape=1.0, seconds=_MAX_SAMPLING_SECONDS)
 
     def stop_sampler(self) -> Tree:
-        """Return the sampler's result, or {} if the round broke off before it started."""
+        """Return the sampler's result, or {} if the round was aborted before the sampler started."""
         return dict(sampler.collect(self._sampler, self.run_id, (None, None))) if Path(self._sampler).is_dir() else {}
 
     async def connect(self, stack: contextlib.AsyncExitStack) -> None:

@@ -77,7 +77,7 @@ class Spec(t.TypedDict):
 class SideResult(t.TypedDict):
     """What was measured on one side.
 
-    ``error`` says why this side broke the round off, and ``log`` then has the end of its manager's log. ``records``
+    ``error`` says why this side aborted the round, and ``log`` then has the end of its manager's log. ``records``
     has a module's result for each phase, and for CHECKS. ``sampler`` is the result of the side's sampler. ``files``
     has the content of each file in base64, by its path in a run's folder. ``start_up`` has the measurements
     `manager_starts` and `start_crashes`.

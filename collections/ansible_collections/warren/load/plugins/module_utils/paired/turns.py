@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.call import Call
 
 JITTER = 0.2  # of a turn's length. Without it, the calls would stay in phase with the kernel's timer tick.
-REST = 0.001  # the least seconds between a reply and the next call, in which the manager can finish its work
+REST = 0.001  # minimum seconds between a reply and the next call, in which the manager can finish its work
 
 
 class Turns:

@@ -86,7 +86,7 @@ class Removal:
         return False
 
     async def _hand_back(self, records: list[ContainerRecord], services: dict[str, ServiceRecord]) -> None:
-        """Advance the purge of every record, except those of the load, which must not move to the real workers."""
+        """Advance the purge of every record, except a load test's, whose containers must not move to real workers."""
         self.loaded, reports = set(), []
         for record in records:
             service = services.get(record.service_id) if is_active(record) else None

@@ -9,7 +9,7 @@ state shows that the reconciler has run, whatever its period. Records that this 
 
 No canary is needed if Warren has touched none of the records of services that were deleted long ago.
 
-A Warren that answers the deletes by marking the records for shutdown gets time to remove them. A few marked records
+A Warren that reacts to deletes by marking the records for shutdown gets time to remove them. A few marked records
 among untouched ones come from scale-downs and failures, and are neither waited for nor held against Warren.
 """
 
@@ -58,7 +58,7 @@ class Leftovers:
     def __init__(self, deleted: t.Mapping[str, float] | None = None) -> None:
         self.waiting = True
         self.discarding = False
-        self.patience = math.inf  # the most seconds to wait for Warren's next removal
+        self.patience = math.inf  # maximum seconds to wait for Warren's next removal
         self._deleted_earlier = deleted or {}
         self._canary: str | None = None
         self._reconciler_ran = False  # whether an earlier poll showed that Warren's reconciler has run

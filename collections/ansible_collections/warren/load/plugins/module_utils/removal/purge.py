@@ -338,7 +338,7 @@ class Cleanup:
             self._reporter.progress(gone, len(self.containers), "records", text, now=now)
 
     def _under_way(self) -> str:
-        """Say how far Warren has got with the records that remain."""
+        """Describe Warren's progress on the remaining records."""
         if self._retired:
             return f", {self._retired} marked for shutdown"
         return ", waiting for Warren's reconciler" if self.failed_once else ""
@@ -414,7 +414,7 @@ class Cleanup:
         Return whether there was anything to report.
         """
         updates = [report for record in self.leftovers.to_purge() if (report := next_report(record)) is not None]
-        # A slow manager takes only some of the reports, so finish the records that are furthest along.
+        # A slow manager accepts only some of the reports, so finish the records that are furthest along.
         updates.sort(key=lambda report: -REPORTED[report.actual_state])
         began = time.monotonic()
         if updates:

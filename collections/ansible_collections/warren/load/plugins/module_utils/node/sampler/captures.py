@@ -29,7 +29,7 @@ from . import metrics_page
 REQUESTS_FILE = "capture-requests"  # the file to which the controller appends "<reason> <seconds>" to request profiles
 FOLDER = "captures"
 ERRORS = "errors"
-SHARED = "busy"  # stands for a CPU profile that another one was in the way of; it holds the Unix time
+SHARED = "busy"  # the file written instead of a CPU profile if another was running; it holds the Unix time
 MEMORY, LEAKS, COST = "memory", "leaks", "cost"  # reason labels for the captures that the sampler starts by itself
 CONTAINERS = "containers"  # the capture reason for which workers are profiled as well as managers
 TIMEOUT = 10.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration

@@ -66,8 +66,8 @@ def own_cpu_share(
 ) -> float | None:
     """Return the percentage of the machine's CPU time that the sampled processes and their containers used.
 
-    Only the times count at which the CPUs were saturated: those in ``window`` if there are any. Return None if they
-    never were.
+    Only intervals in which the CPUs were saturated count, and only those in ``window`` if it has any. Return None if
+    the CPUs were never saturated.
     """
     busy, containers = (
         read_metric(path, name).get(sampling.OWN, {}) for name in (sampling.HOST_CPU_BUSY, sampling.CONTAINERS_CPU)
@@ -81,7 +81,7 @@ def own_cpu_share(
     spans = [(start, end) for start, end in spans if (window[0] or 0) <= start <= (window[1] or math.inf)] or spans
     counters = [dict(zip(samples.times, samples.cpu)) for samples in series]
     own_seconds = sum(_increase(counter, *span) for counter in counters for span in spans)
-    for start, end in spans:  # containers are scanned less often, so their mean between two scans stands in
+    for start, end in spans:  # containers are scanned less often, so use their mean rate between two scans
         if 0 < (index := bisect.bisect_right(scans, start)) < len(scans):
             before, after = scans[index - 1 : index + 1]
             own_seconds += _increase(containers, before, after) * (end - start) / (after - before)

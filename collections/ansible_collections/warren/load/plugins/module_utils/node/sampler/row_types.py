@@ -117,9 +117,9 @@ class SamplerRow(TypedDict, total=False):
 
 
 class StartError(TypedDict):
-    """A reason why containers did not start, with the beginnings of their ids.
+    """A reason why containers did not start, with the prefixes of their ids.
 
-    Unless it is ``certain``, its lines tell of trouble with a container, but not of its start.
+    Unless it is ``certain``, its log lines report a container error, but not specifically a failed start.
     """
 
     text: str
@@ -159,5 +159,5 @@ class SamplerResults(TypedDict, total=False):
     hollow: list[dict[str, object]]
     _stops: dict[str, float | None]
     _exits: dict[str, tuple[str, float]]  # the node and the time, for each container that ended on a hollow worker
-    _missed_heartbeats: dict[str, list[float]]  # by those nodes
+    _missed_heartbeats: dict[str, list[float]]  # the times of failed heartbeats, for each node in _exits
     _worker_logs: list[WorkerLog]

@@ -48,7 +48,7 @@ FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
 LOG_SOURCE = "the log"  # the source name shown in warnings about log lines that cannot be parsed
 STALE_SECONDS = 60.0  # if a sample is overdue by this long, assume that the sampler cannot write its files
 READY_TIMEOUT = 15.0
-BUSY_PERCENT = 25.0  # a process that used more of a core gets a CPU profile at the end, in case that proves too much
+BUSY_PERCENT = 25.0  # above this share of a core, a process gets a final CPU profile, in case it exceeds a limit
 COST_PROFILE_SECONDS = 11  # longer than the periods of the scheduler and the reconciler
 KINDS = ("manager", "worker", "other")
 IN_MANAGER = (
@@ -298,7 +298,7 @@ def collect(
 
 
 def _capture_suspects(captured: captures.Captures, target: sampling.Target, row: ProcessRow) -> None:
-    """Profile what a process may have used too much of. No call is timed any more, so this disturbs nothing."""
+    """Profile each resource that a process may have overused. Timing has ended, so this skews no measurement."""
     rose, pid, cpu = row.get("rises", {}), row["pid"], row["cpu_share"]
     busy = target.kind != "other" and cpu is not None and (cpu["value"] or 0) > BUSY_PERCENT
     if not ((rose or busy) and pid and target.profiles_url) or row["ended"]:
