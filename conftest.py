@@ -1,4 +1,4 @@
-"""For all tests."""
+"""pytest configuration for all tests."""
 
 from __future__ import annotations
 
@@ -6,5 +6,5 @@ import signal
 
 
 def pytest_configure() -> None:
-    # As Ctrl-C does, so that a run which is ended from outside removes what its tests made.
+    # Treat SIGTERM like Ctrl-C, so that a terminated test run still tears down its fixtures.
     signal.signal(signal.SIGTERM, signal.default_int_handler)

@@ -29,7 +29,7 @@ COLLECTION = "collections/ansible_collections/warren/load"
 TESTS = f"{COLLECTION}/tests"
 # Seconds after which a test fails with its stack, so that a hang is reported by name.
 TIMEOUT, LONG_TIMEOUT = 600, 1800
-# These integration tests start first. One that started last would run on while the other cores are idle.
+# These integration tests start first. If one started last, it would still be running while the other cores are idle.
 SLOW_FILES = ("test_containers", "test_scenarios", "test_ssh_journey")
 UNIT = ("scripts", f"{TESTS}/unit")
 # Unit tests that can fail on the oldest Python alone. These folders test code that builds on ansible-core or asyncio,
@@ -277,7 +277,7 @@ def collection_checks(session: nox.Session) -> None:
     command = ["nox", "-f", f"{COLLECTION}/noxfile.py", "--envdir", str(ROOT / ENVDIR), "-R"]
     said = session.run(*command, silent=True) or ""
     session.log(said)
-    if "Skip" in said:  # antsibull-nox is green where it skips a check
+    if "Skip" in said:  # antsibull-nox succeeds even if it skips a check
         session.error("antsibull-nox skipped a check")
 
 

@@ -1,4 +1,4 @@
-"""The environment of all tests: the caller's, with a home that no person's settings are in.
+"""The environment of all tests: the caller's, with a private home directory that has no personal settings.
 
     python scripts/clean_environment.py COMMAND...
 
@@ -19,10 +19,10 @@ import packages
 ROOT = Path(__file__).resolve().parent.parent
 HOME = ROOT / ".cache/home"
 
-# ansible-test makes an environment for each of its checks. GET_PIP stands in for get-pip.py, which it would download,
-# and gives these environments a pip that is uv. ansible-test passes no variables on, so they stand in here. As
-# pip does, uv compiles what it installs: a warning of the compiler during a check would fail it. Fewer garbage
-# collections make pylint faster.
+# ansible-test creates a virtual environment for each check. GET_PIP replaces the get-pip.py that it would download,
+# and installs a pip that forwards to uv. ansible-test drops environment variables, so they are embedded in the script.
+# Like pip, uv must compile what it installs, because a compiler warning during a check would fail that check. Fewer
+# garbage collections make pylint faster.
 GET_PIP = """\
 import pathlib, sysconfig
 folder = pathlib.Path(sysconfig.get_path("purelib"), "pip")
@@ -59,7 +59,7 @@ def write_atomically(file: Path, text: str, mode: int = 0o644) -> None:
 
 
 def private_home(variables: dict[str, str]) -> None:
-    """Makes the sessions' home, so that no test depends on what a person keeps in theirs."""
+    """Creates the sessions' home directory, so that no test depends on the user's own."""
     cache = HOME / ".ansible/test/cache"
     cache.mkdir(parents=True, exist_ok=True)
     write_atomically(HOME / ".gitconfig", f"[safe]\n\tdirectory = {ROOT}\n")

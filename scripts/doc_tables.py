@@ -85,7 +85,7 @@ def limit(row: dict[str, t.Any], level: str) -> str:
         return "= " + " or ".join(f"`{part}`" for part in value.split(" || "))
 
     def words(number: float) -> str:
-        if level == "critical":  # begins on the wrong side of its limit
+        if level == "critical":  # this level begins on the failing side of its limit
             return limit_text(number, row["unit"], OTHER_SIDE[row["direction"]])
         return limit_text(number, row["unit"], row["direction"], inclusive=row.get("inclusive", False))
 
@@ -206,7 +206,7 @@ TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
 
 
 def written(text: str, tables: dict[str, t.Callable[[], str]]) -> str:
-    """The page with each of its tables up to date. ValueError if it has no place for one."""
+    """Return the page with its tables up to date. Raises ValueError if a table's markers are missing."""
     for name, make in tables.items():
         place = re.compile(rf"(<!-- begin {name} -->\n).*?(<!-- end -->)", re.DOTALL)
         if not place.search(text):

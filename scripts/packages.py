@@ -2,11 +2,11 @@
 
     .venv/bin/python scripts/packages.py -r FILE...
 
-It uses uv, which takes a tenth of pip's time, and pip where uv fails. What pip is set to (index, proxy, certificate,
-…) holds for uv too.
+It uses uv, which takes a tenth of pip's time, and pip where uv fails. pip's settings (index, proxy, certificate, …)
+apply to uv too.
 
-constraints.txt names the versions and their hashes. Where this Python or this index has not got them, the newest
-versions that the requirements allow are taken; a package that has another hash is refused.
+constraints.txt names the versions and their hashes. If they are unavailable for this Python or index, the newest
+versions that the requirements allow are installed. A package with a different hash is refused.
 
     .venv/bin/python scripts/packages.py --update
 
@@ -54,7 +54,7 @@ from google.protobuf import descriptor_pb2, json_format, timestamp_pb2
 """
 OTHER_HASH = re.compile(r"Hash mismatch|DO NOT MATCH THE HASHES")
 
-# What uv calls pip's settings, and what it puts between several values.
+# For each pip setting, uv's environment variable and its separator for multiple values.
 NAMES = {
     "index-url": ("UV_DEFAULT_INDEX", " "),
     "extra-index-url": ("UV_INDEX", " "),
@@ -68,7 +68,7 @@ NAMES = {
 
 
 def pip_settings(listed: str) -> dict[str, str]:
-    """What `pip config list` printed, by name without section; variables (`:env:`) win, as in pip itself."""
+    """Parse the output of `pip config list`, dropping section names. As in pip, variables (`:env:`) win."""
     lines = [line for line in listed.splitlines() if re.match(r"[\w:-]+\.[\w-]+=", line)]
     settings = {}
     for line in sorted(lines, key=lambda text: text.startswith(":env:")):
@@ -86,7 +86,7 @@ def uv_variables(settings: dict[str, str]) -> dict[str, str]:
             continue
         variable, between = NAMES[name]
         values = value.split()
-        if name == "find-links":  # pip passes over a folder that is not there, uv fails
+        if name == "find-links":  # pip ignores a missing folder, but uv fails
             values = [place for place in values if "://" in place or Path(place).exists()]
         if values:
             variables[variable] = between.join(values)
@@ -101,7 +101,7 @@ def callers_pip_settings() -> dict[str, str]:
 
 
 def installs(command: list[str], env: dict[str, str] | None = None) -> bool:
-    """Whether the command succeeded. SystemExit where a package has another hash than constraints.txt names."""
+    """Return whether the command succeeded. Raises SystemExit if a package's hash differs from constraints.txt."""
     done = subprocess.run(command, env=env, stderr=subprocess.PIPE, text=True, check=False)
     print(done.stderr, end="", file=sys.stderr)
     if OTHER_HASH.search(done.stderr):
@@ -110,7 +110,7 @@ def installs(command: list[str], env: dict[str, str] | None = None) -> bool:
 
 
 def install_uv(pip: list[str]) -> bool:
-    """Installs uv, which then checks all others, by its own line of constraints.txt."""
+    """Installs uv, using its pin in constraints.txt. uv then verifies all other packages."""
     named = re.search(r"^uv==.*\n(?:[ ].*\n)+", CONSTRAINTS.read_text(encoding="utf-8"), re.MULTILINE)
     with tempfile.NamedTemporaryFile("w", suffix=".txt", encoding="utf-8") as file:
         file.write(named[0] if named else "uv")
@@ -119,9 +119,9 @@ def install_uv(pip: list[str]) -> bool:
 
 
 def update(uv: list[str], env: dict[str, str]) -> int:
-    """Writes constraints.txt, and of that what the collection copies to hosts."""
+    """Writes constraints.txt, and from it the list of libraries that the collection copies to hosts."""
     command = [*uv, "pip", "compile", "--quiet", "--upgrade"]
-    # By then a version that does harm is mostly known and withdrawn, and mirrors have the others.
+    # After a week, most harmful releases have been withdrawn, and mirrors have the rest.
     command += ["--exclude-newer", "7 days"]
     command += ["--generate-hashes", "--no-annotate", "--custom-compile-command", "make constraints"]
     tests = [f"{COLLECTION}/tests/{name}requirements.txt" for name in ("", "lint-")]
@@ -133,7 +133,7 @@ def update(uv: list[str], env: dict[str, str]) -> int:
 
 def pin_host_libraries(command: list[str], env: dict[str, str]) -> int:
     """Writes libraries.txt: the tested versions of what hosts need, and dependencies that suit every host's Python."""
-    # The others of its requirements are a controller's.
+    # Only the controller needs the ansible, junit and plotly packages.
     requirements = (ROOT / COLLECTION / "requirements.txt").read_text(encoding="utf-8")
     names = "|".join(re.findall(r"^(?!ansible|junit|plotly)[\w-]+", requirements, re.MULTILINE))
     pin = rf"^(?!.*== 'darwin')(?:{names})==\S+"  # not the older ones for Intel Macs

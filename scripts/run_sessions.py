@@ -1,4 +1,4 @@
-"""Runs sessions of noxfile.py side by side, and closes with one summary.
+"""Runs sessions of noxfile.py in parallel, and prints one summary at the end.
 
     .venv/bin/python scripts/run_sessions.py NAME...
 
@@ -33,17 +33,17 @@ ROOT = Path(__file__).resolve().parent.parent
 LOGS = ROOT / ".cache/logs"
 ALLOWED_SKIPS = ROOT / ".ci/allowed-skips.txt"
 SIDE_BY_SIDE = 2  # sessions; most have several workers, and more would starve the clusters under test
-LINES = 60  # of each failure that are shown
-ALL_LINES = 1000  # of all failures; the others are named
+LINES = 60  # lines shown of each failure
+ALL_LINES = 1000  # lines shown of all failures together; further failures are only named
 COMMAND_LINES = 5  # before and after each failed command, in the summary
-NAMES = 300  # of failures under the summary
+NAMES = 300  # maximum number of failures named in the summary
 BLOCK = re.compile(r"=+ \S+ (\S+): \w+")  # what nox puts above the output of a session
 FAILED_COMMAND = re.compile(r"nox > Command .* failed with exit code")
 
 
 @dataclass
 class Outcome:
-    """What came of a session: its tests, or itself where it has none."""
+    """The results of a session's tests. A session without tests counts as one test."""
 
     name: str
     seconds: float = 0.0
@@ -56,7 +56,7 @@ class Outcome:
 
 
 def chosen(names: list[str], known: dict[str, list[str]]) -> list[str]:
-    """The sessions with these names and tags. SystemExit with a sentence for a name that is neither."""
+    """Return the sessions with these names or tags. Raises SystemExit for an unknown name."""
     everything = {name for session, tags in known.items() for name in (session, *tags)}
     for name in names:
         if name not in everything:
@@ -66,13 +66,13 @@ def chosen(names: list[str], known: dict[str, list[str]]) -> list[str]:
 
 @functools.cache
 def known_sessions() -> dict[str, list[str]]:
-    """The tags of each session; `nox --list` would name its defaults alone."""
+    """The tags of each session; `nox --list` would list only the default sessions."""
     runpy.run_path(str(ROOT / "noxfile.py"))
     return {name: list(function.tags) for name, function in nox.registry.get().items()}
 
 
 def outcome_of(session: dict[str, str], output: str) -> Outcome:
-    """What nox's report of a session and pytest's JUnit file say; ``output`` is what the session printed."""
+    """Combine nox's report of a session with pytest's JUnit file. ``output`` is what the session printed."""
     outcome = Outcome(session["name"], float(session.get("duration") or 0))
     tests = LOGS / f"{outcome.name}.xml"
     if tests.exists():
@@ -94,7 +94,7 @@ def read_tests(file: Path, outcome: Outcome) -> None:
     for case in ET.parse(file).getroot().iter("testcase"):
         path, place = case.get("file", ""), case.get("classname", "")
         group = place.removeprefix(path.removesuffix(".py").replace("/", ".")).strip(".")  # a class, if any
-        name = "::".join(filter(None, (path, group, case.get("name"))))  # as pytest takes it
+        name = "::".join(filter(None, (path, group, case.get("name"))))  # pytest's node id
         skipped = case.find("skipped")
         broken = [child for child in case if child.tag in ("failure", "error")]
         if broken:
@@ -108,7 +108,7 @@ def read_tests(file: Path, outcome: Outcome) -> None:
 
 
 def refuse_skips(outcome: Outcome, allowed: Iterable[str]) -> None:
-    """Makes a failure of each skip whose reason matches none of these patterns."""
+    """Turns a skip into a failure if its reason matches none of these patterns."""
     kept = []
     for name, reason in outcome.skips:
         if any(re.search(pattern, reason) for pattern in allowed):
@@ -163,7 +163,7 @@ def summary(outcomes: list[Outcome], seconds: float, commands: Iterable[str] = (
 
 
 def run_nox(sessions: list[str], env: dict[str, str]) -> tuple[dict[str, dict[str, str]], dict[str, str]]:
-    """nox's report and the output of each session. What is printed is shown, too, that of one session as it comes."""
+    """Return nox's report and each session's output. The output is also printed, live if there is one session."""
     file = LOGS / "nox.json"
     several = len(sessions) > 1
     command = [sys.executable, "-m", "nox", "--report", str(file), "-s", *sessions]
@@ -175,7 +175,7 @@ def run_nox(sessions: list[str], env: dict[str, str]) -> tuple[dict[str, dict[st
         stdout=subprocess.PIPE if several else None,
         text=True,
         errors="replace",
-        start_new_session=True,  # Ctrl-C reaches this script alone, which stops the tests in order
+        start_new_session=True,  # Ctrl-C reaches only this script, which stops the tests cleanly
     )
     output: dict[str, str] = collections.defaultdict(str)
     name = ""

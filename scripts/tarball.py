@@ -1,4 +1,4 @@
-"""Builds the collection as a user gets it, looks that the tarball holds nothing else, and has galaxy-importer read it.
+"""Builds the collection's tarball, checks that it holds exactly the expected files, and runs galaxy-importer on it.
 
     .venv/bin/python scripts/tarball.py
 
@@ -23,7 +23,7 @@ READ_BY_BUILD = {"galaxy.yml"}
 
 
 def build(folder: Path = FOLDER) -> Path:
-    """A new tarball."""
+    """Build the tarball and return its path."""
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     command = ["ansible-galaxy", "collection", "build", "--output-path", str(folder), str(COLLECTION)]
@@ -33,7 +33,7 @@ def build(folder: Path = FOLDER) -> Path:
 
 
 def expected() -> set[str]:
-    """What git knows or would take; a file that it ignores has no place in the tarball."""
+    """Return the paths that belong in the tarball: tracked or untracked, but not ignored by git."""
     command = ["git", "ls-files", "--cached", "--others", "--exclude-standard"]
     listed = subprocess.run(command, cwd=COLLECTION, check=True, capture_output=True, text=True).stdout.splitlines()
     files = {name for name in listed if (COLLECTION / name).exists()} - READ_BY_BUILD | MADE_BY_BUILD
@@ -41,7 +41,7 @@ def expected() -> set[str]:
 
 
 def strangers(names: set[str], wanted: set[str]) -> list[str]:
-    """A sentence for each name that should not be in the tarball, or is missing."""
+    """Return a message for each name that should not be in the tarball, or is missing."""
     sentences = [f"{name} is in the tarball; add it to build_ignore in galaxy.yml." for name in sorted(names - wanted)]
     return sentences + [
         f"{name} is not in the tarball; build_ignore in galaxy.yml leaves it out." for name in sorted(wanted - names)
@@ -49,7 +49,7 @@ def strangers(names: set[str], wanted: set[str]) -> list[str]:
 
 
 def warnings(log: str) -> list[str]:
-    """The lines of galaxy-importer's log that are not mere news."""
+    """Return the warnings and errors in galaxy-importer's log."""
     return [line for line in log.splitlines() if line.startswith(("WARNING", "ERROR", "CRITICAL"))]
 
 

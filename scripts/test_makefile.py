@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parent.parent
-# In place of a Python: says what it is asked, and makes a virtual environment that does the same.
+# A fake Python: it prints its arguments, and creates virtual environments with copies of itself.
 PYTHON = """#!/bin/sh
 echo "asked: $*"
 [ "$2" != venv ] || { mkdir -p "$3/bin"; cp "$0" "$3/bin/python"; }
@@ -19,7 +19,7 @@ echo "asked: $*"
 
 @pytest.fixture
 def checkout(tmp_path: Path) -> Path:
-    """In a folder with a space in its name, which everybody can write to, as GitLab's runners and WSL make them."""
+    """A checkout with a space in its path, and world-writable as on GitLab's runners and WSL."""
     folder = tmp_path / "my checkout"
     folder.mkdir()
     folder.chmod(0o777)

@@ -51,7 +51,7 @@ def test_uv_gets_what_pip_is_set_to(tmp_path: Path) -> None:
 
 
 def test_constraints_fit_what_is_asked_for() -> None:
-    """Each package has a version that will do, and hashes; no index is named."""
+    """Each package has hashes and a pin that satisfies its requirement, and no index is named."""
     constraints = packages.CONSTRAINTS.read_text(encoding="utf-8")
     pinned = re.findall(r"^([\w.-]+)==([\w.]+)[^\\\n]*\\\n    --hash=sha256:", constraints, re.MULTILINE)
     assert len(pinned) == len(re.findall(r"^[^\s#]", constraints, re.MULTILINE))
@@ -69,7 +69,7 @@ def test_constraints_fit_what_is_asked_for() -> None:
 
 @pytest.mark.slow
 def test_an_index_gives_what_constraints_name_or_lacks_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """What it lacks it may give in another version; other files of the same version are refused."""
+    """If the index lacks the pinned version, another is accepted. A different file for that version is refused."""
     project = tmp_path / "index/pure"
     project.mkdir(parents=True)
     make_wheel(project, "py3-none-any", "pure", version="2.0")
@@ -96,7 +96,7 @@ def test_an_index_gives_what_constraints_name_or_lacks_it(tmp_path: Path, monkey
 
 
 def test_no_program_of_the_environment_repeats_a_known_warning(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """With make or without: a .pth file holds for all of them."""
+    """A .pth file applies to every program in the environment, whether or not make starts it."""
     monkeypatch.setattr(sysconfig, "get_path", lambda _name: str(tmp_path))
     monkeypatch.setattr(packages, "callers_pip_settings", lambda: {"no-index": "1"})
     monkeypatch.setattr(subprocess, "call", lambda _command: 0)

@@ -1,4 +1,4 @@
-"""What could go wrong in run_sessions.py without the tests turning red."""
+"""Guards against bugs in run_sessions.py that would hide failing tests."""
 
 from __future__ import annotations
 
@@ -141,7 +141,7 @@ def test_ci_lints_once_and_the_long_tests_check_every_other_python() -> None:
 
 @pytest.mark.slow
 def test_what_each_session_printed_is_known(logs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """By the lines that nox puts between them, which may change with nox."""
+    """The output is split at nox's separator lines, whose format may change between nox releases."""
     (logs / "noxfile.py").write_text(
         "import nox\n"
         "@nox.session(python=False)\n"

@@ -1,4 +1,4 @@
-"""Molecule passes over a step whose playbook it does not find, and is green: here the steps are held to the files."""
+"""Molecule silently skips a step whose playbook is missing, so these tests check the steps against the files."""
 
 from __future__ import annotations
 

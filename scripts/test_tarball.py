@@ -1,4 +1,4 @@
-"""What tarball.py must not pass over."""
+"""The problems that tarball.py must detect."""
 
 from __future__ import annotations
 

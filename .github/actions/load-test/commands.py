@@ -100,7 +100,7 @@ class Ansible:
         return bool(json.loads(done.stdout).get("managers", {}).get("hosts"))
 
     def take_back(self, folder: Path) -> None:
-        """Gives the files that root wrote to the runner's user."""
+        """Makes the runner's user the owner of the files that root wrote."""
         if self.sudo:
             owner = f"{os.getuid()}:{os.getgid()}"
             subprocess.run(["sudo", "-n", "chown", "-RhP", owner, folder], check=False)

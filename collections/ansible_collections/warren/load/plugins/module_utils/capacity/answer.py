@@ -57,7 +57,7 @@ class Failure(_FailureDetails):
 
 
 def failed_creates(failed: int, sent: int, errors: Mapping[str, int]) -> Failure:
-    """Describe failed creates by one of their errors. A refusal comes before a timeout, which a busy host can cause."""
+    """Describe failed creates by one of their errors. Prefer a refusal, because a busy host can cause a timeout."""
     error = min(errors, key=lambda text: TIMEOUT in facts_of(text), default="no reply")
     evidence = f"{failed} of {sent} creates failed: {error}"
     return Failure(cause="creates", of=WARREN, evidence=evidence, timed_out=TIMEOUT in facts_of(error))

@@ -47,7 +47,7 @@ class Census:
 
     @property
     def left(self) -> int:
-        """The number of steps to go. It falls whenever a node gets ready, or a container is placed or starts."""
+        """The remaining work. It decreases whenever a node becomes ready, or a container is placed or starts."""
         return self.not_ready + 2 * (self.total - self.running) - self.waiting + len(self.doubled)
 
     def problems(self, when: str) -> dict[str, str]:

@@ -37,7 +37,7 @@ CALLS = {"heartbeats": "heartbeat", "polls": "container poll"}
 
 
 class WorkerCalls(t.NamedTuple):
-    """The seconds that all heartbeats together took per second, and the seconds of the slowest heartbeat or poll."""
+    """The total time spent in heartbeats per second, and the duration of the slowest heartbeat or poll in seconds."""
 
     heartbeat_share: float
     slowest: float

@@ -100,7 +100,7 @@ class Load:
         return await self._create(missing, reporter) if missing else None
 
     async def _was_disturbed(self) -> bool:
-        """Return whether Warren retired containers of the load, or placed any on added nodes.
+        """Return whether Warren shut down containers of the load, or placed any on added nodes.
 
         Both happen when an overload takes nodes down. The records can stay for ever, and each slows Warren's scans.
         """

@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
 
     from .fleets import WorkerCalls
 
-# The share of its limit up to which a sign has room for twice the size, by how it can grow with the size.
+# The largest share of its limit at which a sign still allows doubling, if it grows quadratically or linearly.
 QUADRATIC, LINEAR = 0.25, 0.4
 NEAR_LIMIT_FRACTION = 0.7  # an objective above this fraction of its limit counts as close to the limit
 # v1.6.0's scheduler is one thread. By the time it falls behind, the manager uses up to this many cores on any host.
@@ -55,20 +55,20 @@ class NextStep(t.TypedDict):
 
 
 def objective_sign(name: str, value: float, limit: float, *, idle: float = 0.0, linear: bool = False) -> Sign:
-    """Return the sign of an objective with an upper limit. Up to ``idle``, the value is reached without any load."""
+    """Return the sign of an objective with an upper limit. ``idle`` is the most that it measures without load."""
     used = max(0.0, value - idle) / (limit - idle) if limit > idle else float(value > 0)
     return Sign(name, used, LINEAR if linear else QUADRATIC, near=value > NEAR_LIMIT_FRACTION * limit)
 
 
 def cpu_sign(percent: float | None, cores: int) -> Sign:
-    """Return the sign of the manager's CPU. It shows a scheduler's long passes, which a few probes can miss."""
+    """Return the sign of the manager's CPU. It reveals long scheduler cycles, which a few probes can miss."""
     return Sign("cpu", None if percent is None else percent / (100 * min(USABLE_CORES, cores)))
 
 
 def worker_signs(calls: WorkerCalls | None, clock_factor: float, *, any_failed: bool) -> list[Sign]:
     """Return the signs of the workers' calls.
 
-    All heartbeats queue for one Raft log. With many nodes, each is fast until together they take all of the time.
+    All heartbeats queue for one Raft log. With many nodes, each heartbeat stays fast until the log is saturated.
     """
     deadline = max(1.0, HEARTBEAT / clock_factor)
     return [
@@ -78,7 +78,7 @@ def worker_signs(calls: WorkerCalls | None, clock_factor: float, *, any_failed: 
 
 
 def next_step(signs: Sequence[Sign]) -> NextStep:
-    """Return the step that the signs allow. Of several without room, a measured one is named first."""
+    """Return the step that the signs allow. If several forbid doubling, prefer to name one that was measured."""
     tight = [sign for sign in signs if sign.near or sign.used is None or sign.used > sign.allowed]
     if not tight:
         return NextStep(factor=DOUBLE, limited_by=None)

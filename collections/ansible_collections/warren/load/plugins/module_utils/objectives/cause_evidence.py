@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from .type_narrowing import Tree, as_dict
 
 MIN_BUSY_CORES = 0.5  # a process that uses less is mostly waiting, so its CPU profile explains nothing
-# A periodic scheduler's longest wait is about twice its median. One of this many times the median has another cause.
+# A periodic scheduler's longest wait is about twice its median. A wait beyond this multiple has another cause.
 OUTLIER_FACTOR = 4
 _SCHEDULING = ("scheduler-latency", "schedule-p95", "schedule-rate")
 MAX_OLD_IMAGES = 3
@@ -216,7 +216,7 @@ def same_rpc(case: Case) -> bool:
 
 
 def stuck_on_workers(measurements: Tree) -> bool:
-    """Return whether most of the containers that a wait missed were placed early, but not started by its end."""
+    """Return whether most containers still missing at the end of a wait were placed early, but had not started."""
     keys = ("expected", "running", "duration", "scheduling_latency.max")
     expected, running, waited, placed = (_number(measurements, f"await.{key}") for key in keys)
     started = _number(measurements, "containers.started")
@@ -266,13 +266,13 @@ def scheduling_outlier(measurements: Tree) -> tuple[float, float] | None:
 
 
 def idle_between_passes(case: Case) -> bool:
-    """The scheduler nearly always waited. If that was for its timer, it delays every probe, and causes no outlier."""
+    """The scheduler was nearly always waiting. A wait for its timer delays every probe, so it explains no outlier."""
     at_timer = len(_list(case.seen, "frames")) == 1
     return share(case) > 0.8 and not (at_timer and scheduling_outlier(case.measurements))
 
 
 def holds_up_the_scheduler(case: Case) -> bool:
-    """Such a call was nearly always in progress, while containers were missing or the scheduler had to wait."""
+    """A call of this RPC was nearly always in progress, while containers were missing or the scheduler had to wait."""
     states = {site.get("state") for site in _rows(case.measurements, "sites") if site.get("kind") == "scheduler"}
     blocked = case.has_missed("containers-running") or bool(states & {"raft", "lock"})
     return blocked and _total(case) >= 0.8 and not _is_timed(case)
@@ -282,7 +282,7 @@ def holds_up_the_scheduler(case: Case) -> bool:
 
 
 def commits_were_slow(case: Case) -> bool:
-    """A commit includes a sync and a round trip. If it took under half of that delay, the delay had passed."""
+    """A commit includes a sync and a round trip. If it took under half the measured delay, that was transient."""
     commit = _number(case.seen, "commit")
     return commit is None or 2 * commit >= (_number(case.seen, "delay") or 0)
 

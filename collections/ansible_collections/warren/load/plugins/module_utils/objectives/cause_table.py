@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one table that says what explains what. causes.py has its queries. PRIVATE to the collection.
+"""The table of which causes explain which misses. causes.py queries it. PRIVATE to the collection.
 
 A cause explains a miss if one of its rows lists the miss, the run has all the evidence that the row needs, and the miss
-happened where the row says. A failure of the test bed makes the misses that it explains `invalid`. Any other cause
-takes them into its block of the summary. On the scorecard of qualify.yml, a known defect also excuses a miss, but only
-through a row with a bound, and only up to that bound.
+happened where the row says. A failure of the test bed makes the misses that it explains `invalid`. The misses that
+any other cause explains are listed in its block of the summary. On the scorecard of qualify.yml, a known defect also
+excuses a miss, but only through a row with a bound, and only up to that bound.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ CONNECTION_ERRORS = "connection errors"  # in a log
 FULL_DISK, OWN_PROCESS, FOREIGN_SERVICES = "disk", "process", "foreign"
 UNPROVEN, NOT_UNDONE = "unproven-fault", "active-fault"
 FAULT, START_CRASH, SLOW_MANAGER, SLOW_HARDWARE = "fault", "start-crash", "slow manager", "hardware"
-# A finding that names the families on which it bears: an error that Warren gave, or a profile of an earlier release.
+# A finding that names the families it affects: an error from Warren, or a profile stored by an earlier release.
 STATED_ERROR, STORED_PROFILE = "cause", "profile"
 
 
@@ -37,7 +37,7 @@ class Bound(t.NamedTuple):
     """How far a value may be from its limit, and still be due to a known defect."""
 
     text: str
-    """As the manual lists it."""
+    """The bound's description in the documentation."""
     amount: Callable[[ev.Case], float]
 
 
@@ -52,7 +52,7 @@ class Cause(t.NamedTuple):
     """Ranks the sites of profiles that explain the same miss, after it is multiplied by ``size``."""
     size: Callable[[ev.Case], float] | None = None
     shown_by: str = ""
-    """The beginning of the ids of the findings that show it best."""
+    """The id prefix of the findings that show this cause best."""
     up_to: Bound | None = None
 
 
@@ -162,7 +162,7 @@ CAUSES = (
     Cause("defect manager-restart", (SYMPTOM, PHASE), (ev.exited_at_restart, ev.counted("failover.imposed"))),
     Cause("defect manager-outage", ("containers-stable", "containers-running", "containers-died"), up_to=_GIVEN_UP),
     Cause("defect failover", ("replicas-missing", "containers-stable", "containers-running"), up_to=_GIVEN_UP),
-    # Slowness. It makes a count wrong only through a timeout.
+    # Slowness. It explains a wrong count only if something timed out.
     Cause(SLOW_MANAGER, (AMOUNT,), _DELAYED),
     Cause(SLOW_HARDWARE, _WAIT_FOR_COMMITS, (ev.commits_were_slow, *_DELAYED)),
     Cause(SLOW_HARDWARE, ("failed-creations",), (ev.commits_were_slow, ev.counted("create.ambiguous"))),

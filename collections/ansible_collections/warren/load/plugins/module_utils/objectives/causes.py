@@ -38,7 +38,7 @@ _ROOT_CAUSES = ("crash", "replies", "writes")
 # The counts that fall short if Warren is slow, and those that have a bound but do not depend on its speed.
 _LATE_WORK = ("containers-running", "calls-answered", "scale-converged", "update-finished")
 _BOUNDED_COUNTS = ("update-available", "update-one-by-one", "worker-spread")
-# Within a family, a wrong count comes before a slow time. These counts come before the others.
+# Within a family, wrong counts rank before slow timings, and these counts rank first.
 _DEEPEST = (
     *("writes-recovered", "containerd-answers", "containers-noticed", "side-effects", "containers-died"),
     "containers-stable",
@@ -100,7 +100,7 @@ class Causes:
     def follows_from(self, cause: Judgement, miss: Miss | t.Mapping[str, object]) -> bool:
         """Return whether a miss belongs to the same problem as the missed objective ``cause``."""
         lead, effect = self.miss(cause), miss if isinstance(miss, Miss) else self.miss(miss)
-        if cause_table.UNDECIDED in lead.traits:  # a crash or a lost write that is itself in doubt settles nothing
+        if cause_table.UNDECIDED in lead.traits:  # an uncertain cause explains no undecided miss or failed phase
             effect = effect._replace(traits=effect.traits - {cause_table.UNDECIDED, cause_table.PHASE})
         seen = {**cause, "nodes": list(lead.nodes)}
         return lead.family == effect.family or any(
@@ -141,7 +141,7 @@ def defect_excuses(defect: str, miss: Judgement, results: t.Mapping[str, object]
 
 
 def shown_by(defects: t.Iterable[str]) -> tuple[str, ...]:
-    """Return the beginnings of the ids of the findings that show these defects best."""
+    """Return the id prefixes of the findings that show these defects best."""
     wanted = {f"defect {name}" for name in defects}
     return tuple(row.shown_by for row in cause_table.CAUSES if row.name in wanted and row.shown_by)
 

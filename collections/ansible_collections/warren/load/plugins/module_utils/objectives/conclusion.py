@@ -60,7 +60,7 @@ def conclude_with_reason(
         verdict = "not judged"
         reason = "no evidence for " + "; ".join(f"{entry['label']} ({entry['note']})" for entry in open_rows[:3])
     bed = as_dict(as_dict(audit).get("test_bed"))
-    # An unproven fault cannot make a phase fail, so that error stands.
+    # An unproven fault cannot make a phase fail, so the phase's error is kept.
     if bed and verdict != "fail" and not (broken and bed["kind"] == UNPROVEN):
         verdict, reason = "error" if bed["kind"] == NOT_UNDONE else "invalid", str(bed["failure"])
     elif broken and verdict != "fail":
@@ -77,7 +77,7 @@ def conclude_with_reason(
 
 
 def reservation(verdict: str, audit: object) -> str:
-    """Return the words that qualify a verdict, or ""."""
+    """Return the caveat to append to a verdict, or ""."""
     return ", but the generator was not fit to measure" if verdict == "pass" and audit_reasons(audit) else ""
 
 

@@ -140,7 +140,7 @@ def format_value(row: Row, measured: Measured) -> str:
 
 
 def basis_of(row: Row, measured: Measured) -> dict[str, str]:
-    """Return the phrases that say what a value rests on, by name."""
+    """Return the phrases that describe a value's interval, sample size and coverage, by name."""
     parts = {}
     if is_sampled(row, measured):
         parts["interval"] = " to ".join("–" if end is None else number(end) for end in (measured.low, measured.high))

@@ -114,7 +114,7 @@ def _apply_change(row: Tree, change: Tree) -> Tree:
         whole.pop("advisory", None)  # a report-only objective becomes enforced when the user changes it
     if "folded" not in change:
         whole.pop("folded", None)  # the summary lists what the user cares about
-    # A text without the value may be true only at the built-in limit.
+    # An if_missed text that does not quote the value may be true only for the built-in limit.
     limits = () if "{value}" in str(row.get("if_missed")) else ("limits", "scales")
     if "if_missed" not in change and change.keys() & {"path", "direction", "unit", "label", *limits}:
         whole.pop("if_missed", None)

@@ -79,7 +79,7 @@ def _inconclusive_note(row: Row, judgement: Judgement, measured: Measured, limit
         return f"{reason}; needs about {missing} more {row.samples}" if missing > 0 else reason
     ends = [quantity(end, row.unit) if end is not None else "?" for end in (measured.low, measured.high)]
     reason = f"the interval {ends[0]} to {ends[1]} spans the limit of {shown}"
-    if row.statistic == "slope" and row.samples == "services":  # a fit over rounds, to which that rule does not apply
+    if row.statistic == "slope" and row.samples == "services":  # a fit over rounds: no square-root rule applies
         return reason
     towards = measured.high if limit > measured.value else measured.low
     known = (measured.value, limit, measured.value if towards is None else towards)

@@ -76,7 +76,7 @@ def unused_id(wanted: str, taken: Collection[str]) -> str:
 def _with_unique_ids(all_cases: list[Case]) -> list[Case]:
     """Rename the cases whose ids collide, as those of the steps `latency-2` and `latency_2` do.
 
-    An objective that declares the id keeps it. Otherwise the last case does, whose value stored runs have under it.
+    An objective that declares the id keeps it. Otherwise the last case does, as stored runs use the id for that case.
     """
     owners = {case.row.id: case for case in sorted(all_cases, key=lambda case: not case.row.objective)}
     unique = []
@@ -121,7 +121,7 @@ def _split_by_step(row: Row, measurements: Tree, audit: Tree, steps: Sequence[Ma
     measured, audits = as_dict(measurements.get("steps")), as_dict(audit.get("steps"))
     for step in matching_steps:
         step_result = measured.get(step["key"])
-        # A throughput step keeps its latency measurements under the key "planned", and a fault step its own by name.
+        # A throughput step stores its latency under the key "planned". A fault step stores its measurements by name.
         view = {
             key: as_dict(step_result).get("planned" if key == "latency" else key, step_result)
             for key in step["stands_for"]

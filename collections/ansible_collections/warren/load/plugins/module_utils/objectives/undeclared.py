@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Infer what users' objectives and the results of earlier releases do not declare. PRIVATE to the collection.
 
-Only this file reads the prefix of an id, or takes a stored sentence apart. New objectives and findings need no entry.
+Only this file reads the prefix of an id, or parses a stored sentence. New objectives and findings need no entry.
 """
 
 from __future__ import annotations

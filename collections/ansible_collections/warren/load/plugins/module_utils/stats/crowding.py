@@ -18,7 +18,7 @@ SAMPLE_PER_WORKER, MIN_SAMPLE = 5, 30
 
 
 def chance_of_crowding(counts: Collection[int], workers: int) -> float:
-    """Return roughly how likely random placement is to give its fullest workers such a share of the containers.
+    """Estimate the probability that random placement gives the fullest workers this large a share of containers.
 
     ``counts`` has the containers of each worker that got any. For each k, Chernoff's bound limits the chance that some
     k workers hold the share of the k fullest. Moving a container to a fuller worker never raises the result.

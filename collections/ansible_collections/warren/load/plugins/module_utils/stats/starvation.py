@@ -1,25 +1,26 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one rule that says whether a process was starved of CPU. PRIVATE to the collection.
+"""Decide whether a process was starved of CPU. PRIVATE to the collection.
 
-A *wait* is the seconds per second that a process's threads waited for a CPU that other programs or the hypervisor had.
+A *wait* is the time, in seconds per second, that a process's threads waited for a CPU held by other programs or the
+hypervisor.
 """
 
 from __future__ import annotations
 
 NOISE = 0.2  # a wait up to this explains nothing
-# How much more time unfinished work would have needed is unknown, so it takes a wait that at least doubles its time.
+# The time that unfinished work still needed is unknown, so only a wait that at least doubles its duration explains it.
 UNFINISHED = 0.5
 OWN_PROCESSES = "the run's own processes"
 
 
 def is_starved(wait: float | None, *, unfinished: bool = False) -> bool:
-    """Return whether a wait can explain that work was slow, or with ``unfinished`` that it was never done."""
+    """Return whether a wait can explain slow work or, with ``unfinished``, work that never finished."""
     return wait is not None and (wait >= UNFINISHED if unfinished else wait > NOISE)
 
 
 def describe_wait(name: str, wait: float, *, by_run: bool = False) -> str:
-    """Put a process's wait into words. It is summed over the threads, so it can exceed the time that passed."""
+    """Describe a process's wait. It is summed over the threads, so it can exceed the elapsed time."""
     share = "most" if wait > 0.9 else f"about {100 * wait:.0f} %"
     return f"{OWN_PROCESSES if by_run else 'other programs'} kept {name} waiting for a CPU {share} of the time"

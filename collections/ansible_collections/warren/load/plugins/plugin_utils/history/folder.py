@@ -78,7 +78,7 @@ def read_runs(home: Path) -> Runs:
         try:
             _read(folder, runs)
         except ResultsError as error:
-            runs.skipped.append(error.problem.rstrip("."))  # its remedy is for single runs
+            runs.skipped.append(error.problem.rstrip("."))  # omit the remedy, which applies to single runs
         except RecursionError:
             runs.skipped.append(f"{folder / 'results.json'} is nested too deeply")
     runs.records = list(merge_equivalent_hosts(sorted(runs.records, key=lambda run: (run.started, run.id))))

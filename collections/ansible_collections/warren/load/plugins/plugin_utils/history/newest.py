@@ -34,7 +34,7 @@ if t.TYPE_CHECKING:
     from .folder import Runs
 
 CURRENT_WINDOW = datetime.timedelta(hours=12)  # only runs that started this close to the newest run count as current
-# For this long, a regression on other hosts counts for a current group that began too late to show it.
+# For this long, a regression seen on other hosts is also reported for a current group too new to detect it.
 OTHER_HOSTS_WINDOW = datetime.timedelta(days=30)
 IN_A_ROW = 3  # a regression needs this many bad runs in a row, and as many runs before them
 MAX_EARLIER_RUNS = 20
@@ -94,7 +94,7 @@ def _differences(group: Group, other: Group) -> str:
 
 
 def _compared_runs(group: Group, runs: Runs) -> list[Record]:
-    """Return a group's valid runs. Of those up to the last accepted run, only the last few set the level."""
+    """Return a group's valid runs. Of those up to the last accepted run, keep only the last few as the baseline."""
     valid = [run for run in group.runs if run.verdict != "invalid"]
     accepted = sum(run.started <= runs.accepted for run in valid) if runs.accepted else 0
     return valid[max(0, accepted - IN_A_ROW) :]
@@ -113,7 +113,7 @@ def _unfinished_runs(runs: Runs, newest: Record) -> Iterator[Block]:
 
 
 def _failed(records: Sequence[Record], runs: Runs, load: str) -> Iterator[Block]:
-    """Yield a block if the newest runs are red, with the main problem of the last one."""
+    """Yield a block if the newest runs did not pass, with the main problem of the last one."""
     if failed := list(itertools.takewhile(lambda run: not run.green, reversed(records))):
         which = f"The newest {len(failed)} runs, from {failed[-1].id} on," if failed[1:] else f"Run {failed[0].id}"
         verdicts = ", ".join(dict.fromkeys(run.verdict for run in failed))
@@ -164,7 +164,7 @@ def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
     known = [run.readings[measure] for run in runs if measure in run.readings]
     added, sign = positive_offset(measure, known), -1 if measure.higher_is_better else 1
     losses = [sign * math.log(run.readings[measure] + added) if measure in run.readings else math.inf for run in runs]
-    # The steps between runs estimate the noise, whatever the levels are.
+    # Estimate the noise from the differences between consecutive runs, which a level shift barely affects.
     steps = [abs(current - previous) for previous, current in itertools.pairwise(filter(math.isfinite, losses))]
     noise, tolerance = 1.05 * statistics.median(steps or [0.0]), math.log1p(tolerance_of(measure, THRESHOLD) / 100)
     now = statistics.median(losses[-IN_A_ROW:])
@@ -173,7 +173,7 @@ def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
         usual, three = earlier[len(earlier) // 2], losses[at : at + IN_A_ROW]
         spread = noise * math.sqrt(1 + IN_A_ROW / len(earlier))  # the median of few runs is uncertain too
         limit = max(earlier[int(USUAL * (len(earlier) - 1))] + tolerance, usual + DEVIATIONS * spread)
-        # A disturbance that fades over several runs is not a level.
+        # A disturbance that fades over several runs is not a level shift.
         halfway = (usual + max(filter(math.isfinite, three), default=usual)) / 2
         if min(three) > max(limit, halfway) and min(now, statistics.median(losses[at:])) > limit:
             return at

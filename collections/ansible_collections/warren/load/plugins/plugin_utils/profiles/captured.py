@@ -66,7 +66,7 @@ def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]
 def with_shared_profiles(
     rows: Sequence[Measurements], captures: Sequence[Measurements], folder: Path
 ) -> tuple[list[Measurements], list[str]]:
-    """Replace each row of a CPU profile that was refused with the hot spots of the profile that ran at the time.
+    """Replace the row of each refused CPU profile with the hot spots of the profile that was already running.
 
     ``captures`` lists the profiles that the user asked for, which are in ``folder``. Return (rows, error messages).
     """

@@ -37,14 +37,14 @@ class Earlier(t.NamedTuple):
 
 
 def _host_time(row: Row) -> float:
-    """Return when a capture began by its host's clock, the only one that two captures are sure to share."""
+    """Return a capture's start time on its host's clock, the only clock that two captures are sure to share."""
     return row["began"] + row.get("clock_correction", 0.0)
 
 
 def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
     """Find the most recent earlier capture that has a post-GC heap profile of one of the processes in ``rows``."""
     pids = {(row["process"], row["host"]): row["pid"] for row in rows if row.get("pid")}
-    began = {row["host"]: _host_time(row) for row in sorted(rows, key=_host_time, reverse=True)}  # the first of each
+    began = {row["host"]: _host_time(row) for row in sorted(rows, key=_host_time, reverse=True)}  # earliest per host
     candidates: list[tuple[float, Earlier]] = []
     for folder in sorted(folders, key=lambda path: path.stat().st_mtime if path.is_dir() else 0.0, reverse=True)[
         :MAX_FOLDERS_SEARCHED

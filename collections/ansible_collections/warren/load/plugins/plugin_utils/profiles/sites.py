@@ -169,8 +169,9 @@ def _raft_applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
 def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiter: _Stack) -> Holder | None:
     """Find the goroutine that holds a lock: the one that appears mainly in dumps where others are waiting for it.
 
-    Without an uncontended dump, nothing clears a bystander. Then only a call of the waiters' own RPC counts, which has
-    got past the lock. With few such dumps, the holder must be active, and in nearly all other dumps.
+    Without an uncontended dump, unrelated goroutines cannot be ruled out, so the only candidates are calls of the
+    waiters' own RPC that got past the lock. With few uncontended dumps, active goroutines are candidates too. In both
+    cases the holder must appear in nearly all contended dumps.
     """
     locked = [dump for dump, count in zip(dumps, waiting, strict=True) if count]
     free = [dump for dump, count in zip(dumps, waiting, strict=True) if not count]

@@ -4,8 +4,8 @@
 
 """The API of a manager with the switch `client-certificates`: only RequestCertificate works without a certificate.
 
-grpcio either demands a certificate in the handshake or never asks for one. So TLS ends here, and each connection is
-relayed to one of two gRPC servers on loopback. That imitates what a client sees, and protects nothing.
+grpcio either demands a certificate in the handshake or never asks for one. So TLS terminates here, and each connection
+is relayed to one of two gRPC servers on loopback. That imitates what a client sees, but provides no security.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ async def _refuse(_request: bytes, context: t.Any) -> None:
 
 
 class CertificateGate:
-    """Stands in front of ``server``, which serves ``api`` and has not been started."""
+    """A TLS proxy in front of ``server``, which serves ``api`` and has not been started."""
 
     def __init__(self, server: t.Any, api: grpc.GenericRpcHandler) -> None:
         self._servers = (server, grpc.aio.server(handlers=(_Anonymous(api),)))

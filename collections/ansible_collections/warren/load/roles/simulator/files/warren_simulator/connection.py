@@ -72,7 +72,7 @@ class Connection(LeanClient):
     """
 
     _protocol = _PingingProtocol
-    _polls_for_cancelled = False  # a worker cancels no call, and the poll would wake the fleet once more for each
+    _polls_for_cancelled = False  # workers never cancel calls, and polling would add a wake-up per call
 
     def __init__(
         self, address: str, resolved: Resolved, dialect: Dialect, clock_factor: float = 1.0, *, eager: bool = False

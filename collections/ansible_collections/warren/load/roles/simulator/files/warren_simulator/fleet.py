@@ -252,7 +252,7 @@ class Fleet:
             await asyncio.gather(registrations, *tasks, return_exceptions=True)
 
     def _check_progress(self) -> None:
-        """Raise Warren's answer once registrations have stalled. A manager that took some and refuses none is busy."""
+        """Raise an error if registrations have stalled. A manager that accepted some and refuses none is only busy."""
         if time.monotonic() - self._last_registration > REGISTER_PATIENCE and (self._refusal or not self.registered):
             silence = f"{self._address} did not answer for {REGISTER_PATIENCE:g} s"
             raise self._refusal or classify("DEADLINE_EXCEEDED", silence, "RegisterNode")
@@ -296,7 +296,7 @@ class Fleet:
         await connection.connect()
 
     async def _switch_to_leader(self, failed: str, raft_address: str | None = None) -> None:
-        """Leave the manager ``failed`` for the leader, if there is one. ``raft_address`` is the one that it named."""
+        """Switch from the manager ``failed`` to the leader, if any. ``raft_address`` is the leader that it named."""
         async with self._switch_lock:
             if not self._has_choice or self._address != failed or time.monotonic() < self._next_search:
                 return

@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
 class ForeignReplicas:
     def __init__(self, say: Callable[[str], None]) -> None:
         self._say = say
-        self._names: dict[str, str] = {}  # by service id; empty if the service loses nothing by a hollow worker
+        self._names: dict[str, str] = {}  # by service id; empty if the service needs no replicas handed back
         self._lock = asyncio.Lock()
 
     async def hand_back(self, client: Client, node_id: str, containers: Sequence[ForeignContainer]) -> None:

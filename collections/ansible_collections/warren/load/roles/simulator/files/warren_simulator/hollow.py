@@ -11,7 +11,7 @@ It keeps them as Warren's worker does (pkg/worker/worker.go), bugs included:
 - A record's desired state is the only instruction. A container whose record is gone, or is said to have failed, keeps
   running and is still reported. With the repair `orphans`, a container whose record is gone is dropped.
 
-Only the load test's cleanup gets a kinder worker: a container is dropped at once if its record carries the cleanup's
+The only exception is the load test's cleanup: a container is dropped at once if its record carries the cleanup's
 mark, or has disappeared during a cleanup.
 """
 
@@ -181,7 +181,7 @@ class HollowWorker:
             self.foreign.append(ForeignContainer(record.id, record.service_id))
 
     def _purge(self, container_id: str, _desired: str, _now: float) -> None:
-        """Give way to the cleanup, which is purging this container's record."""
+        """Forget a container whose record the cleanup is purging."""
         if container_id in self.held:
             self._forget(container_id)
 
@@ -238,7 +238,7 @@ class HollowWorker:
             self._exit(container_id, now)
 
     def _exit(self, container_id: str, now: float) -> None:
-        """However soon a container exits, the worker calls it running until the next tick of its monitor."""
+        """Schedule a container's exit. The worker reports it as running until the next tick of its monitor."""
         self._schedule(container_id, now + MONITOR_TICK)
         if self.on_exit:
             self.on_exit(container_id, self.node_id)

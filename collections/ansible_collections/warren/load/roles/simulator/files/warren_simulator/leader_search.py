@@ -53,7 +53,7 @@ class LeaderSearch:
                 self._clients[address] = Client(address, resolved, Dialect.CONTAINERS, own_connection=True)
             info = await self._clients[address].call("GetClusterInfo", timeout=TIMEOUT)
         except WarrenError:
-            if address in self._clients:  # after a cut, TCP would back off on this connection
+            if address in self._clients:  # after a network partition, TCP would back off on this connection
                 await self._clients.pop(address).close()
             return None
         if info.leader_addr in self._managers:
