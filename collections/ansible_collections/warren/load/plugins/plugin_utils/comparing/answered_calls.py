@@ -59,10 +59,8 @@ def _warm_up_calls(step: object) -> Iterator[tuple[str, float]]:
     """
     try:
         calls, seconds = min(int(require(step, "warm_up.calls")), _MOST_WARM_UP_CALLS), require(step, "warm_up.seconds")
-        started, mix = (
-            require(step, "started"),
-            {name: require(weight) for name, weight in tree_at(step, "mix").items()},
-        )
+        started = require(step, "started")
+        mix = {name: require(weight) for name, weight in tree_at(step, "mix").items()}
         counts = {method: round(calls * weight / sum(mix.values())) for method, weight in mix.items()}
     except (ValueError, ArithmeticError):
         return

@@ -108,6 +108,9 @@ def _gains(kind: str, base: _Samples, new: _Samples, least: float, *, saving: bo
         if gain >= max(least, MIN_DEVIATIONS * error) and (function not in best or gain > best[function].share / 2):
             where = by_owner.most_common(1)[0][0].location if callee and not saving else ""
             text = f"{display_name(function)} {phrase.format(quantity(gain, 'ms'))} per call"
-            text += f", in {display_name(callee)}" * bool(callee) + f" ({untrusted.sanitise_line(where)})" * bool(where)
+            if callee:
+                text += f", in {display_name(callee)}"
+            if where:
+                text += f" ({untrusted.sanitise_line(where)})"
             best[function] = Gain(kind, "managers", display_name(function), f"{text}.", gain)
     yield from best.values()

@@ -43,5 +43,6 @@ def merged(blocks: Iterable[Block]) -> list[Block]:
 def named(problems: Sequence[Problem]) -> str:
     """Return a sentence for each of the first problems."""
     texts = [f"{problem.brief}." if problem.brief else problem.title for problem in problems[:MAX_NAMED]]
-    more = len(problems) - len(texts)
-    return " ".join(texts) + f" There {'is' if more == 1 else 'are'} {many(more, 'more problem')}." * bool(more)
+    if more := len(problems) - len(texts):
+        texts.append(f"There {'is' if more == 1 else 'are'} {many(more, 'more problem')}.")
+    return " ".join(texts)

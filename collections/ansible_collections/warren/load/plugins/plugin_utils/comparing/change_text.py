@@ -46,8 +46,8 @@ def moved(
             f"{headline}, from {mean_text(main, main.base)} to {mean_text(main, main.new)}.",
             evidence=[gain.sentence for gain in best[: MAX_FUNCTIONS if worse else 1]],
             effects=[f"Also {'worse' if worse else 'better'}: {listed(others)}."] if others else [],
-            advice=advice * worse,
-            command=command * worse,
+            advice=advice if worse else "",
+            command=command if worse else "",
             brief=headline + "".join(f", in {gain.function}" for gain in best[:1]),
             cause=best[0].function if best else None,
             again=f"{headline}, in the same function.",
@@ -76,7 +76,7 @@ def undecided(changes: Sequence[Change], series: str) -> Block:
     if runs < MIN_RUNS:
         title = f"A verdict needs at least {MIN_RUNS} runs on each side."
     more = max(change.more_runs or 0 for change in changes)
-    advice = f"Add {f'about {more} ' * bool(more)}runs to each side."
+    advice = f"Add about {more} runs to each side." if more else "Add runs to each side."
     command, total = "", runs + (more or runs)
     if series:
         advice = f"Repeat the command with -e resume={series} -e runs={total}"

@@ -56,7 +56,7 @@ def stacks(sides: Iterable[tuple[str, RunSet]]) -> list[Stack]:
 def of_run(document: Results) -> Iterator[Crash]:
     measurements = document["measurements"]
     for crash in start_crashes.recorded(measurements):
-        what = f"{crash['node']} crashed at start-up" + " (start-panic)" * crash["known"]
+        what = f"{crash['node']} crashed at start-up" + (" (start-panic)" if crash["known"] else "")
         yield Crash(what, crash["stack"], start_crashes.title(crash), start_crashes.evidence(crash))
     for row in (*rows_at(measurements, "resources.managers"), *rows_at(measurements, "resources.workers")):
         if stack := texts_at(row, "log.crash"):

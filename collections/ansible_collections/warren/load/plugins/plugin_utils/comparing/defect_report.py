@@ -26,11 +26,14 @@ def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]
     for change in (change for change in changes if not change.green):
         defect, predicate = change.defect, _PREDICATES.get(change.verdict, f"is {change.verdict}")
         brief = at_size(size, f"{'the' if size else 'The'} defect {defect.id} {predicate}")
-        unlist = f", or remove {defect.id} from warren_load_fixed" * (change.verdict == NOT_FIXED)
+        unlist = f", or remove {defect.id} from warren_load_fixed" if change.verdict == NOT_FIXED else ""
+        evidence = [f"It was {_counts(change)}."]
+        if change.note:
+            evidence.append(f"In the last such run: {change.note}.")
         yield Block(
             "fail" if change.fails else "invalid",
             f"{brief}: {defect.symptom}.",
-            evidence=[f"It was {_counts(change)}.", *[f"In the last such run: {change.note}."] * bool(change.note)],
+            evidence=evidence,
             advice=f"Repair it ({defect.reference}){unlist}."
             if change.fails
             else "Read the report of a new run to see what disturbed it.",

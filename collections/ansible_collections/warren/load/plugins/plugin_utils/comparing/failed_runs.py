@@ -56,9 +56,8 @@ def endings(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
     aborted += [_Ending(None, error) for error in without_results.elements()]
     finished = [_Ending(document, "", _crash(document)) for document in runs.documents]
     alike: dict[Hashable, list[_Ending]] = {}
-    for ending in sorted(
-        (*aborted, *(ending for ending in finished if ending.crash)), key=lambda ending: not ending.crash
-    ):
+    crashed = [ending for ending in finished if ending.crash]
+    for ending in sorted((*aborted, *crashed), key=lambda ending: not ending.crash):
         alike.setdefault(ending.cause, []).append(ending)
     elsewhere = failed_objectives(
         RunSet([ending.document for ending in finished if ending.document and not ending.crash])
@@ -114,7 +113,7 @@ def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, 
         advice,
         command or (shell.join("less", display_path(log)) if log else ""),
         brief,
-        [objective.id for objective in effects] + [_STABILITY] * bool(crash),
+        [objective.id for objective in effects] + ([_STABILITY] if crash else []),
         cause=alike[-1].cause if crash else error,
         again=at_size(size, f"the same happened in {share}."),
     )
@@ -140,7 +139,8 @@ def misses(
         covered.update(problem.objectives)
         subject = f"{'the' if size else 'The'} " + (f'check "{objective.label}"' if objective else "load test")
         title = f"{subject} {_PREDICATES[kind]} in {new} of {many(runs.attempts, f'{side} run'.strip())}"
-        title += f", and in {base or 'none'} of the base runs" * (side == "new" and not size)
+        if side == "new" and not size:
+            title += f", and in {base or 'none'} of the base runs"
         evidence = list(filter(None, (problem.title, *problem.evidence)))
         yield Block(
             "invalid" if kind == "not judged" else problem.verdict,
@@ -168,8 +168,10 @@ def all_failures(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
         if objective.exact or not size
     ]
     red = 0 if size else sum(not document["judgement"]["green"] for document in runs.documents)
+    if red:
+        failed.append(Excess("red", 0, red))
     ended = endings(runs, side, size)
-    return [*ended, *misses(runs, failed + [Excess("red", 0, red)] * bool(red), ended, side, size)]
+    return [*ended, *misses(runs, failed, ended, side, size)]
 
 
 def _own_problem(documents: Sequence[Results], name: str | None) -> Problem:

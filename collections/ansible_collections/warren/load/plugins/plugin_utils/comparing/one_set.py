@@ -56,9 +56,9 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
     if not error and len(describe_programs(runs)) > 1:
         error = "The program changed between the runs: start a new series."
     judgements = [document["judgement"] for document in runs.documents]
-    verdicts = [judgement["verdict"] for judgement in judgements] + ["error"] * bool(
-        runs.errors or error or not judgements
-    )
+    verdicts = [judgement["verdict"] for judgement in judgements]
+    if runs.errors or error or not judgements:
+        verdicts.append("error")
     verdict = min(verdicts, key=_WORST_FIRST.index)
     passed = sum(bool(judgement["green"]) for judgement in judgements)
     green = verdict != "error" and passed == runs.attempts

@@ -257,7 +257,12 @@ def _sentence(kind: str, share: FunctionUsage, base: float, new: float, *, savin
     )
     text += " " + _PHRASES[kind].format(amount, "less" if saving else "more")
     own_call = share.function.endswith(f".(*Server).{share.method}")
-    text += " per call" if own_call else f" per {share.method} call" if share.method else " per second" * (kind != HEAP)
+    if own_call:
+        text += " per call"
+    elif share.method:
+        text += f" per {share.method} call"
+    elif kind != HEAP:
+        text += " per second"
     text += f" ({round(100 * (base / new - 1))} %)" if saving else f" ({_growth_text(base, new)})"
     if caller := _main_contributor(share, lambda owner: owner.caller):
         text += f" when called by {display_name(caller)}"

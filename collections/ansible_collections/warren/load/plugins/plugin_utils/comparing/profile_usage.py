@@ -87,9 +87,12 @@ def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str
         times = answered_calls(folder, document["measurements"])
     except ValueError as error:
         return {}, [str(error)]
+    readers = [(CPU, _cpu), (ALLOCATIONS, _allocations)]
+    if heap:
+        readers.append((HEAP, _heap))
     usages, problems = {}, []
     for processes, by_name in rows.items():
-        for kind, capture in ((CPU, _cpu), (ALLOCATIONS, _allocations), *[(HEAP, _heap)] * heap):
+        for kind, capture in readers:
             profiled = any(row["profile"] == "cpu" for process_rows in by_name.values() for row in process_rows)
             if (kind, processes) == (CPU, "workers") and not profiled:  # expected in large clusters and in release 0.2
                 continue

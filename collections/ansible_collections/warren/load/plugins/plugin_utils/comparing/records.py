@@ -113,7 +113,8 @@ def merge_equivalent_hosts(records: t.Iterable[Record]) -> t.Iterator[Record]:
             merged = run.conditions | {"hosts": first.conditions["hosts"]}
             yield dataclasses.replace(run, conditions=merged, group=_digest(merged))
         else:
-            firsts += [run] * bool(run.hosts)
+            if run.hosts:
+                firsts.append(run)
             yield run
 
 

@@ -136,7 +136,8 @@ def with_blocks(case: Case, message: str, problems: Sequence[Problem]) -> Case:
 def _block_section(name: str, block: Problem) -> Section:
     """Return a block that does not belong under "What went wrong"."""
     texts = [*block.stack, *block.evidence, *block.effects]
-    texts += [": ".join(filter(None, ("Next", block.advice, block.command)))] * bool(block.advice)
+    if block.advice:
+        texts.append(": ".join(filter(None, ("Next", block.advice, block.command))))
     title = {"pass": "Better", "inconclusive": "Undecided"}.get(block.verdict, "Not part of the verdict")
     return Section(name, title, paragraphs=[Note(block.title, block.verdict)], items=list(map(Note, texts)))
 
@@ -187,7 +188,11 @@ def _runs_section(sides: Mapping[str, RunSet], *, verdicts: bool = True) -> Sect
         size = f"{run.get('services')} services of {run.get('replicas')} replicas"
         facts.append(Fact("Load", f"scenario {run.get('scenario')}, {size}"))
     links = [
-        Note(str(document["run"]["id"]), link=folder, detail=f"{side}, " * two + document["judgement"]["verdict"])
+        Note(
+            str(document["run"]["id"]),
+            link=folder,
+            detail=(f"{side}, " if two else "") + document["judgement"]["verdict"],
+        )
         for side, runs in sides.items()
         for document, folder in zip(runs.documents, runs.folders, strict=True)
     ]
@@ -206,7 +211,9 @@ def _describe(runs: RunSet, *, verdicts: bool) -> str:
     counts.update(["error"] * len(runs.errors))
     listed = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
     programs = describe_programs(RunSet(runs.documents or runs.broken)) or filter(None, [runs.program])
-    count = many(runs.attempts, "run") + f": {listed}" * verdicts if counts else "no run finished"
+    count = many(runs.attempts, "run") if counts else "no run finished"
+    if counts and verdicts:
+        count += f": {listed}"
     return "; ".join([*programs, count])
 
 

@@ -125,7 +125,10 @@ def abort_reason(document: Results) -> str:
     run = document["run"]
     failed = (phase for phase in run.get("phases") or () if phase["status"] == "failed" and phase.get("error"))
     # A round has only one phase.
-    errors = (f"in the phase {phase['name']}, " * (phase["name"] != "round") + str(phase["error"]) for phase in failed)
+    errors = (
+        str(phase["error"]) if phase["name"] == "round" else f"in the phase {phase['name']}, {phase['error']}"
+        for phase in failed
+    )
     reason = next(errors, "") or run.get("incomplete") or verdict_parts(document)[1]
     return shell.shortened(str(reason), _MAX_ERROR_LENGTH)
 

@@ -114,8 +114,12 @@ def report(
     searches = [tree_at(document["measurements"], "capacity") for document in documents]
     caveats = [] if same_settings or paired or _overlap_in_time(base, new) else [APART]
     caveats += hollow_worker_notes(documents)
-    caveats += [AT_LEAST] * any(search.get("holds") and not search.get("fails_at") for search in searches)
-    notes = [*[f"The programs ran {method}."] * bool(method), *[PAIRED] * paired, *differing, *remarks(sides), *caveats]
+    if any(search.get("holds") and not search.get("fails_at") for search in searches):
+        caveats.append(AT_LEAST)
+    notes = [f"The programs ran {method}."] if method else []
+    if paired:
+        notes.append(PAIRED)
+    notes += [*differing, *remarks(sides), *caveats]
     shown = [change for change in gate.changes if _deserves_row(change, gate.changes)]
     hidden = [change for change in gate.changes if change not in shown]
     if noisy := [change.measure.label for change in hidden if change.verdict == UNKNOWN and not change.measure.part_of]:
@@ -126,7 +130,7 @@ def report(
     gains = None
     if any(document["run"].get("profiling") for document in documents):
         gains = _profile_changes(base, new, gate.changes, traces)
-        sections += _functions(gains, " in the small rounds" * bool(sizes))
+        sections += _functions(gains, " in the small rounds" if sizes else "")
         data |= _function_data(gains.gains, gains.savings)
         notes += gains.notes
     elif gate.verdict == FASTER:

@@ -77,7 +77,7 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
         busy = (value_at(row, "seconds_syncing") or 0.0) >= 2 * HEARTBEAT
         limit = raft_times.sync_limit_ms(containers, nodes, fullest) if busy else SLOW_SYNC
         if sync and sync > min(SLOW_SYNC, limit):
-            why = f"for {many(containers, 'container')} and {many(nodes, 'worker')}, " * (limit < SLOW_SYNC)
+            why = f"for {many(containers, 'container')} and {many(nodes, 'worker')}, " if limit < SLOW_SYNC else ""
             why += f"limit {quantity(min(SLOW_SYNC, limit), 'ms')}"
             measured = f"a sync took {quantity(sync, 'ms')} before the load ({why})"
             slow.append((sync, f"The disk of {name} is slow: {measured}{_commit_time(row)}"))

@@ -505,16 +505,8 @@ def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     groups = [([host], nodes_by_host[host]) for host in sorted(observed) if nodes_by_host[host]]
     # For hosts whose node was not found, only the totals can be compared.
     if "node_list" in picture.cluster and (others := sorted(host for host in observed if not nodes_by_host[host])):
-        groups.append(
-            (
-                others,
-                [
-                    node
-                    for node in nodes.values()
-                    if all(node not in host_nodes for host_nodes in nodes_by_host.values())
-                ],
-            )
-        )
+        located = [node for host_nodes in nodes_by_host.values() for node in host_nodes]
+        groups.append((others, [node for node in nodes.values() if node not in located]))
     for hosts, group_nodes in groups:
         runs = sum(observed[host]["running"] for host in hosts)
         reported, pending = (

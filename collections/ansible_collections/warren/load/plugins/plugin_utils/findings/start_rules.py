@@ -47,7 +47,7 @@ def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
             start_crashes.title(crash),
             ", ".join(start_crashes.evidence(crash)),
             objective="process-stability",
-            defects=[START_PANIC.id] * crash["known"],
+            defects=[START_PANIC.id] if crash["known"] else [],
             details=start_crashes.evidence(crash),
             advice=start_crashes.advice(crash["stack"]) or f"Read the log of {crash['node']}.",
         )
@@ -60,7 +60,8 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
     is_cause = evidence.get("failed_starts.is_cause")
     if is_cause:
         started, expected = (evidence.count(f"failed_starts.{name}") for name in ("started", "expected"))
-        after = f", after {evidence.format_count('failed_starts.attempts', 'failed attempt')}" * (started >= expected)
+        attempts = evidence.format_count("failed_starts.attempts", "failed attempt")
+        after = f", after {attempts}" if started >= expected else ""
         missed = "containers-running" if "containers-running" in evidence.missed else "containers-stable"
         yield Finding(
             HEADLINE,

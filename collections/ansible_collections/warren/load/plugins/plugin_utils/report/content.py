@@ -146,8 +146,9 @@ def _findings(document: Results) -> t.Iterator[Finding]:
         kind = finding.id, finding.severity
         seen[kind] += 1
         if finding.id == "placement" and (spread := nodes.offer(document)):
-            other = document["run"].get("scenario") not in (None, "load")
-            advice = "To load every node" + ", in a plain load test instead of this scenario" * other
+            advice = "To load every node"
+            if document["run"].get("scenario") not in (None, "load"):
+                advice += ", in a plain load test instead of this scenario"
             yield dataclasses.replace(finding, advice=advice, command=spread)
         elif (
             finding.offer == CLEANUP
@@ -189,7 +190,7 @@ def _brief_value(entry: Judgement, document: Results) -> str:
     if entry["id"] == "capacity-found":
         return capacity.held_text(document["measurements"]) or text
     if causes.family(entry) == "capacity" and whole:
-        return "≥ " * bool(entry.get("at_least")) + quantity(whole, entry["unit"])
+        return ("≥ " if entry.get("at_least") else "") + quantity(whole, entry["unit"])
     rounded = entry["unit"] == "MB" and whole >= 10 and whole not in entry["limits"].values()
     return f"{whole} MB" if rounded and not entry.get("at_least") else text
 

@@ -121,7 +121,10 @@ def _section(section: Section) -> list[str]:
     lines = [line for note in (*section.paragraphs, *section.notes) for line in (escaped(note), "")]
     for table in section.tables:
         lines += _table(table, table.numeric)
-    items = [f"{'  ' * fact.name.startswith(' ')}- {escaped(f'{fact.name}: {fact.text}')}" for fact in section.facts]
+    items = []
+    for fact in section.facts:
+        indent = "  " if fact.name.startswith(" ") else ""
+        items.append(f"{indent}- {escaped(f'{fact.name}: {fact.text}')}")
     items += [f"- {escaped(item)}" for item in section.items]
     lines += [*items, ""] if items else []
     if section.footnote:
@@ -138,7 +141,8 @@ def _problems(problems: t.Sequence[Problem]) -> list[str]:
         if problem.stack:
             lines += _nested("\n  ".join(map(clean, problem.stack)), "text")
         texts = [*problem.evidence[:MOST_PROBLEMS], *problem.effects]
-        texts += [f"Next: {problem.advice}{':' * bool(problem.command)}"] if problem.advice else []
+        if problem.advice:
+            texts.append(f"Next: {problem.advice}{':' if problem.command else ''}")
         lines += [f"  - {escaped(text)}" for text in texts]
         lines += _nested(clean(problem.command), "sh") if problem.command else []
         lines += ["  - To repeat only this part:", *_nested(clean(problem.repeat), "sh")] if problem.repeat else []

@@ -126,6 +126,7 @@ def _listed_defect(group: Group, document: Results) -> Problem:
         row["defect"] for row in document["judgement"]["objectives"] if "defect" in row and row["verdict"] == "fail"
     ]
     what = f"{all_of(seen)}, or remove them" if seen[1:] else f"it, or remove {names}"
+    workaround = " and run with one manager" if MANAGER_JOIN.id in seen else ""
     link = f"See {listed[0].reference}."
     return Problem(
         "fail",
@@ -133,7 +134,7 @@ def _listed_defect(group: Group, document: Results) -> Problem:
         stack=evidence if group.is_crash else (),
         evidence=() if group.is_crash else evidence,
         effects=[*_effects(group.rows[len(listed) :], group.findings, quoted), link],
-        advice=f"Repair {what} from warren_load_fixed{' and run with one manager' * (MANAGER_JOIN.id in seen)}.",
+        advice=f"Repair {what} from warren_load_fixed{workaround}.",
         brief=title,
     )
 
@@ -204,7 +205,9 @@ def _symptoms(group: Group) -> list[Finding]:
 
 def _details(finding: Finding) -> Sequence[str]:
     """Return a finding's own evidence. Its ``because`` is evidence, unless it gives advice or names a defect."""
-    return finding.details or [finding.because] * bool(finding.because and not (finding.advice or finding.defects))
+    if finding.details:
+        return finding.details
+    return [finding.because] if finding.because and not (finding.advice or finding.defects) else []
 
 
 def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Sequence[Finding]) -> list[str]:
@@ -233,7 +236,7 @@ def _doubt(group: Group, document: Results) -> Iterator[str]:
         note = sentence(row["note"], capital=True)
         why = busy.sentence if busy and busy.id == "manager-disturbed" and not document["audit"].get("test_bed") else ""
         if is_failing(row):
-            certain = " The failures stand even allowing for that." * (group.verdict == "fail")
+            certain = " The failures stand even allowing for that." if group.verdict == "fail" else ""
             yield f"Warren may not be to blame for {what}. {why or note}{certain}"
         else:  # it passed, but under less load than planned
             yield f"{note} {why}".strip()
@@ -256,7 +259,7 @@ def _next_step(group: Group, findings: Sequence[Finding], document: Results) -> 
         remedy = _remedy(findings)
         if remedy[0] or group.verdict != "fail":
             return remedy
-        profile = "To find the code, run again with -e profile=true." * (lead["direction"] != "equal")
+        profile = "To find the code, run again with -e profile=true." if lead["direction"] != "equal" else ""
         return undeclared.advice_and_command(next(iter(lead["advice"]), profile))
     if family == "capacity":
         return capacity.undecided_advice(document["measurements"]), ""

@@ -29,9 +29,8 @@ _ORDER = ("fail", "error", "invalid", "not judged", "inconclusive")
 
 def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, ...]:
     """Return the problems of a run, causes first. Each objective and each finding belongs to at most one."""
-    late = [
-        finding for finding in findings if finding.phase in LAST_PHASES
-    ]  # always told, because something may be left
+    # Always report a failure of the last phases, because it may leave nodes or a lock behind.
+    late = [finding for finding in findings if finding.phase in LAST_PHASES]
     unsorted = _Unsorted(
         document, [finding for finding in findings if finding.severity != "note" and finding not in late]
     )

@@ -137,7 +137,8 @@ def _configuration(document: Results) -> Iterator[Entry]:
     yield main_fact("Total Tasks", tasks)
     planned = run.get("services") or 0
     if (beyond := (created or 0) - planned) < 0 or (beyond and in_rounds(measured)):
-        yield main_fact("Planned" + " for Each Round" * (beyond > 0), f"{many(planned, 'service')}, {tasks} tasks")
+        label = "Planned for Each Round" if beyond > 0 else "Planned"
+        yield main_fact(label, f"{many(planned, 'service')}, {tasks} tasks")
     yield main_fact("Profiling", "true" if run.get("profiling") else "false")
 
 

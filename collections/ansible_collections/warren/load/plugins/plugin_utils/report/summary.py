@@ -53,7 +53,9 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
     )
     title: Line = [(f"━━ {report.terminal_title} ".ljust(columns, "━"), "title")]
     lines = [line for block in map(list, blocks) if block for line in ([], *block)]
-    return [title, *lines[bool(report.problems) :]]  # a script finds the cause in the title's paragraph
+    if report.problems:  # drop the blank line, so that a script finds the cause in the title's paragraph
+        del lines[:1]
+    return [title, *lines]
 
 
 def _text(text: str, lead: str, columns: int, style: str = "", below: str = "  ") -> list[Line]:
@@ -79,10 +81,11 @@ def _figures(report: Report, columns: int) -> list[list[Line]]:
 
 def _objectives(report: Report, columns: int) -> Iterator[Line]:
     rows = [row for row in report.objectives if row.listed]
-    cells = [("Objectives:", "value", "limit", "95 % interval" * any(row.interval for row in rows))] * bool(rows)
+    interval_heading = "95 % interval" if any(row.interval for row in rows) else ""
+    cells = [("Objectives:", "value", "limit", interval_heading)] if rows else []
     for row in rows:
         rest = ", ".join(filter(None, (row.interval, row.remark)))
-        cells.append((f"{row.sign} {clean(row.label)}{'*' * bool(row.marks)}", row.brief_value, row.limit, rest))
+        cells.append((f"{row.sign} {clean(row.label)}{'*' if row.marks else ''}", row.brief_value, row.limit, rest))
     sizes = [max(map(width, column)) for column in zip(*cells, strict=True)]
     for (label, value, limit, rest), style in zip(cells, ("", *(row.verdict for row in rows)), strict=False):
         name, numbers = pad(label, sizes[0]), f"  {pad(value, sizes[1], right=True)}   {pad(limit, sizes[2])}   "
@@ -136,4 +139,4 @@ def _caveats(report: Report, columns: int) -> Iterator[Line]:
     busy = any(finding.role == BUSY for finding in report.findings)
     for mark in report.trust.marks:
         if not (busy and mark.name == "shared-host"):
-            yield from _text(mark.text, "* " * (mark.name in starred), columns, "mark")
+            yield from _text(mark.text, "* " if mark.name in starred else "", columns, "mark")

@@ -110,8 +110,10 @@ def remark(entry: Judgement) -> str:
     """Say what a reader must know beside an objective's value, limit and interval."""
     if entry.get("incomplete"):
         return "too little data to judge"
+    if entry["verdict"] == "fail":
+        return "critical" if entry["level"] == "critical" else ""
     if entry["verdict"] != "pass":
-        return "critical" * (entry["level"] == "critical") if entry["verdict"] == "fail" else entry["verdict"]
+        return entry["verdict"]
     if entry["level"] != "target" and "target" in entry["limits"]:
         return f"misses the target of {quantity(entry['limits']['target'], entry['unit'])}"
     if "largest" in entry:
@@ -209,7 +211,7 @@ def _imitated_worker(document: Results) -> str:
     lifted = texts_at(stats, "repairs") if "repairs" in stats else asked
     repaired = f" with a worker-side fix for {all_of(lifted)}" if lifted else ""
     changes = stats.get("mode", settings.get("heartbeats")) == "changes"
-    return IMITATED_WORKER + repaired + ", but report only changes" * changes
+    return IMITATED_WORKER + repaired + (", but report only changes" if changes else "")
 
 
 def _starts_real_managers(run: Mapping[str, object]) -> bool:

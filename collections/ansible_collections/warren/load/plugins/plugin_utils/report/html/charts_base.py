@@ -60,7 +60,7 @@ def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, *
     if any(alone):  # add markers, because an isolated point is invisible in a line trace
         trace |= {
             "mode": "lines+markers",
-            "marker": {"size": [5 * isolated for isolated in alone], "opacity": 1, "line": {"width": 0}},
+            "marker": {"size": [5 if isolated else 0 for isolated in alone], "opacity": 1, "line": {"width": 0}},
         }
     return trace
 

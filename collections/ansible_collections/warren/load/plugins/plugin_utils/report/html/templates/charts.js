@@ -92,7 +92,7 @@ async function drawCharts(figures) {
       Object.assign(layout.xaxis, { range: [...range], uirevision: String(range), minallowed: 0, maxallowed: whole[1] });
       const pixels = (width - MARGIN.l - MARGIN.r) / (range[1] - range[0]);
       // The timeline's row labels stay inside the plot at any width and zoom.
-      const rows = (layout.annotations ?? []).map((one) => ({ ...one, x: inView(one.x, (one.text.length * 7) / pixels) }));
+      const rows = (layout.annotations ?? []).map((row) => ({ ...row, x: inView(row.x, (row.text.length * 7) / pixels) }));
       layout.annotations = [...rows, ...spanLabels(layout.meta.spans, pixels)];
     }
     if (layout.showlegend && !layout.yaxis.automargin) reserveLegend(layout, figure.data, width);
