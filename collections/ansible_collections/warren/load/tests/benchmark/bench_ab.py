@@ -51,7 +51,7 @@ def recorded(path):
 def measure_of(name):
     """The measures outside the catalog are those of the round's objectives: two medians, and else tails or means."""
     own = Measure(name, name, "", higher_is_better=name == "service-creation", tail=not name.endswith("p50"))
-    return next((one for one in CATALOG if one.id == name), own)
+    return next((measure for measure in CATALOG if measure.id == name), own)
 
 
 def recorded_rounds(file="aa-rounds.csv"):
@@ -69,11 +69,11 @@ def print_rounds(paths, large):
     for path in map(Path, paths):
         summary = json.loads(path.read_bytes())
         for part in summary["sizes"] if large else [summary | {"id": path.stem}]:
-            changes = [one for one in part["changes"] if not measure_of(one["id"]).signed]
+            changes = [change for change in part["changes"] if not measure_of(change["id"]).signed]
             count = len(changes[0]["base"])
             for at in range(count):
-                whole = (one for one in changes if len(one["base"]) == count)
-                ratios = {one["id"]: f"{one['new'][at] / (one['base'][at] or 1e-9):.4g}" for one in whole}
+                whole = (change for change in changes if len(change["base"]) == count)
+                ratios = {change["id"]: f"{change['new'][at] / (change['base'][at] or 1e-9):.4g}" for change in whole}
                 rows.append({"comparison": part["id"], **ratios})
     table = csv.DictWriter(sys.stdout, list({name: None for row in rows for name in row}), lineterminator="\n")
     table.writeheader()
@@ -82,16 +82,16 @@ def print_rounds(paths, large):
 
 def resampled(rounds, chance, slower="", factor=1.0):
     base, new = swapped(chance.choices(rounds, k=ROUNDS), chance)
-    new = {key: [one * (factor if key.id == slower else 1) for one in values] for key, values in new.items()}
+    new = {key: [value * (factor if key.id == slower else 1) for value in values] for key, values in new.items()}
     return compute_changes(base, new, THRESHOLD, new)
 
 
 def swapped(rounds, chance):
     """Return the values of the base and of the new side, after swapping each round's sides at random."""
-    drawn = [(one, chance.choice((-1, 1))) for one in rounds]
+    drawn = [(ratios, chance.choice((-1, 1))) for ratios in rounds]
     # An outlier makes a side slower, so the side with the lower value gets 1.
     return [
-        {key: [max(1.0, one[key] ** (side * sign)) for one, sign in drawn if key in one] for key in rounds[0]}
+        {key: [max(1.0, ratios[key] ** (side * sign)) for ratios, sign in drawn if key in ratios] for key in rounds[0]}
         for side in (-1, 1)
     ]
 
@@ -104,7 +104,9 @@ def split(runs, chance, raised=""):
 
 
 def share_slower(comparisons, name):
-    return sum(one.verdict == SLOWER for found in comparisons for one in found if one.measure.id == name) / TRIALS
+    return (
+        sum(change.verdict == SLOWER for found in comparisons for change in found if change.measure.id == name) / TRIALS
+    )
 
 
 def side_by_side(chance):
@@ -115,7 +117,7 @@ def side_by_side(chance):
         red[name] = sum(not conclude(resampled(rounds, chance))[1] for _trial in range(TRIALS)) / TRIALS
         print(f"  {name}: {red[name]:.1%} red")
     print(f"  unchanged: {sum(red.values()) / len(red):.1%} red (at most 2 %)")
-    for name, machine, factor in (*((one, "idle", 1.15) for one in RPCS), (RPCS[0], "busy", 1.1)):
+    for name, machine, factor in (*((rpc, "idle", 1.15) for rpc in RPCS), (RPCS[0], "busy", 1.1)):
         own = [rounds for key, rounds in pools.items() if key.startswith(machine)]
         found = share_slower((resampled(chance.choice(own), chance, name, factor) for _trial in range(TRIALS)), name)
         print(f"  {name} {factor - 1:+.0%}, {machine}: slower in {found:.1%} (goal 90 %)")
@@ -147,10 +149,10 @@ def large_rounds(chance):
 def one_after_the_other(chance):
     runs = recorded(os.environ.get("AA_RUNS") or Path(__file__).with_name("aa-runs.csv"))
     same = [split(runs, chance) for _trial in range(TRIALS)]
-    alarms = sum(any(one.verdict in (SLOWER, FASTER) for one in found) for found in same) / TRIALS
+    alarms = sum(any(change.verdict in (SLOWER, FASTER) for change in found) for found in same) / TRIALS
     print(f"one after the other, {len(runs) // 2} runs a side:")
     print(
-        f"  unchanged: a false change in {alarms:.1%}, red in {sum(not conclude(one)[1] for one in same) / TRIALS:.1%}"
+        f"  unchanged: a false change in {alarms:.1%}, red in {sum(not conclude(changes)[1] for changes in same) / TRIALS:.1%}"
     )
     missed = alarms > 0.05
     for name, floor in FLOORS.items():
@@ -162,7 +164,7 @@ def one_after_the_other(chance):
 
 def main():
     if sys.argv[1:]:
-        print_rounds([one for one in sys.argv[1:] if one != "--large"], "--large" in sys.argv)
+        print_rounds([argument for argument in sys.argv[1:] if argument != "--large"], "--large" in sys.argv)
         return 0
     chance = random.Random(1)
     return int(side_by_side(chance) | one_after_the_other(chance) | large_rounds(chance))

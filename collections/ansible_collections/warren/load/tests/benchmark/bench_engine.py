@@ -69,7 +69,7 @@ def measure() -> Figures:
         target = world.first.api_address, world.resolved(), world.dialect
         world.api.close()  # its thread's CPU would count
         rounds = [loop.run(lambda _stop: engine(*target)) for _round in range(ROUNDS)]
-    return {name: statistics.median(one[name] for one in rounds) for name in LIMITS}
+    return {name: statistics.median(figures[name] for figures in rounds) for name in LIMITS}
 
 
 if __name__ == "__main__":

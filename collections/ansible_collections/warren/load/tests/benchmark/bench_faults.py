@@ -127,7 +127,7 @@ def undone() -> bool:
                     process.wait()
                     killed[pid] = time.monotonic()
             watchdogs = [supervision.read_record(f"{folder}/faults/pause/pid.json") for folder in folders]
-            usage = [process_table.usage(one.pid) for one in watchdogs if one is not None]
+            usage = [process_table.usage(watchdog.pid) for watchdog in watchdogs if watchdog is not None]
             while len(took) < TIMES and time.monotonic() - max(killed.values()) < 2 * LIMIT:
                 time.sleep(0.1)
         finally:
@@ -144,7 +144,7 @@ def undone() -> bool:
         f"{min(took.values(), default=float('nan')):.1f} to {max(took.values(), default=float('nan')):.1f} s: "
         f"{'holds' if good == TIMES else 'MISSED'}"
     )
-    rss = max((one.rss for one in usage if one is not None), default=0) / (1 << 20)
+    rss = max((reading.rss for reading in usage if reading is not None), default=0) / (1 << 20)
     print(f"  a watchdog takes {rss:.0f} MB", flush=True)
     return good == TIMES
 

@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.history.newest import 
 from ansible_collections.warren.load.tests.support import stored_runs
 
 Noise = Callable[[random.Random], float]
-MEASURES = [one for one in CATALOG if not (one.higher_is_better or one.part_of or one.tail)][:12]
+MEASURES = [measure for measure in CATALOG if not (measure.higher_is_better or measure.part_of or measure.tail)][:12]
 NEAR = 5  # runs between a step and the change point that counts as finding it
 OUTLIERS = "one run in 20 up to 3 times as slow"
 NOISES: dict[str, Noise] = {
@@ -75,15 +75,15 @@ def found(pick: random.Random, steps: range, trials: int, correlation: float) ->
     for trial in range(trials):
         step = steps[trial % len(steps)]
         points = group_runs(simulated(pick, NORMAL, 40, step, correlation))[0].changes
-        near = (one for one in points if abs(int(one.run.id) - step) <= NEAR)
-        hits += any(one.measure == MEASURES[0] and one.worse for one in near)
+        near = (point for point in points if abs(int(point.run.id) - step) <= NEAR)
+        hits += any(point.measure == MEASURES[0] and point.worse for point in near)
     return 100 * hits / trials
 
 
 def caught(pick: random.Random, rise: float, trials: int, correlation: float) -> float:
     """The percentage of histories with outliers whose gate is red on the third run after a rise."""
     histories = (simulated(pick, NOISES[OUTLIERS], 40, 37, correlation, rise) for _trial in range(trials))
-    return 100 * sum(not judge_newest_runs(Runs(one), group_runs(one)).green for one in histories) / trials
+    return 100 * sum(not judge_newest_runs(Runs(history), group_runs(history)).green for history in histories) / trials
 
 
 def main() -> int:

@@ -71,8 +71,8 @@ def bounds(count: int, of: int) -> tuple[float, float]:
 def table(done: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[str, bool]:
     """The table in Markdown, which marks each missed goal, and whether every case is within its goal or ceiling."""
     found: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
-    for one in done:
-        found[one["case"], one["scale"]][one["wrong"]] += 1
+    for run in done:
+        found[run["case"], run["scale"]][run["wrong"]] += 1
     lines = [
         "| Defect | Scale | Correct result | Runs | Judged wrongly | Share (95 % interval) |",
         "|---|---|---|--:|--:|---|",
@@ -98,8 +98,8 @@ def table(done: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[str, bool]:
 
 def summary(done: t.Sequence[t.Mapping[str, t.Any]]) -> str:
     """Sum up the table for the manual: the totals, each case with a wrong verdict, and the precision."""
-    runs = Counter((one["case"], one["scale"]) for one in done)
-    wrong = Counter((one["case"], one["scale"]) for one in done if one["wrong"])
+    runs = Counter((run["case"], run["scale"]) for run in done)
+    wrong = Counter((run["case"], run["scale"]) for run in done if run["wrong"])
     healthy = {case.name for case in CASES if case.clean}
 
     def total(counts: Counter[tuple[str, str]], *, clean: bool) -> int:
@@ -128,8 +128,8 @@ def with_summary(page: str, text: str) -> str:
 
 def missing_jobs(done: t.Sequence[t.Mapping[str, t.Any]], clean: int, defect: int) -> list[tuple[int, str, list[int]]]:
     """Return (case number, scale, seeds) for the runs that are still missing."""
-    ran = Counter((one["case"], one["scale"]) for one in done)
-    doubtful = {(one["case"], one["scale"]) for one in done if one["wrong"]}
+    ran = Counter((run["case"], run["scale"]) for run in done)
+    doubtful = {(run["case"], run["scale"]) for run in done if run["wrong"]}
     jobs = []
     for number, case in enumerate(CASES):
         for scale in case.scales:
@@ -160,7 +160,7 @@ def main() -> int:
     sys.stderr.write("\n")
     verdict = "A goal is missed, but no case exceeds its ceiling." if MISSED in text else "All goals are met."
     sys.stdout.write(f"{text}\n\n{verdict if good else 'A case is judged wrongly too often.'}\n")
-    for case, scale, what in sorted({(one["case"], one["scale"], one["wrong"]) for one in done if one["wrong"]}):
+    for case, scale, what in sorted({(run["case"], run["scale"], run["wrong"]) for run in done if run["wrong"]}):
         sys.stdout.write(f"{case}, {scale}: {what}\n")
     PAGE.write_text(with_summary(PAGE.read_text(encoding="utf-8"), summary(done)), encoding="utf-8")
     return 0 if good else 1

@@ -151,7 +151,7 @@ def _latency(world: World, scale: str, source: random.Random) -> tuple[Document,
     offsets = schedule(options.arrivals, rate, calls, options.drawn_from)
     frozen, paused = _freezes(world, seconds, source), _generator(world, seconds, source)
     probes = _probes(world, scale, seconds, frozen, source)
-    locked = _Pauses([(one.done - world.lock, one.done) for one in probes if world.lock])
+    locked = _Pauses([(probe.done - world.lock, probe.done) for probe in probes if world.lock])
     recording = Recording()
     ended = []
     for index, due in enumerate(offsets):
@@ -201,7 +201,7 @@ def _probes(
         sent = max(due, probes[-1].done if probes else 0.0)
         slow = world.slow_create if sent >= world.slow_from * seconds else 0.0
         done = frozen.after(frozen.after(sent) + world.lock + slow + world.commit * source.lognormvariate(0.0, 0.5))
-        tick = next((one for one in ticks if one >= done), math.inf)
+        tick = next((moment for moment in ticks if moment >= done), math.inf)
         placed = frozen.after(tick + source.uniform(0.0, scan))
         probe = probe_results.Probe(f"probe-{slot}", sent, done, id=f"probe-{slot}", created=EPOCH + done)
         probe.polled = min(placed, max(seconds, done + PLACEMENT_TIMEOUT))

@@ -33,7 +33,9 @@ def limited(tmp_path, *flags, other="", **options):
 
 
 def tried(found):
-    return [(row["size"], row["recovery"], [one["cause"] for one in row["failures"]][:1]) for row in found["sizes"]]
+    return [
+        (row["size"], row["recovery"], [failure["cause"] for failure in row["failures"]][:1]) for row in found["sizes"]
+    ]
 
 
 def test_a_failed_size_is_followed_by_a_recovery(tmp_path, monkeypatch):
@@ -67,7 +69,7 @@ def test_added_nodes_are_removed(tmp_path):
 
 def test_every_sign_is_measured_with_hollow_workers_beside_the_manager(tmp_path):
     found, _nodes = limited(tmp_path, max_size=2, seconds=3.0)
-    used = {one["name"]: one["used"] for one in found["sizes"][0]["signs"]}
+    used = {sign["name"]: sign["used"] for sign in found["sizes"][0]["signs"]}
     assert {"cpu", "heartbeat-time", "worker-deadline", "manager-memory"} <= set(used)
     assert None not in used.values()
 

@@ -88,11 +88,11 @@ def failed(results):
 
 def leading(results):
     """The failed objectives that have a block of their own."""
-    return failed(results) & {name for one in content(results).problems for name in one.objectives[:1]}
+    return failed(results) & {name for problem in content(results).problems for name in problem.objectives[:1]}
 
 
 def findings(results):
-    return {one["id"]: one["sentence"] for one in results["findings"]}
+    return {finding["id"]: finding["sentence"] for finding in results["findings"]}
 
 
 def test_a_healthy_warren_keeps_the_invariants_and_answers_every_read(fresh_world, tmp_path):
@@ -121,7 +121,7 @@ def test_status_codes_and_unknown_fields_break_nothing(tmp_path):
         for owner in ("first", "resumed"):
             claimant = claims.Claimant(run_id, {"owner": owner}, 60, ended=[run_id])
             world.api.run(claimant.take(world.api.cluster, 0, Retries(Query(10))))
-        assert [one.owner for one in claims.claims_among(world.api.read("ListServices").services)] == ["resumed"]
+        assert [claim.owner for claim in claims.claims_among(world.api.read("ListServices").services)] == ["resumed"]
 
 
 def test_a_second_batch_does_not_end_the_first(tmp_path):
@@ -276,7 +276,7 @@ def test_deletes_that_hang_are_one_failure(tmp_path, monkeypatch, discard, lefto
     results = changed("hung-delete=6", tmp_path, discard=discard)
     assert (failed(results) - {"no-leftover"}, leftover_verdict(results)) == ({"calls-refused"}, leftovers)
     assert leading(results) == {"calls-refused"}
-    assert "error" not in [one.verdict for one in content(results).problems]
+    assert "error" not in [problem.verdict for problem in content(results).problems]
     assert "DEADLINE_EXCEEDED" in findings(results)["rpc-refused-DeleteService"]
     cleaned = results["measurements"]["cleanup"]
     assert cleaned["containers_left_behind"] == cleaned["services_deleted"] * REPLICAS < SERVICES * REPLICAS

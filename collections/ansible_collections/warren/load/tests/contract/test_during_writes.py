@@ -55,7 +55,7 @@ def test_lists_that_wait_for_a_write_fail(tmp_path, defect, deleting, objective)
     with changed(defect) as world:
         measured = create_and_delete(world, tmp_path, 2, deleting)
     judged = judge(measured, {}, rows(), scale="small")["judgements"]
-    (row,) = [one for one in judged if one["id"] == objective]
+    (row,) = [judgement for judgement in judged if judgement["id"] == objective]
     assert row["value"] > 500
     assert row["verdict"] in ("fail", "invalid")  # invalid only if this machine stalls the test for most of that time
 

@@ -27,7 +27,7 @@ def nodes(world):
 def active(world, service):
     """The node and the state of each container that Warren counts as a replica."""
     records = world.containers(service.id)
-    return [(one.node_id, one.actual_state) for one in records if one.desired_state == "running"]
+    return [(record.node_id, record.actual_state) for record in records if record.desired_state == "running"]
 
 
 def remove(world, folder, **options):
@@ -57,8 +57,8 @@ def test_a_replica_is_handed_back_past_all_fleets_and_the_phase_stops(fresh_worl
                 ran = run_phase(world, types.SimpleNamespace(__name__="wait", run=wait), None, tmp_path)
                 assert "a replica of shop," in ran.measurements["failure"]
                 world.eventually(lambda: active(world, shop) == [("z-real", "pending")] * 2, 60, "handed back")
-                assert "running" not in {one.actual_state for one in world.containers(shop.id)}
-                assert {one.node_id for one in world.containers(shop.id)} == {"a-1", "z-real"}
+                assert "running" not in {record.actual_state for record in world.containers(shop.id)}
+                assert {record.node_id for record in world.containers(shop.id)} == {"a-1", "z-real"}
                 assert nodes(world) == {"z-real": "worker"} | dict.fromkeys(("a-1", "a-2", "b-1"), "withdrawn")
                 assert active(world, load) == [("a-1", "running")]  # the load must not move to the real worker
 
@@ -74,7 +74,7 @@ def test_a_global_service_is_left_pending_and_its_records_go_with_the_nodes(fres
         fleet.stop()
         assert remove(world, tmp_path, stopped=["a-1", "a-2"], fail_if_displaced=True)["removed"] == 2
         assert nodes(world) == {"z-real": "worker"}
-        assert [one.node_id for one in world.containers(agent.id)] == ["z-real"]
+        assert [record.node_id for record in world.containers(agent.id)] == ["z-real"]
 
 
 def test_replicas_on_a_dead_fleet_are_replaced_before_its_nodes_go(fresh_world, tmp_path):
@@ -89,7 +89,7 @@ def test_replicas_on_a_dead_fleet_are_replaced_before_its_nodes_go(fresh_world, 
                 remove(world, tmp_path, hollow_prefix="a-", silence=max(3, world.clock(12)), fail_if_displaced=True)
             assert nodes(world).keys() == {"a-2", "z-real"}
             world.eventually(lambda: len(active(world, shop)) == 2, 30, "replaced")
-            assert "a-1" not in {one.node_id for one in world.containers(shop.id)}
+            assert "a-1" not in {record.node_id for record in world.containers(shop.id)}
 
 
 def test_a_node_stays_while_the_load_is_on_it(fresh_world, tmp_path):

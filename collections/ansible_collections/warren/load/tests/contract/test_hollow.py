@@ -195,7 +195,7 @@ def test_with_failover_a_fleet_follows_the_leader_after_a_pause_and_a_kill() -> 
                 return sum(fleet.stats().get("rpcs", {}).get("Heartbeat", {}).get("answered", {}).values())
 
             def lose_leader(how: int) -> None:
-                old = next(one for one in world.nodes.values() if one.api_address == fleet.stats()["manager"])
+                old = next(node for node in world.nodes.values() if node.api_address == fleet.stats()["manager"])
                 old.process.signal(how)
                 world.eventually(lambda: fleet.stats()["manager"] != old.api_address, 200, "the fleet moves")
                 before = answered()

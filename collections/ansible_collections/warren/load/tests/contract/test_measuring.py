@@ -21,12 +21,12 @@ IMAGE = "docker.io/library/nginx:alpine"
 
 def all_there_is(world: World, *ids: str) -> dict[str, list[t.Any]]:
     """These services but for when they were updated, their container records (no other test's), and all secrets."""
-    services = [one for one in world.api.read("ListServices").services if one.id in ids]
+    services = [service for service in world.api.read("ListServices").services if service.id in ids]
     for service in services:
         service.ClearField("updated_at")
     return {
         "services": services,
-        "containers": [one for service_id in ids for one in world.containers(service_id)],
+        "containers": [record for service_id in ids for record in world.containers(service_id)],
         "secrets": list(world.api.read("ListSecrets").secrets),
     }
 

@@ -36,10 +36,12 @@ def test_probes_are_placed_and_leave_nothing_behind(world: World, tmp_path: Path
         probes = measure(world, tmp_path, run_id, 0.5, 2, 1 / world.clock(1))["probes"]
         assert (probes["failed"], probes["unplaced"]) == (0, 0)
         assert probes["scheduling_latency"]["max"]["n"] == probes["created"] >= 2
-        assert [one for one in world.api.read("ListServices").services if owning_run(one.name) == run_id] == []
+        assert [
+            service for service in world.api.read("ListServices").services if owning_run(service.name) == run_id
+        ] == []
         cleaned = run_phase(world, cleanup, cleanup.Options(run_id), tmp_path).measurements
         records = world.api.read("ListContainers").containers
-    assert [one for one in records if owning_run(one.service_name) == run_id] == []
+    assert [record for record in records if owning_run(record.service_name) == run_id] == []
     assert (cleaned["probes_removed"], cleaned["containers_found"]) == (probes["created"], 0)
 
 

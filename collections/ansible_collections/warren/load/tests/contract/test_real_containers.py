@@ -49,7 +49,7 @@ class Cluster(t.NamedTuple):
 
     def records(self, service: str) -> dict[str, t.Any]:
         """Warren's containers of a service, by id."""
-        return {one.id: one for one in self.api.read("ListContainers", service_id=service).containers}
+        return {record.id: record for record in self.api.read("ListContainers", service_id=service).containers}
 
     def eventually(self, check: t.Callable[[], t.Any]) -> t.Any:
         """The first true result; the worker's log where there is none."""
@@ -88,7 +88,7 @@ def test_what_a_worker_does_in_containerd(cluster: Cluster) -> None:
         return {container for container, state in cluster.tasks().items() if state == "RUNNING"}
 
     def reported() -> set[str]:
-        return {one.id for one in cluster.records(made.id).values() if one.actual_state == "running"}
+        return {record.id for record in cluster.records(made.id).values() if record.actual_state == "running"}
 
     # A container has the name of its record.
     first = cluster.eventually(lambda: len(running()) == 2 and running() == reported() and running())

@@ -83,7 +83,8 @@ def test_wrong_lists_of_closed_loops_are_counted(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "defect", ["empty-list=1", *(pytest.param(one, marks=pytest.mark.long) for one in ("empty-list=2", "short-list=1"))]
+    "defect",
+    ["empty-list=1", *(pytest.param(defect, marks=pytest.mark.long) for defect in ("empty-list=2", "short-list=1"))],
 )
 def test_cleanup_deletes_what_lists_hide(defect: str, tmp_path: Path) -> None:
     run_id = new_run_id()

@@ -213,8 +213,8 @@ def test_the_page_fits_and_has_no_serious_accessibility_problem(failing, scheme,
     red = page.evaluate("getComputedStyle(document.body).backgroundColor").removeprefix("rgb(").partition(",")[0]
     assert (int(red) < 128) == (scheme == "dark")
     violations = Axe().run(page).response["violations"]
-    serious = [one for one in violations if one["impact"] in ("serious", "critical")]
-    assert [(one["id"], one["nodes"][0]["html"]) for one in serious] == []
+    serious = [violation for violation in violations if violation["impact"] in ("serious", "critical")]
+    assert [(violation["id"], violation["nodes"][0]["html"]) for violation in serious] == []
 
 
 def test_the_policy_blocks_the_network_and_other_scripts(browser, tmp_path):

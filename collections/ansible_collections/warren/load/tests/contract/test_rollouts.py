@@ -49,7 +49,7 @@ def samples(folder, step):
 
 
 def findings(phase, measured):
-    return {one.id: one for one in find({"measurements": {phase: measured}})}
+    return {finding.id: finding for finding in find({"measurements": {phase: measured}})}
 
 
 def test_the_probe_finds_the_rpcs_of_the_dialect(world):

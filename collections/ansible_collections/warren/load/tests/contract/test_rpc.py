@@ -139,10 +139,12 @@ def test_nothing_is_validated(world: World) -> None:
 
 def test_duplicate_names_make_two_services_and_the_name_finds_the_last_id(world: World) -> None:
     name = world.name("twice")
-    with world.service(name=name) as one, world.service(name=name) as two:
-        assert one.id != two.id
-        assert world.api.read("GetService", name=name).service.id == max(one.id, two.id)
-        assert world.api.read("GetService", id=min(one.id, two.id), name=name).service.id == min(one.id, two.id)
+    with world.service(name=name) as first, world.service(name=name) as second:
+        assert first.id != second.id
+        assert world.api.read("GetService", name=name).service.id == max(first.id, second.id)
+        assert world.api.read("GetService", id=min(first.id, second.id), name=name).service.id == min(
+            first.id, second.id
+        )
 
 
 def test_services_are_listed_in_id_order(world: World) -> None:

@@ -158,10 +158,14 @@ class Side:
         return finish
 
     def records(self) -> dict[str, t.Any]:
-        return {one.id: one for one in self.api.read("ListContainers").containers}
+        return {record.id: record for record in self.api.read("ListContainers").containers}
 
     def running(self) -> dict[str, t.Any]:
-        return {key: one for key, one in self.records().items() if one.desired_state == one.actual_state == "running"}
+        return {
+            key: record
+            for key, record in self.records().items()
+            if record.desired_state == record.actual_state == "running"
+        }
 
     def until(self, check: Callable[[], object]) -> None:
         eventually(check, PATIENCE, lambda: f"{self.kind}: {list(self.records().values())}")
@@ -179,7 +183,7 @@ class Side:
         scaled = create(UPDATES + 1, SCALE_DOWNS + 1)
 
         def ours() -> dict[str, t.Any]:
-            return {key: one for key, one in self.running().items() if one.service_id in (*updated, scaled)}
+            return {key: record for key, record in self.running().items() if record.service_id in (*updated, scaled)}
 
         self.until(lambda: len(ours()) == UPDATES + SCALE_DOWNS + 1)
         old, began = ours(), time.monotonic()
@@ -190,8 +194,8 @@ class Side:
                 self.api.write("UpdateService", id=scaled, replicas=SCALE_DOWNS - int(second / SCHEDULER_TICK))
         self.until(lambda: len(old.keys() & ours().keys()) == 1)  # all others were told to stop
         time.sleep(SETTLED)
-        left = [one for key, one in self.records().items() if key in old and one.desired_state == "shutdown"]
-        by_scale = sum(one.service_id == scaled for one in left)
+        left = [record for key, record in self.records().items() if key in old and record.desired_state == "shutdown"]
+        by_scale = sum(record.service_id == scaled for record in left)
         return {"update": len(left) - by_scale, "scale": by_scale}
 
     def delete_services(self, *images: str) -> None:
@@ -222,13 +226,13 @@ def verdicts(run: dict[str, t.Any], *names: str) -> dict[str, str]:
 
 
 def test_the_same_verdicts_on_rollouts_beside_a_failing_service(seen: tuple[Seen, Seen]) -> None:
-    on_real, on_hollow = (verdicts(one.rollouts, *JUDGED) for one in seen)
+    on_real, on_hollow = (verdicts(side.rollouts, *JUDGED) for side in seen)
     assert on_real.keys() == set(JUDGED)
     assert on_hollow == on_real
 
 
 def test_stops_leave_about_as_many_records(seen: tuple[Seen, Seen]) -> None:
-    on_real, on_hollow = (one.left for one in seen)
+    on_real, on_hollow = (side.left for side in seen)
     print(on_real, on_hollow)
     assert on_real["update"] == pytest.approx(UPDATES_LEFT, abs=UPDATE_TOLERANCE)
     assert on_hollow["update"] == pytest.approx(on_real["update"], abs=UPDATE_TOLERANCE)
@@ -237,26 +241,26 @@ def test_stops_leave_about_as_many_records(seen: tuple[Seen, Seen]) -> None:
 
 def test_a_failing_image_is_replaced_about_as_often(seen: tuple[Seen, Seen]) -> None:
     """A replacement fails and is replaced after two to four ticks of the scheduler, by the phase of the timers."""
-    on_real, on_hollow = (one.rollouts["measurements"]["failing"] for one in seen)
+    on_real, on_hollow = (side.rollouts["measurements"]["failing"] for side in seen)
     print(on_real, on_hollow)
     assert 1 / 2 <= on_hollow["replacements"]["value"] / on_real["replacements"]["value"] <= 2
-    for one in (on_real, on_hollow):
+    for failing in (on_real, on_hollow):
         # The reconciler's passes meet three of the five polls, so at least a third of the records are left.
-        assert one["leaked"] >= max(1, one["leak_rate"]["n"] // 3)
+        assert failing["leaked"] >= max(1, failing["leak_rate"]["n"] // 3)
 
 
 def test_a_manager_that_was_cut_off_replaces_every_container(seen: tuple[Seen, Seen]) -> None:
     """One poll shows the worker all these stops, so the number of records that they leave says nothing."""
-    on_real, on_hollow = (verdicts(one.cut, *JUDGED, "workers-back", "replicas-missing") for one in seen)
+    on_real, on_hollow = (verdicts(side.cut, *JUDGED, "workers-back", "replicas-missing") for side in seen)
     assert (on_real["containers-stable"], on_real["replicas-missing"]) == ("fail", "pass")
     assert on_hollow == on_real
-    assert [one.cut["measurements"]["loss"]["bystanders"] for one in seen] == [4, 4]
+    assert [side.cut["measurements"]["loss"]["bystanders"] for side in seen] == [4, 4]
 
 
 def test_an_oversized_reply_stops_the_worker(seen: tuple[Seen, Seen]) -> None:
-    on_real, on_hollow = (verdicts(one.oversized, *JUDGED) for one in seen)
+    on_real, on_hollow = (verdicts(side.oversized, *JUDGED) for side in seen)
     assert on_real["containers-running"] == "fail"
     assert on_hollow == on_real
-    causes = [one["because"] for one in seen[1].oversized["findings"] if one["id"].endswith("-reply-size")]
+    causes = [finding["because"] for finding in seen[1].oversized["findings"] if finding["id"].endswith("-reply-size")]
     assert "add reply-size to warren_load_fixed" in causes[0]
     assert "-e warren_load_worker_kind=real" in causes[0]

@@ -48,7 +48,7 @@ def test_without_workers_there_are_no_records(world: World) -> None:
 def test_placement_and_scaling(world: World) -> None:
     """All of a tick on the node with the fewest of this service; ties go to the smallest id, byte by byte."""
     with (
-        world.workers("p-2", "p-10", "p-1") as (_two, _ten, one),
+        world.workers("p-2", "p-10", "p-1") as (_p2, _p10, chosen),
         world.service(3) as service,
         world.service(2) as other,
     ):
@@ -63,7 +63,7 @@ def test_placement_and_scaling(world: World) -> None:
             assert record.created_at == record.updated_at
         assert [record.id for record in records] == sorted(record.id for record in records)
 
-        one.report({record.id: "running" for record in records})
+        chosen.report({record.id: "running" for record in records})
         world.api.write("UpdateService", id=service.id, replicas=5)
         more = wait_for_records(world, service.id, 5)
         assert sorted(record.node_id for record in more) == ["p-1"] * 3 + ["p-10"] * 2
@@ -89,10 +89,10 @@ def test_both_filters_of_a_list(world: World) -> None:
 
 
 def test_a_global_service_runs_once_on_every_ready_worker(world: World) -> None:
-    with world.workers("g-1", "g-2") as (_one, two), world.service(0, mode="global") as service:
+    with world.workers("g-1", "g-2") as (_staying, leaving), world.service(0, mode="global") as service:
         records = wait_for_records(world, service.id, 2)
         assert sorted(record.node_id for record in records) == ["g-1", "g-2"]
-        two.remove()
+        leaving.remove()
         left = wait_for_records(world, service.id, 1)
         assert left[0].node_id == "g-1"
         assert sorted(states(world, service.id)) == [("running", "pending"), ("shutdown", "pending")]
@@ -100,14 +100,14 @@ def test_a_global_service_runs_once_on_every_ready_worker(world: World) -> None:
 
 def test_heartbeats_and_status_updates(world: World) -> None:
     with world.workers("h-1") as (worker,), world.service(2) as service:
-        one, two = wait_for_records(world, service.id, 2)
+        first, second = wait_for_records(world, service.id, 2)
         # Two heartbeats at once can lose each other's changes: Warren reads, changes and writes the whole record.
         worker.silence()
         time.sleep(0.5)
         before = world.api.read("GetNode", id="h-1").node.last_heartbeat
         statuses = [
             {"container_id": "no-such-container", "actual_state": "running"},  # skipped
-            {"container_id": one.id, "actual_state": "running", "runtime_container_id": "r-1", "error": "dropped"},
+            {"container_id": first.id, "actual_state": "running", "runtime_container_id": "r-1", "error": "dropped"},
         ]
         reply = world.api.write(
             "Heartbeat", node_id="h-1", container_statuses=statuses, available_resources={"cpu_cores": 3}
@@ -116,20 +116,20 @@ def test_heartbeats_and_status_updates(world: World) -> None:
         node = world.api.read("GetNode", id="h-1").node
         assert (node.last_heartbeat.seconds, node.last_heartbeat.nanos) > (before.seconds, before.nanos)
         assert (node.resources.cpu_cores, node.status) == (3, "ready")
-        seen = world.api.read("GetContainer", id=one.id).container
+        seen = world.api.read("GetContainer", id=first.id).container
         assert (seen.actual_state, seen.runtime_container_id, seen.error) == ("running", "r-1", "")
         assert seen.updated_at == seen.created_at
-        assert world.api.read("GetContainer", id=two.id).container.actual_state == "pending"
+        assert world.api.read("GetContainer", id=second.id).container.actual_state == "pending"
 
         world.api.write(
             "UpdateContainerStatus",
-            container_id=two.id,
+            container_id=second.id,
             node_id="another",
             actual_state="running",
             runtime_container_id="r-2",
             error="x",
         )
-        seen = world.api.read("GetContainer", id=two.id).container
+        seen = world.api.read("GetContainer", id=second.id).container
         assert (seen.actual_state, seen.runtime_container_id, seen.node_id) == ("running", "r-2", "h-1")
 
 
@@ -174,11 +174,11 @@ def test_deleting_a_service_leaves_orphans_and_the_purge_drives_them_out(world: 
 
 
 def test_containers_of_a_removed_node_are_neither_stopped_nor_replaced(world: World) -> None:
-    with world.workers("x-1", "x-2") as (one, _two), world.service(1) as service:
+    with world.workers("x-1", "x-2") as (worker, _other), world.service(1) as service:
         (record,) = wait_for_records(world, service.id, 1)
         assert record.node_id == "x-1"
-        one.report({record.id: "running"})
-        one.remove()
+        worker.report({record.id: "running"})
+        worker.remove()
         world.stays(
             lambda: states(world, service.id) == [("running", "running")],
             RECONCILER + 1,
@@ -203,11 +203,11 @@ def test_an_unhealthy_container_fails_and_is_replaced(world: World) -> None:
 
 
 def test_a_silent_worker_is_down_after_30_s_and_its_containers_move(world: World) -> None:
-    with world.workers("d-1", "d-2") as (one, two), world.service(2) as service:
+    with world.workers("d-1", "d-2") as (silent, survivor), world.service(2) as service:
         records = wait_for_records(world, service.id, 2)
         assert {record.node_id for record in records} == {"d-1"}
-        one.report({record.id: "running" for record in records})
-        one.silence()
+        silent.report({record.id: "running" for record in records})
+        silent.silence()
 
         def status() -> str:
             return str(world.api.read("GetNode", id="d-1").node.status)
@@ -225,7 +225,7 @@ def test_a_silent_worker_is_down_after_30_s_and_its_containers_move(world: World
         )
         replaced = wait_for_records(world, service.id, 2)
         assert {record.node_id for record in replaced} == {"d-2"}
-        assert two.node_id == "d-2"
+        assert survivor.node_id == "d-2"
         world.api.write("Heartbeat", node_id="d-1")
         assert status() == "ready"
         assert len(world.containers(service.id)) == 4  # failed ones that shall stop stay until somebody says complete

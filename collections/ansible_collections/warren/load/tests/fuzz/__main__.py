@@ -85,7 +85,7 @@ def main() -> int:
     command = [sys.executable, "-m", __spec__.parent, f"--examples={options.examples}"]
     with ThreadPoolExecutor(AT_ONCE) as pool:
         ended = pool.map(lambda name: subprocess.run([*command, name], check=False), options.parsers or known)
-        return min(1, sum(one.returncode != 0 for one in ended))
+        return min(1, sum(process.returncode != 0 for process in ended))
 
 
 if __name__ == "__main__":

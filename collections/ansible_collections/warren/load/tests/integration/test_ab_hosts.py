@@ -39,8 +39,8 @@ class Laptop(Place):
         sockets = groups["managers"]["hosts"][HOST]["ansible_control_path_dir"]
         hosts.folder.chmod(0o755)
         (hosts.folder / "known_hosts").touch()
-        for one in (self.folder, hosts.folder / "login", hosts.folder / "known_hosts", sockets):
-            os.chown(one, NOBODY, NOBODY)
+        for owned_path in (self.folder, hosts.folder / "login", hosts.folder / "known_hosts", sockets):
+            os.chown(owned_path, NOBODY, NOBODY)
 
     def start(self, playbook="ab", /, **variables):
         """The files of a play's marks are created by this process, and written by the play."""

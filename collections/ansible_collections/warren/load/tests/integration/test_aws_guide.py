@@ -82,7 +82,11 @@ class Guide:
 
     def hosts(self, role: str) -> list[str]:
         tag = {"Key": "warren-load-role", "Value": role}
-        return [self.instances.running[one["InstanceId"]] for one in self.account.instances() if tag in one["Tags"]]
+        return [
+            self.instances.running[instance["InstanceId"]]
+            for instance in self.account.instances()
+            if tag in instance["Tags"]
+        ]
 
     def start_containerd(self) -> None:
         for host in self.hosts("worker"):

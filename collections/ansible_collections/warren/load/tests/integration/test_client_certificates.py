@@ -34,7 +34,9 @@ def assert_no_key(said: str, folder: Path) -> None:
         assert base64.b64encode(b"-----BEGIN " + kind).decode()[:24] not in said
     assert "PRIVATE KEY" not in said
     assert not list(folder.rglob(ISSUED_CERTIFICATE))
-    assert not [one for one in (folder / "results").rglob("*") if one.is_file() and b"PRIVATE KEY" in one.read_bytes()]
+    assert not [
+        path for path in (folder / "results").rglob("*") if path.is_file() and b"PRIVATE KEY" in path.read_bytes()
+    ]
 
 
 def test_a_load_test_in_the_sandbox(sandbox: Sandbox) -> None:

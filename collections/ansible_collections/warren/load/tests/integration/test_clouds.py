@@ -190,7 +190,8 @@ def test_aws_resumes_in_another_zone(aws_cloud: tuple[Cloud, Aws]) -> None:
 
     assert cloud.follow("aws", "hosts-up", warren_load_zone="eu-central-1b").returncode == 0
     placed = Counter(
-        (tags(one)["warren-load-role"], one["Placement"]["AvailabilityZone"]) for one in account.instances()
+        (tags(instance)["warren-load-role"], instance["Placement"]["AvailabilityZone"])
+        for instance in account.instances()
     )
     assert placed == {
         ("manager", "eu-central-1a"): 1,

@@ -40,7 +40,7 @@ SLOWLY = {"warren_load_latency_calls": 60, "warren_load_latency_rate": 5, "warre
 def verdicts(plays: Plays, *ids: str) -> list[str]:
     """Those of some objectives in the latest run."""
     rows = json.loads((plays.folder / "results/latest/results.json").read_text())["judgement"]["objectives"]
-    return [row["verdict"] for one in ids for row in rows if row["id"] == one]
+    return [row["verdict"] for objective in ids for row in rows if row["id"] == objective]
 
 
 def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
@@ -189,7 +189,7 @@ def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, ho
 
     # Containers of the crash loop that came and went between two phases are listed, too.
     said = plays.run("cleanup")
-    assert [one for one, state in container_worlds.orphans(said).items() if state == "running"] == ["nobodys"]
+    assert [name for name, state in container_worlds.orphans(said).items() if state == "running"] == ["nobodys"]
     assert "Run this playbook with -e orphans=remove" in said
     assert running() == sorted([*theirs, "nobodys"])
     plays.run("cleanup", orphans="remove")

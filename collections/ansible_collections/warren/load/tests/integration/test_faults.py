@@ -115,7 +115,7 @@ def test_a_leader_is_killed_and_comes_back(up: Sandbox) -> None:
     assert (loss["down"], loss["ready_end"]) == (2, 0)
     assert loss["missing"] > 0
 
-    kinds = {(one["kind"], one["what"]) for one in found["timeline"]["intervals"]}
+    kinds = {(interval["kind"], interval["what"]) for interval in found["timeline"]["intervals"]}
     assert {("fault", "kill"), ("outage", "writes"), ("leader", "acknowledges writes")} <= kinds
     phases = {phase["name"]: phase["status"] for phase in found["run"]["phases"]}
     assert {phases[name] for name in ("create", "probe", "faults", "recovery", "audit_writes")} == {"ok"}
@@ -180,7 +180,7 @@ def test_two_workers_are_lost_and_regained_under_a_steady_load(sandbox: Sandbox,
     first, second = (found["measurements"]["steps"][name]["loss"] for name in ("first", "second"))
     assert first["targets"] != second["targets"]
     assert first["latency"]["during"]["calls"] > 0
-    verdicts = {one["id"]: one["verdict"] for one in found["judgement"]["objectives"]}
+    verdicts = {row["id"]: row["verdict"] for row in found["judgement"]["objectives"]}
     assert {verdicts[f"replicas-missing-{name}"] for name in ("first", "second")} == {"pass"}
     assert verdicts["containers-stable"] == verdicts["load-held"] == verdicts["calls-answered"] == "pass"
     assert verdicts["containers-stopped"] == "pass"

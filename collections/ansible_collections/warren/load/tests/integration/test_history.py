@@ -47,7 +47,7 @@ def test_the_playbook_finds_a_regression_and_its_page_draws_it_offline(sandbox, 
         assert "</script><img src=x" in page.locator(".hovertext").text_content()
         assert page.locator(".panel > .scroll a").evaluate("link => link.href") == report.as_uri()
         assert page.evaluate("document.documentElement.scrollWidth") <= 390
-        assert [one["id"] for one in Axe().run(page).response["violations"]] == []
+        assert [violation["id"] for violation in Axe().run(page).response["violations"]] == []
     assert problems == []
     assert [url for url in requests if not url.startswith(("data:", "blob:"))] == [address]
 

@@ -134,7 +134,9 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     assert "Profiling: true" in shown
     assert results["run"]["profiling"] is True
     assert results["measurements"]["profiles"]["captures"] == []
-    assert [one["severity"] for one in results["findings"] if one["sentence"].startswith(WITHOUT)] == ["warning"]
+    assert [finding["severity"] for finding in results["findings"] if finding["sentence"].startswith(WITHOUT)] == [
+        "warning"
+    ]
 
     # All reports again from results.json alone, with the same outcome.
     before = {name: (latest / name).read_bytes() for name in ("report.txt", "report.md")}

@@ -82,16 +82,16 @@ def test_profiles_around_a_load_and_at_any_time(sandbox: Sandbox, listed: tuple[
     results = json.loads((folder / "results.json").read_text(encoding="utf-8"))
     profiles = results["measurements"]["profiles"]
     assert profiles["unavailable"] == []
-    taken = {(one["moment"], one["profile"]) for one in profiles["captures"]}
+    taken = {(capture["moment"], capture["profile"]) for capture in profiles["captures"]}
     assert taken == {
         *((moment, name) for moment in ("baseline", "load", "after") for name in ("goroutine", "heap", "allocs")),
         *(("during", name) for name in ("goroutine", "heap")),
         ("load", "cpu"),
         ("steady", "cpu"),
     }
-    for one in profiles["captures"]:
-        assert f"profiles/{one['file']}" in results["files"]
-        assert (folder / "profiles" / one["file"]).stat().st_mode & 0o077 == 0
+    for capture in profiles["captures"]:
+        assert f"profiles/{capture['file']}" in results["files"]
+        assert (folder / "profiles" / capture["file"]).stat().st_mode & 0o077 == 0
     assert "profile?seconds=2" in " ".join(listener.asked)
     shown = " ".join(" ".join(run.progress).split())
     assert "Flame Graphs: profiles/manager-1-load-cpu.html and 2 more" in shown
@@ -113,7 +113,7 @@ def test_profiles_around_a_load_and_at_any_time(sandbox: Sandbox, listed: tuple[
     (folder,) = sandbox.results.glob("profiles-*")
     assert (folder / "manager-1-heap-change.html").is_file()
     index = json.loads((folder / "index.json").read_text(encoding="utf-8"))
-    assert [one["id"] for one in index["findings"]].count("profile-growth") == 1
+    assert [finding["id"] for finding in index["findings"]].count("profile-growth") == 1
 
     listener.shutdown()
     listener.server_close()
@@ -149,14 +149,14 @@ def test_profiles_of_the_real_program(sandbox: Sandbox) -> None:
     folder = (sandbox.results / "latest").resolve()
     results = json.loads((folder / "results.json").read_text(encoding="utf-8"))
     captures = {
-        (one["moment"], one["profile"]): one
-        for one in results["measurements"]["profiles"]["captures"]
-        if one["process"] == "manager-1"
+        (capture["moment"], capture["profile"]): capture
+        for capture in results["measurements"]["profiles"]["captures"]
+        if capture["process"] == "manager-1"
     }
     assert {moment for moment, _profile in captures} == {"baseline", "load", "during", "after"}
-    for one in captures.values():
-        assert f"profiles/{one['file']}" in results["files"]
-        profile = reading.read(folder / "profiles" / one["file"])
+    for capture in captures.values():
+        assert f"profiles/{capture['file']}" in results["files"]
+        profile = reading.read(folder / "profiles" / capture["file"])
         assert profile.types
     # It has the beginning of the load in it.
     cpu = captures["load", "cpu"]

@@ -127,7 +127,7 @@ def test_what_each_deleted_service_leaves_is_found_and_named(sandbox: Sandbox) -
     assert sandbox.processes() == {}
     results, verdicts = judged(sandbox)
     assert failed(verdicts) == ["writes-applied", "leaked-records", *LEAKS]
-    assert "writes-undeleted" in {one["id"] for one in results["findings"]}
+    assert "writes-undeleted" in {finding["id"] for finding in results["findings"]}
     leaks = results["measurements"]["leaks"]
     assert leaks["rounds"] == 3
     for key in ("create", "create-2", "create-3"):  # every round keeps its samples
@@ -138,7 +138,7 @@ def test_what_each_deleted_service_leaves_is_found_and_named(sandbox: Sandbox) -
     assert 60 < leaks["heap"]["low"] < leaks["heap"]["high"] < 80  # KB: of 64, and what a thread takes
     assert leaks["goroutines"]["value"] == pytest.approx(1, abs=0.1)
     assert leaks["open_files"]["value"] == pytest.approx(2, abs=0.1)
-    (sentence,) = [one["sentence"] for one in results["findings"] if one["id"] == "leaked-records"]
+    (sentence,) = [finding["sentence"] for finding in results["findings"] if finding["id"] == "leaked-records"]
     gone = leaks["churned"]
     assert sentence.startswith(f"Warren leaks container records: {gone} services were deleted and ")
     # The cleanup comes after that. It finds the records, and leaves them to the removal of the sandbox.

@@ -129,7 +129,7 @@ def test_real_containers_are_watched_and_removed_as_root(ssh_hosts: SshHosts) ->
     assert told["left"] == told["left_stopped"] == len(there)
     # A record that came and went between two polls is in no journal, so cleanup.yml takes its container for an orphan.
     journal = (ssh_hosts.folder / "results/latest/samples/journal.jsonl").read_text()
-    left = {one for one in there if one in journal}
+    left = {container for container in there if container in journal}
     assert len(left) >= 4
 
     assert (

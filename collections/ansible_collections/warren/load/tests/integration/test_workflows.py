@@ -93,7 +93,7 @@ def act(tmp_path, origin):
     product = tmp_path / "product"
     files = subprocess.check_output(["git", "ls-files", "-z", "-co", "--exclude-standard"], cwd=REPOSITORY, text=True)
     for name in (
-        one for one in files.split("\0") if os.path.lexists(REPOSITORY / one) and one and "/tests/" not in one
+        file for file in files.split("\0") if os.path.lexists(REPOSITORY / file) and file and "/tests/" not in file
     ):
         (product / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(REPOSITORY / name, product / name, follow_symlinks=False)
@@ -112,7 +112,7 @@ def act(tmp_path, origin):
         command += ["-P", "ubuntu-24.04=-self-hosted", "--action-offline-mode", "--no-skip-checkout"]
         command += ["--no-cache-server", "--artifact-server-addr", "127.0.0.1", "--cache-server-addr", "127.0.0.1"]
         command += ["--action-cache-path", tmp_path / "act", "--concurrent-jobs", "1"]
-        command += [f"--local-repository={one}" for one in (*local, f"OWNER/REPOSITORY@COMMIT={product}")]
+        command += [f"--local-repository={mapping}" for mapping in (*local, f"OWNER/REPOSITORY@COMMIT={product}")]
         own = {"STORE": store, "ORIGIN": origin, "PRODUCT": product, "XDG_CONFIG_HOME": tmp_path / "config"}
         environment = (
             os.environ | {name: str(value) for name, value in own.items()} | {"ACT_DISABLE_VERSION_CHECK": "1"}

@@ -88,7 +88,7 @@ class Instances:
         """The inbound rules. The controller is outside the VPC, so it reaches only the public address."""
         controller = self._network.gateway
         groups = self._moto.ec2.describe_security_groups(
-            GroupIds=[one["GroupId"] for one in instance["SecurityGroups"]]
+            GroupIds=[group["GroupId"] for group in instance["SecurityGroups"]]
         )
         rules = ["iif lo accept", "ct state established,related accept"]
         for group in groups["SecurityGroups"]:

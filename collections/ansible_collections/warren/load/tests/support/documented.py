@@ -43,7 +43,7 @@ def command(page: Path, *containing: str) -> list[str]:
 def line(page: Path, *containing: str) -> str:
     """The first of `commands` as the page has it, for a shell."""
     lines = re.sub(r"\\\n", " ", "\n".join(_code_lines(page))).splitlines()
-    found = [one.strip() for one in lines if all(text in one for text in containing)]
+    found = [candidate.strip() for candidate in lines if all(text in candidate for text in containing)]
     assert found, f"{page} has no command with {containing}"
     return found[0]
 

@@ -53,7 +53,9 @@ class Job:
         """``cancel(log)`` is polled during the load test. If it returns true, that step gets SIGINT."""
         action = yaml.safe_load((self.action / "action.yml").read_text(encoding="utf-8"))
         assert inputs.keys() <= action["inputs"].keys()
-        context = {f"inputs.{name}": inputs.get(name, one.get("default", "")) for name, one in action["inputs"].items()}
+        context = {
+            f"inputs.{name}": inputs.get(name, spec.get("default", "")) for name, spec in action["inputs"].items()
+        }
         use = Use()
         for step in action["runs"]["steps"]:
             condition = step.get("if", "'true'")

@@ -13,7 +13,9 @@ def look_up(warren, method, request):
     """Return the reply to a read that names what it wants, or None for any other read."""
     if method == "ListContainers" and request is not None and (request.service_id or request.node_id):
         key = "service_id" if request.service_id else "node_id"
-        found = [one for one in warren.containers.values() if getattr(one, key) == getattr(request, key)]
+        found = [
+            container for container in warren.containers.values() if getattr(container, key) == getattr(request, key)
+        ]
         return message("ListContainersResponse")(containers=found)
     if method in ("ListSecrets", "ListVolumes", "ListIngresses", "ListTLSCertificates"):
         return message(f"{method}Response")()
@@ -22,7 +24,7 @@ def look_up(warren, method, request):
     noun = method.removeprefix("Get").lower()
     known = {"service": warren.services.values(), "container": warren.containers.values(), "node": warren.nodes}
     key = "id" if getattr(request, "id", "") else "name"
-    for one in known.get(noun, ()):
-        if getattr(one, key) == getattr(request, key):
-            return message(f"{method}Response")(**{noun: one})
+    for record in known.get(noun, ()):
+        if getattr(record, key) == getattr(request, key):
+            return message(f"{method}Response")(**{noun: record})
     raise NotFound(f"{noun} not found")

@@ -115,7 +115,7 @@ class Warren:
     async def delete(self, service_id):
         await asyncio.sleep(0.012)  # a Raft commit
         self.services.pop(service_id, None)
-        self.containers = {key: one for key, one in self.containers.items() if one.service_id != service_id}
+        self.containers = {key: record for key, record in self.containers.items() if record.service_id != service_id}
 
     # The interface of Cluster and Client
 

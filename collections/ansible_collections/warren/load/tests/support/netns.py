@@ -200,7 +200,7 @@ def reserved_network(tmp_path: Path) -> Iterator[Hosts]:
     """A network that is not up. A second network reserves its range and keeps the mount points meanwhile."""
     with alone():
         links = {name for _index, name in socket.if_nameindex()}
-        number = min(one for one in range(200, 250, 2) if f"wl-test-{one}" not in links)
+        number = min(candidate for candidate in range(200, 250, 2) if f"wl-test-{candidate}" not in links)
         keeper = Hosts(tmp_path / "keeper", number)
         keeper.up({"keeper": "managers"})
     try:

@@ -50,7 +50,7 @@ def on_loopback(spec, say=lambda phase, sides: None):
         ports = {f":{port}": f":{first + at}" for at, port in enumerate((8080, 7946, 9090))}
         specs.append(json.loads(re.sub(rf"({'|'.join(ports)})\b", lambda found, ports=ports: ports[found[0]], text)))
     with tempfile.TemporaryDirectory() as memory:
-        sides = {one["name"]: Side(one, Loopback(), Path(memory, one["name"])) for one in specs}
+        sides = {side_spec["name"]: Side(side_spec, Loopback(), Path(memory, side_spec["name"])) for side_spec in specs}
         try:
             one_round = Round(spec, list(sides.values()), lambda phase: say(phase, sides))
             return json.loads(json.dumps(loop.run(lambda _stop: one_round.run())))
@@ -69,7 +69,7 @@ class Comparison:
         run = make_run(folder, "quick", dict(variables), **settings)
         self.programs = {side: Program(f"{side}_binary", "simulator") for side in ("base", "new")}
         self.series = Series.new(
-            folder / "results", "ab", None, 7, {one.option: "simulator" for one in self.programs.values()}
+            folder / "results", "ab", None, 7, {program.option: "simulator" for program in self.programs.values()}
         )
         self.series.method = SIDE_BY_SIDE
         self.series.save()

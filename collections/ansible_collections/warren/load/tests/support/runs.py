@@ -93,7 +93,7 @@ class FakeHost:
         return answer(given) if callable(answer) else dict(answer)
 
     def call_all(self, calls):
-        return [self.call(one.module, one.arguments, check_mode=one.check_mode) for one in calls]
+        return [self.call(call.module, call.arguments, check_mode=call.check_mode) for call in calls]
 
     def run_phase(self, module, arguments, label, polled):
         self.answers.setdefault(module, {"measurements": {"duration": 1.0}})

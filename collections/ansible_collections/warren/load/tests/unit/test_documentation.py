@@ -144,7 +144,10 @@ def test_every_module_and_lookup_has_examples_that_use_it(shown):
             tasks = yaml.safe_load(page["examples"])
             assert tasks, name
             assert all(task.get("name") for task in tasks), name
-            callers = {name, *(f"warren.load.{one}" for one, to in routes.items() if to.get("action_plugin") == name)}
+            callers = {
+                name,
+                *(f"warren.load.{module}" for module, to in routes.items() if to.get("action_plugin") == name),
+            }
             assert any(callers & task.keys() for task in tasks) or (kind != "module" and name in page["examples"]), name
 
 

@@ -80,7 +80,7 @@ def test_the_docs_list_the_inputs_and_outputs_of_the_action() -> None:
 def test_actions_are_pinned_and_no_variable_or_secret_is_needed(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     used = set(re.findall(r"\buses: (.*)", text)) - {USES}
-    assert [one for one in used if not re.fullmatch(r"[\w./-]+@[0-9a-f]{40}  # v\d+\.\d+\.\d+", one)] == []
+    assert [action for action in used if not re.fullmatch(r"[\w./-]+@[0-9a-f]{40}  # v\d+\.\d+\.\d+", action)] == []
     assert re.findall(r"\b(?:vars|secrets)\.\w+", text) == []
 
 
@@ -101,11 +101,13 @@ def test_a_workflow_gives_the_action_the_binaries_of_an_earlier_job(workflow: Pa
     sides = [entry["side"] for entry in build["strategy"]["matrix"]["include"]] if "strategy" in build else [""]
     downloads = [step["with"] for step in test["steps"] if "download-artifact" in step.get("uses", "")]
     assert test["needs"] == "build"
-    assert [one["name"] for one in downloads] == [upload["name"].replace("${{ matrix.side }}", side) for side in sides]
+    assert [download["name"] for download in downloads] == [
+        upload["name"].replace("${{ matrix.side }}", side) for side in sides
+    ]
 
     (inputs,) = (step["with"] for step in test["steps"] if step.get("uses") == USES)
     binaries = [inputs[name] for name in ("base-binary", "binary") if name in inputs]
-    assert binaries == [f"{one['path']}/{Path(upload['path']).name}" for one in downloads]
+    assert binaries == [f"{download['path']}/{Path(upload['path']).name}" for download in downloads]
     assert (ROOT / f"playbooks/{inputs.get('playbook', 'ab')}.yml").is_file()
     assert (ROOT / "inventories" / inputs.get("inventory", "sandbox")).is_dir()
 

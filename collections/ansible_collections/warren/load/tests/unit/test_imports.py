@@ -106,6 +106,6 @@ def test_a_cycle_is_found_however_it_is_written(tmp_path, back):
 
 def test_only_released_plugins_import_the_adapters(graph):
     adapters = f"{PLUGINS}.plugin_utils._released"
-    importers = {name for name, imported in graph.items() if any(one.startswith(adapters) for one in imported)}
+    importers = {name for name, imported in graph.items() if any(module.startswith(adapters) for module in imported)}
     outside = {name.removeprefix(f"{PLUGINS}.") for name in importers if not name.startswith(adapters)}
     assert outside == {"action.plan", "filter.outcome", "lookup._released"}

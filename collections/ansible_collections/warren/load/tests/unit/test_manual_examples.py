@@ -83,7 +83,9 @@ def test_the_limit_for_a_sync(workers):
 def test_a_burst_of_bytes_written():
     usual = 100 * 50 * waste.KB
     totals = {"cpu": [0] * 4, "commits": [0, 100, 200, 300], "written": [0, usual, 2 * usual, 2 * usual + (100 << 20)]}
-    counters = {name: " ".join(f"{5 + 5 * at}:{one}" for at, one in enumerate(each)) for name, each in totals.items()}
+    counters = {
+        name: " ".join(f"{5 + 5 * at}:{total}" for at, total in enumerate(series)) for name, series in totals.items()
+    }
     manager = {"name": "manager-1", "kind": "manager", "restarts": 0, "counters": counters, "disk": {"written": 110}}
     (found,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": 5}})
     spare = waste.WRITTEN_SLACK >> 20
@@ -96,7 +98,7 @@ def test_the_rounds_of_a_large_cluster():
     assert rows
     for call, percents, result in rows:
         measure = Measure({"list": "api-latency-p50", "create": "create-p50"}[call], call, "ms")
-        new = [100 + float(one) for one in percents.split(", ")]
+        new = [100 + float(percent) for percent in percents.split(", ")]
         found = changes.compute_changes({measure: [100] * 3}, {measure: new}, 5, [measure], sizes.tolerance_factor)
         assert found[0].verdict == (changes.UNKNOWN if result.startswith("undecided") else result.strip("`"))
         assert sizes.is_close_call(found) == ("more rounds" in result)
@@ -109,7 +111,9 @@ def test_each_known_defect_has_a_command_or_says_that_none_shows_it():
         assert re.search(r"\n    sudo |No command shows", sections[defect.section]), defect.id
 
 
-@pytest.mark.parametrize("command", commands(DOCS / "known-defects.md", "warren_load_binary"), ids=lambda one: one[2])
+@pytest.mark.parametrize(
+    "command", commands(DOCS / "known-defects.md", "warren_load_binary"), ids=lambda command: command[2]
+)
 def test_the_settings_that_show_a_known_defect_are_valid(command, tmp_path):
     big = tmp_path / "big.yml"
     big.write_text(f"- {{replicas: 10, env: {{BIG: {'x' * 250_000}}}}}\n")

@@ -38,19 +38,22 @@ def outcomes(folder):
 
 def assert_same_comparison(folder, original):
     """The rule has changed since, and with it the intervals. Verdict, values, estimates and names must be the same."""
-    summary, stored = (read_json(one / "summary.json") for one in (folder, original))
+    summary, stored = (read_json(root / "summary.json") for root in (folder, original))
     for key in ("verdict", "green", "threshold", "differences", "runs"):
         assert summary[key] == stored[key], key
     assert summary.get("functions") == stored.get("functions")
-    changes, page = {one["id"]: one for one in summary["changes"]}, (folder / "report.html").read_text(encoding="utf-8")
-    for one in stored["changes"]:
-        assert [key for key in ("base", "new", "percent") if changes[one["id"]][key] != one[key]] == []
-        assert one["label"] in page
+    changes, page = (
+        {change["id"]: change for change in summary["changes"]},
+        (folder / "report.html").read_text(encoding="utf-8"),
+    )
+    for change in stored["changes"]:
+        assert [key for key in ("base", "new", "percent") if changes[change["id"]][key] != change[key]] == []
+        assert change["label"] in page
     now, before = outcomes(folder), outcomes(original)
     assert now.keys() >= before.keys()
     assert [name for name in before if ("failure" in now[name]) != ("failure" in before[name])] == []
     for name in EXPORTS:
-        cells = [set(re.split(r"[,\n]", (one / name).read_text(encoding="utf-8"))) for one in (folder, original)]
+        cells = [set(re.split(r"[,\n]", (root / name).read_text(encoding="utf-8"))) for root in (folder, original)]
         assert cells[0] >= cells[1]
 
 

@@ -84,7 +84,7 @@ def test_every_variable_has_a_value_before_and_after_a_run(tmp_path):
 )
 def test_an_override_reaches_its_module(tmp_path, variable, given, module, argument, expected):
     calls = load_test(tmp_path, **{f"load_{variable}": given}).host.called(module)
-    assert next(one[argument] for one in calls if argument in one) == expected
+    assert next(call[argument] for call in calls if argument in call) == expected
 
 
 def test_a_playbooks_own_error_stops_the_load(tmp_path):
@@ -108,7 +108,7 @@ def test_hosts_can_be_inspected_before_the_run_begins(tmp_path):
     tasks.host.answers["host_info"] = {"msg": "No Python."}
     tasks("inspect", inventory_hostname="manager-1")
     tasks.load_test()
-    assert [one["name"] for one in tasks.host.called("preflight")[0]["hosts"]] == ["localhost", "manager-1"]
+    assert [host["name"] for host in tasks.host.called("preflight")[0]["hosts"]] == ["localhost", "manager-1"]
 
 
 def test_a_search_has_its_objectives_without_the_entry_point_beforehand(tmp_path):

@@ -58,7 +58,7 @@ def resume(series, tmp_path):
 
 
 def estimates(size):
-    return {one["id"]: (one["base"], one["new"], one["percent"]) for one in size["changes"]}
+    return {change["id"]: (change["base"], change["new"], change["percent"]) for change in size["changes"]}
 
 
 @pytest.mark.slow

@@ -48,7 +48,7 @@ def random_splits(factors, runs):
 def test_an_unchanged_program_is_green(compare):
     report = compare(*recorded_runs())
     assert report.green
-    assert {one["verdict"] for one in report.summary["changes"]} <= {"no change", "not enough runs"}
+    assert {change["verdict"] for change in report.summary["changes"]} <= {"no change", "not enough runs"}
 
 
 @pytest.mark.slow

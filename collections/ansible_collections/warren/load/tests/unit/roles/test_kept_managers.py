@@ -17,7 +17,7 @@ HOSTS = ["m1", "m2", "m3"]
 
 def load(path, name, **variables):
     tasks = DataLoader().load_from_file(f"{COLLECTION}/{path}", trusted_as_template=True)
-    (task,) = (one for one in tasks[-1].get("tasks", tasks) if one["name"].startswith(name))
+    (task,) = (task for task in tasks[-1].get("tasks", tasks) if task["name"].startswith(name))
     return task, Templar(DataLoader(), task.get("vars", {}) | variables)
 
 

@@ -39,7 +39,9 @@ def check(tmp_path, monkeypatch):
     def run(*options, playbook="run", inventory=SANDBOX, **play_vars):
         path = tmp_path / "hosts.ini"
         path.write_text(f"{HOSTS}warren_load_state_dir={tmp_path}/state\n{inventory}\n")
-        monkeypatch.setattr(context, "CLIARGS", CLIArgs({"extra_vars": [trust_as_template(one) for one in options]}))
+        monkeypatch.setattr(
+            context, "CLIARGS", CLIArgs({"extra_vars": [trust_as_template(option) for option in options]})
+        )
         monkeypatch.setattr(load_extra_vars, "extra_vars", None, raising=False)
         loader = DataLoader()
         hosts = InventoryManager(loader, [str(path)])
@@ -47,7 +49,7 @@ def check(tmp_path, monkeypatch):
         HostVars(hosts, manager, loader)
         variables = manager.get_vars(host=hosts.get_host("localhost")) | play_vars | dict(load_extra_vars(loader))
         found = _Check(playbook, variables, Templar(loader, variables), loader).problems(valid=True)
-        return [f"{'refused' if one.fatal else 'warning'}: {one.text}" for one in found]
+        return [f"{'refused' if problem.fatal else 'warning'}: {problem.text}" for problem in found]
 
     return run
 

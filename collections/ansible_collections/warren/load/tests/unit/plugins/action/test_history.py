@@ -257,7 +257,7 @@ def test_the_gate_follows_the_newest_runs(shown, tmp_path, levels, said):
     ],
 )
 def test_bad_newest_runs_close_the_gate_until_good_ones_follow(shown, tmp_path, change, said):
-    *runs, good, better = (objective(one, "errors", 0, "1") for one in nights((10, 2)))
+    *runs, good, better = (objective(night, "errors", 0, "1") for night in nights((10, 2)))
     for document in runs[-3:]:
         change(document)
     store(tmp_path, *runs)

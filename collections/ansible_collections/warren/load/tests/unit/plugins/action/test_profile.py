@@ -49,7 +49,7 @@ def test_profiles_come_to_the_controller(taken, tmp_path):
         "manager-1-load-cpu.pb.gz",
         "manager-1-load-heap.pb.gz",
     ]
-    assert all(one["top"]["function"] for one in told["rows"])
+    assert all(capture["top"]["function"] for capture in told["rows"])
     assert told["unavailable"] == ["worker-1 has no profile."]
     assert "archive" not in told
 

@@ -38,9 +38,9 @@ def test_the_error_counts_and_not_the_advice_around_it() -> None:
 
 
 def test_a_hosts_text_becomes_one_short_plain_line() -> None:
-    (one,) = by_reason([("a", {"msg": "\x1b[2Jfirst\n::error::second " + "x" * 100_000})])
-    assert one.cause.startswith("first ::error::second x")
-    assert len(one.cause) == MAX_CAUSE_LENGTH
+    (trouble,) = by_reason([("a", {"msg": "\x1b[2Jfirst\n::error::second " + "x" * 100_000})])
+    assert trouble.cause.startswith("first ::error::second x")
+    assert len(trouble.cause) == MAX_CAUSE_LENGTH
 
 
 def test_a_host_whose_login_failed_is_reported_once() -> None:

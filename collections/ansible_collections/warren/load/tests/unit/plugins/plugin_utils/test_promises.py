@@ -28,7 +28,7 @@ def judged(measurements, audit=None):
 
 
 def row(measurements, objective, audit=None):
-    return next(one for one in judged(measurements, audit)["judgements"] if one["id"] == objective)
+    return next(judgement for judgement in judged(measurements, audit)["judgements"] if judgement["id"] == objective)
 
 
 @pytest.mark.parametrize(

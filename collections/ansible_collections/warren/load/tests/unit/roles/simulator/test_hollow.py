@@ -62,153 +62,153 @@ def worker(**behaviour):
 
 
 def test_a_new_container_runs_and_every_heartbeat_carries_it():
-    one = worker()
-    one.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
+    hollow = worker()
+    hollow.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
     for _twice in range(2):
-        (beat,) = one.heartbeats_to_send()
+        (beat,) = hollow.heartbeats_to_send()
         assert statuses(beat) == {"a": ("running", "a"), "b": ("running", "b")}
-        one.mark_acknowledged(beat)
+        hollow.mark_acknowledged(beat)
 
 
 @pytest.mark.parametrize(("repairs", "kept"), [((), 1), (("orphans",), 0)])
 def test_a_container_whose_record_is_gone_is_counted_or_stopped(repairs, kept):
-    one = worker(repairs=frozenset(repairs))
+    hollow = worker(repairs=frozenset(repairs))
     for now, records in enumerate([[("a", "running", "pending")], [], [("b", "shutdown", "complete")]]):
-        one.observe(reply(*records), now)
-    assert len(one.held) == one.kept_without_record == kept
+        hollow.observe(reply(*records), now)
+    assert len(hollow.held) == hollow.kept_without_record == kept
 
 
 def test_a_quiet_worker_still_reports_its_stops():
-    one = repaired()
-    one.observe(reply(("a", "running", "pending"), ("b", "shutdown", "running")), now=0)
-    assert statuses(one.heartbeats_to_send(quiet=True)[0]) == {"b": ("complete", "b")}
+    hollow = repaired()
+    hollow.observe(reply(("a", "running", "pending"), ("b", "shutdown", "running")), now=0)
+    assert statuses(hollow.heartbeats_to_send(quiet=True)[0]) == {"b": ("complete", "b")}
 
 
 def test_a_start_delay_is_reported_as_pending_without_a_runtime_id():
-    one = worker(start_delay=2.0)
-    one.observe(reply(("a", "running", "pending")), now=10)
-    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("pending", "")}
-    one.advance(11.9)
-    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("pending", "")}
-    one.advance(12.0)
-    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("running", "a")}
+    hollow = worker(start_delay=2.0)
+    hollow.observe(reply(("a", "running", "pending")), now=10)
+    assert statuses(hollow.heartbeats_to_send()[0]) == {"a": ("pending", "")}
+    hollow.advance(11.9)
+    assert statuses(hollow.heartbeats_to_send()[0]) == {"a": ("pending", "")}
+    hollow.advance(12.0)
+    assert statuses(hollow.heartbeats_to_send()[0]) == {"a": ("running", "a")}
 
 
 def test_the_repair_reports_a_stopped_container_until_acknowledged():
-    one = repaired()
-    one.observe(reply(("a", "running", "pending")), now=0)
+    hollow = repaired()
+    hollow.observe(reply(("a", "running", "pending")), now=0)
     stopping = reply(("a", "shutdown", "running"))
-    one.observe(stopping, now=3)
-    one.advance(5.9)
-    (beat,) = one.heartbeats_to_send()
+    hollow.observe(stopping, now=3)
+    hollow.advance(5.9)
+    (beat,) = hollow.heartbeats_to_send()
     assert statuses(beat) == {"a": ("complete", "a")}
-    assert statuses(one.heartbeats_to_send()[0])  # nobody acknowledged it
-    one.mark_acknowledged(beat)
-    assert one.heartbeats_to_send()[0].states == {}
+    assert statuses(hollow.heartbeats_to_send()[0])  # nobody acknowledged it
+    hollow.mark_acknowledged(beat)
+    assert hollow.heartbeats_to_send()[0].states == {}
     # The manager may have dropped the status without a word: the same reply again makes us say it again.
-    one.observe(stopping, now=6)
-    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
-    one.observe(reply(("a", "shutdown", "complete")), now=9)
-    one.mark_acknowledged(one.heartbeats_to_send()[0])
-    one.observe(reply(("a", "shutdown", "complete")), now=12)
-    assert one.heartbeats_to_send()[0].states == {}
+    hollow.observe(stopping, now=6)
+    assert statuses(hollow.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
+    hollow.observe(reply(("a", "shutdown", "complete")), now=9)
+    hollow.mark_acknowledged(hollow.heartbeats_to_send()[0])
+    hollow.observe(reply(("a", "shutdown", "complete")), now=12)
+    assert hollow.heartbeats_to_send()[0].states == {}
 
 
 def test_a_stop_overtakes_a_start():
-    one = worker(start_delay=5.0)
-    one.observe(reply(("a", "running", "pending")), now=0)
-    one.observe(reply(("a", "shutdown", "pending")), now=3)
-    one.advance(5)
-    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
+    hollow = worker(start_delay=5.0)
+    hollow.observe(reply(("a", "running", "pending")), now=0)
+    hollow.observe(reply(("a", "shutdown", "pending")), now=3)
+    hollow.advance(5)
+    assert statuses(hollow.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
 
 
 def test_the_repair_reports_stops_of_containers_that_it_never_knew():
-    one = repaired()
-    one.observe(reply(("old", "shutdown", "failed"), ("done", "shutdown", "complete")), now=0)
-    assert statuses(one.heartbeats_to_send()[0]) == {"old": ("complete", "old")}
+    hollow = repaired()
+    hollow.observe(reply(("old", "shutdown", "failed"), ("done", "shutdown", "complete")), now=0)
+    assert statuses(hollow.heartbeats_to_send()[0]) == {"old": ("complete", "old")}
 
 
 def test_a_container_without_a_record_is_reported_until_a_cleanup_sweeps():
-    one = worker()
-    one.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
-    one.observe(reply(("b", "running", "running")), now=3)
-    assert one.heartbeats_to_send()[0].states == {"a": "running", "b": "running"}
-    one.observe(reply(("b", "running", "running")), now=6, sweep=True)
-    assert list(one.heartbeats_to_send()[0].states) == ["b"]
+    hollow = worker()
+    hollow.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
+    hollow.observe(reply(("b", "running", "running")), now=3)
+    assert hollow.heartbeats_to_send()[0].states == {"a": "running", "b": "running"}
+    hollow.observe(reply(("b", "running", "running")), now=6, sweep=True)
+    assert list(hollow.heartbeats_to_send()[0].states) == ["b"]
 
 
 def test_a_record_that_says_failed_is_overwritten():
-    one = worker()
-    one.observe(reply(("a", "running", "pending")), now=0)
-    one.observe(reply(("a", "running", "failed")), now=3)
-    assert one.heartbeats_to_send()[0].states == {"a": "running"}
+    hollow = worker()
+    hollow.observe(reply(("a", "running", "pending")), now=0)
+    hollow.observe(reply(("a", "running", "failed")), now=3)
+    assert hollow.heartbeats_to_send()[0].states == {"a": "running"}
 
 
 @pytest.mark.parametrize("take", [HollowWorker.observe, HollowWorker.reject])
 @pytest.mark.parametrize("make", [worker, repaired])
 def test_what_the_cleanup_marks_is_neither_reported_nor_started_again(make, take):
-    one = make()
-    one.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
+    hollow = make()
+    hollow.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
     for now, desired in ((3, "running"), (6, "running"), (9, "shutdown")):
         marked = {"id": "a", "desired_state": desired, "actual_state": "failed", "runtime_container_id": PURGE_MARK}
         records = [marked, {"id": "b", "desired_state": "running"}]
-        take(one, message("ListContainersResponse")(containers=records).SerializeToString(), now)
-        assert one.heartbeats_to_send()[0].states == {"b": "running"}
-    assert one.forgotten_stops == 0
+        take(hollow, message("ListContainersResponse")(containers=records).SerializeToString(), now)
+        assert hollow.heartbeats_to_send()[0].states == {"b": "running"}
+    assert hollow.forgotten_stops == 0
 
 
 @pytest.mark.parametrize("phase", [0.0, 0.3, 1.7, 2.5, 4.4])
 def test_three_of_five_stops_are_never_reported_whatever_the_phase_of_the_timers(phase):
-    one, ids = worker(), [str(poll) for poll in range(5)]
-    one.observe(reply(*((each, "running", "pending") for each in ids)), now=-1)
+    hollow, ids = worker(), [str(poll) for poll in range(5)]
+    hollow.observe(reply(*((each, "running", "pending") for each in ids)), now=-1)
     reported = set()
     polls, beats = [(3 * poll, poll) for poll in range(5)], [(phase + 5 * beat, -1) for beat in range(4)]
     for now, poll in sorted([*polls, *beats]):
         if poll >= 0:
-            one.observe(reply(*((each, "shutdown" if int(each) <= poll else "running", "") for each in ids)), now)
+            hollow.observe(reply(*((each, "shutdown" if int(each) <= poll else "running", "") for each in ids)), now)
         else:
-            one.advance(now)
-            reported |= {each for each, state in one.heartbeats_to_send()[0].states.items() if state == "complete"}
-    assert (len(reported), one.forgotten_stops, one.held) == (2, 3, {})
+            hollow.advance(now)
+            reported |= {each for each, state in hollow.heartbeats_to_send()[0].states.items() if state == "complete"}
+    assert (len(reported), hollow.forgotten_stops, hollow.held) == (2, 3, {})
 
 
 def test_an_unacknowledged_change_meanwhile_is_not_lost():
     """The acknowledgement of `running` must not count for `complete`."""
-    one = worker(heartbeats="changes")
-    one.observe(reply(("a", "running", "pending")), now=0)
-    (beat,) = one.heartbeats_to_send()
-    one.observe(reply(("a", "shutdown", "running")), now=3)
-    one.advance(4)
-    one.mark_acknowledged(beat)
-    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
+    hollow = worker(heartbeats="changes")
+    hollow.observe(reply(("a", "running", "pending")), now=0)
+    (beat,) = hollow.heartbeats_to_send()
+    hollow.observe(reply(("a", "shutdown", "running")), now=3)
+    hollow.advance(4)
+    hollow.mark_acknowledged(beat)
+    assert statuses(hollow.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
 
 
 def test_changes_only_in_chunks():
-    one = worker(heartbeats="changes")
+    hollow = worker(heartbeats="changes")
     ids = [f"c{number:04d}" for number in range(1700)]
-    one.observe(reply(*((each, "running", "pending") for each in ids)), now=0)
-    beats = one.heartbeats_to_send()
+    hollow.observe(reply(*((each, "running", "pending") for each in ids)), now=0)
+    beats = hollow.heartbeats_to_send()
     assert [len(beat.states) for beat in beats] == [800, 800, 100]
     for beat in beats[:2]:
-        one.mark_acknowledged(beat)
-    assert [len(beat.states) for beat in one.heartbeats_to_send()] == [100]
-    one.mark_acknowledged(one.heartbeats_to_send()[0])
-    assert [len(beat.states) for beat in one.heartbeats_to_send()] == [0]  # still a heartbeat
+        hollow.mark_acknowledged(beat)
+    assert [len(beat.states) for beat in hollow.heartbeats_to_send()] == [100]
+    hollow.mark_acknowledged(hollow.heartbeats_to_send()[0])
+    assert [len(beat.states) for beat in hollow.heartbeats_to_send()] == [0]  # still a heartbeat
 
 
 def test_quiet_heartbeats_carry_no_healthy_service():
-    one = worker()
-    one.observe(reply(("a", "running", "pending")), now=0)
-    (beat,) = one.heartbeats_to_send(quiet=True)
+    hollow = worker()
+    hollow.observe(reply(("a", "running", "pending")), now=0)
+    (beat,) = hollow.heartbeats_to_send(quiet=True)
     assert statuses(beat) == {}
     assert message("HeartbeatRequest").FromString(beat.request).node_id == "worker-1"
 
 
 def test_a_fraction_fails_by_seed():
     def outcomes(seed):
-        one = HollowWorker("worker-1", Behaviour(fail_fraction=0.25), seed)
-        one.observe(reply(*((f"{number}", "running", "pending") for number in range(400))), now=0)
-        return [state for state, _runtime in statuses(one.heartbeats_to_send()[0]).values()]
+        hollow = HollowWorker("worker-1", Behaviour(fail_fraction=0.25), seed)
+        hollow.observe(reply(*((f"{number}", "running", "pending") for number in range(400))), now=0)
+        return [state for state, _runtime in statuses(hollow.heartbeats_to_send()[0]).values()]
 
     assert outcomes(1) == outcomes(1) != outcomes(2)
     assert 60 < outcomes(1).count("failed") < 140
@@ -229,33 +229,35 @@ def test_a_fraction_fails_by_seed():
 def test_images_without_a_registry(image, found):
     assert has_registry(image) is found
     for defects, state in ((frozenset(), "running"), (frozenset({"pull-failure"}), "running" if found else "failed")):
-        one = worker(defects=defects)
-        one.observe(reply(("a", "running", "pending", image)), now=0)
-        assert statuses(one.heartbeats_to_send()[0])["a"][0] == state
+        hollow = worker(defects=defects)
+        hollow.observe(reply(("a", "running", "pending", image)), now=0)
+        assert statuses(hollow.heartbeats_to_send()[0])["a"][0] == state
 
 
 def test_images_that_exit_at_once_stay_complete_until_they_are_stopped():
-    one = worker(defects=frozenset({"complete-respawn"}))
-    one.observe(reply(("a", "running", "pending", "docker.io/library/alpine:3.20"), ("b", "running", "pending")), now=0)
+    hollow = worker(defects=frozenset({"complete-respawn"}))
+    hollow.observe(
+        reply(("a", "running", "pending", "docker.io/library/alpine:3.20"), ("b", "running", "pending")), now=0
+    )
     for _twice in range(2):
-        (beat,) = one.heartbeats_to_send()
+        (beat,) = hollow.heartbeats_to_send()
         assert statuses(beat) == {"a": ("complete", "a"), "b": ("running", "b")}
-        one.mark_acknowledged(beat)
-    one.observe(reply(("a", "shutdown", "complete"), ("b", "running", "running")), now=3)
-    one.advance(6)
-    assert list(one.heartbeats_to_send()[0].states) == ["b"]
+        hollow.mark_acknowledged(beat)
+    hollow.observe(reply(("a", "shutdown", "complete"), ("b", "running", "running")), now=3)
+    hollow.advance(6)
+    assert list(hollow.heartbeats_to_send()[0].states) == ["b"]
 
 
 def test_a_container_of_a_failing_service_runs_until_the_monitor_sees_its_exit():
     run = "20261123-120102-4f1a"
     names = {"bad": failing_name(run, 1), "good": service_name(run, 1)}
     records = [{"id": key, "service_name": name, "desired_state": "running"} for key, name in names.items()]
-    one = worker(start_delay=1.0)
-    one.observe(message("ListContainersResponse")(containers=records).SerializeToString(), now=0)
+    hollow = worker(start_delay=1.0)
+    hollow.observe(message("ListContainersResponse")(containers=records).SerializeToString(), now=0)
     for now, state in ((5.9, "running"), (6, "failed"), (600, "failed")):
-        one.advance(now)
-        assert one.heartbeats_to_send()[0].states == {"bad": state, "good": "running"}
-        assert one.heartbeats_to_send(quiet=True)[0].states == {"bad": state}
+        hollow.advance(now)
+        assert hollow.heartbeats_to_send()[0].states == {"bad": state, "good": "running"}
+        assert hollow.heartbeats_to_send(quiet=True)[0].states == {"bad": state}
 
 
 @pytest.mark.parametrize("one", [worker(), repaired(defects=frozenset({"leaked-shutdown"}))])
@@ -293,23 +295,23 @@ def test_the_leak_of_real_workers(one):
 )
 def test_whatever_happens_it_reports_exactly_what_it_holds(steps, mode):
     """Polls in any order, acknowledged or lost heartbeats: stopped is never called running, gone is never reported."""
-    one = repaired(heartbeats=mode, start_delay=1.0)
+    hollow = repaired(heartbeats=mode, start_delay=1.0)
     stopped: set[str] = set()
     assigned: set[str] = set()
     for now, step in enumerate(steps):
         if isinstance(step, bool):
-            for beat in one.heartbeats_to_send():
+            for beat in hollow.heartbeats_to_send():
                 if step:
-                    one.mark_acknowledged(beat)
+                    hollow.mark_acknowledged(beat)
         else:
             # Warren never takes a shutdown back; a worker that has forgotten the container takes it for a new one.
-            again = {record[0] for record in step if record[1] == "running"} - one.held.keys()
-            one.observe(reply(*step), now, sweep=True)
-            one.advance(now + 0.5)
+            again = {record[0] for record in step if record[1] == "running"} - hollow.held.keys()
+            hollow.observe(reply(*step), now, sweep=True)
+            hollow.advance(now + 0.5)
             assigned = {record[0] for record in step}
             stopped = (stopped - again | {record[0] for record in step if record[1] == "shutdown"}) & assigned
         reported = {}
-        for beat in one.heartbeats_to_send():
+        for beat in hollow.heartbeats_to_send():
             reported.update(beat.states)
         assert set(reported) <= assigned
         assert all(reported[each] == "complete" for each in stopped & set(reported))
@@ -644,22 +646,22 @@ def test_a_foreign_container_is_never_started_or_reported():
         for key, name in names.items()
     ]
     encoded = message("ListContainersResponse")(containers=records).SerializeToString()
-    one, overloaded = worker(load_only=True), worker(load_only=True)
-    one.observe(encoded, now=0)
+    hollow, overloaded = worker(load_only=True), worker(load_only=True)
+    hollow.observe(encoded, now=0)
     overloaded.reject(encoded, now=0)
-    assert statuses(one.heartbeats_to_send()[0]).keys() == {"ours"}
-    assert one.foreign == overloaded.foreign == [("theirs", "theirs")]
+    assert statuses(hollow.heartbeats_to_send()[0]).keys() == {"ours"}
+    assert hollow.foreign == overloaded.foreign == [("theirs", "theirs")]
 
 
 def test_the_log_says_which_containers_stopped_and_which_run_on(tmp_path):
     stats = str(tmp_path / "stats.json")
     (tmp_path / hollow_log.NAME).write_text("1.0 start earlier\n")
     fleet = Fleet(FleetOptions(("worker-1",), "127.0.0.1:1", stats_file=stats))
-    (one,) = fleet.workers
-    one.observe(reply(*((name, "running", "pending") for name in ("told", "omitted", "unasked"))), now=0)
+    (hollow,) = fleet.workers
+    hollow.observe(reply(*((name, "running", "pending") for name in ("told", "omitted", "unasked"))), now=0)
     fleet.write_stats()
-    one.observe(reply(("told", "shutdown", "running"), ("never", "shutdown", "failed")), now=3)
-    one.advance(10)
+    hollow.observe(reply(("told", "shutdown", "running"), ("never", "shutdown", "failed")), now=3)
+    hollow.advance(10)
     fleet.write_stats()
     stops = hollow_log.read_stops(stats, {"told", "omitted", "never", "earlier"})
     assert {name: at is not None for name, at in stops.items()} == {"told": True, "omitted": False}
@@ -673,7 +675,7 @@ def test_a_connection_keeps_no_old_heartbeats():
                 request = message("HeartbeatRequest")(node_id=f"kept-{number}")
                 await own.call("Heartbeat", request.SerializeToString(), 30)
             gc.collect()
-            return sum(isinstance(one, Request) and b"kept-" in one.message for one in gc.get_objects())
+            return sum(isinstance(tracked, Request) and b"kept-" in tracked.message for tracked in gc.get_objects())
 
     assert asyncio.run(scenario()) <= 1
 

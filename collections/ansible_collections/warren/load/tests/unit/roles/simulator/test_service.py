@@ -252,7 +252,7 @@ def test_wrong_lists(defect, second):
     world = World(defects=Defects({defect: 2}))
     for name in "ab":
         world.call("CreateService", name=name, replicas=2)
-    lists = [[one.replicas for one in world.call("ListServices").services] for _call in range(3)]
+    lists = [[service.replicas for service in world.call("ListServices").services] for _call in range(3)]
     assert lists == [[2, 2], second, [2, 2]]
 
 
@@ -293,7 +293,7 @@ def test_the_repair_records_deletes_container_records_with_their_service():
         record = message("Container")(id=name, service_id=service)
         world.manager.store.apply(("put", "containers", record.SerializeToString()))
     world.call("DeleteService", id=made.id)
-    assert [one.id for one in world.manager.store.containers] == ["other"]
+    assert [container.id for container in world.manager.store.containers] == ["other"]
 
 
 def test_refused_writes():
@@ -374,7 +374,7 @@ def test_a_repaired_update_of_a_global_service_waits_for_each_node():
         for node in "abc":
             for _turn in range(20):
                 await asyncio.sleep(0)
-            stopped.append(sum(one.desired_state == "shutdown" for one in store.containers))
+            stopped.append(sum(container.desired_state == "shutdown" for container in store.containers))
             start(f"new-{node}", node)
         await deploying
         return stopped

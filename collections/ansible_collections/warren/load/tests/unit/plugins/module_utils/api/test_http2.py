@@ -122,7 +122,7 @@ def _odd() -> bytes:
         (http2.RST_STREAM, 0, 1, (0).to_bytes(4)),
         (http2.RST_STREAM, 0, 5, (2).to_bytes(4)),
     )
-    return b"".join(frame(*one) for one in frames)
+    return b"".join(frame(*fields) for fields in frames)
 
 
 @pytest.mark.parametrize("source", [_usual, _odd])

@@ -810,7 +810,7 @@ def test_through_nginx(tmp_path: Path) -> None:
                     create = lean.raw("CreateSecret", TIMEOUT)
                     requests = [message("CreateSecretRequest")(data=b"\x01" * size) for size in (0, 100, 200_000) * 20]
                     replies = await asyncio.gather(*(create(request.SerializeToString()) for request in requests))
-                    names = [message("CreateSecretResponse").FromString(one).secret.name.split() for one in replies]
+                    names = [message("CreateSecretResponse").FromString(raw).secret.name.split() for raw in replies]
                     assert [int(sizes[0]) for sizes in names] == [len(request.data) for request in requests]
                     assert lean.closed.total() >= 5
                     assert isinstance(await _error(lean.raw("ListNodes", TIMEOUT)), PermissionDenied)

@@ -38,7 +38,7 @@ def member(servers, *, leads, certificates=None):
 def leader_among(listed, host="127.0.0.1"):
     async def find():
         async with running(*listed.values()):
-            managers = [Manager(name, one.address.replace("127.0.0.1", host)) for name, one in listed.items()]
+            managers = [Manager(name, server.address.replace("127.0.0.1", host)) for name, server in listed.items()]
             async with await Cluster.connect(managers, Security(), "tasks") as cluster:
                 name, _client = await cluster.leader(5)
                 return name, cluster.managers[name].raft_address
@@ -68,9 +68,9 @@ def test_the_certificate_tells_the_leader_from_a_follower_that_forwards_writes(c
 
 
 def test_an_address_that_fits_several_members_identifies_none():
-    one = members.Listed("a", "localhost:8080", None, b"")
-    assert members.match([one], {"x": "127.0.0.1:1", "y": "192.0.2.1:1"}) == {"a": "x"}
-    assert members.match([one], {"x": "127.0.0.1:1", "y": "127.0.0.1:2"}) == {}
+    manager = members.Listed("a", "localhost:8080", None, b"")
+    assert members.match([manager], {"x": "127.0.0.1:1", "y": "192.0.2.1:1"}) == {"a": "x"}
+    assert members.match([manager], {"x": "127.0.0.1:1", "y": "127.0.0.1:2"}) == {}
 
 
 @pytest.mark.parametrize("raft", ["127.0.0.1:7946", "localhost:7946", "[::1]:7946", "0.0.0.0:7946"])

@@ -59,7 +59,7 @@ def test_each_ready_node_needs_exactly_one_container_of_a_global_service(found, 
 
 def test_a_node_that_joins_is_progress_although_it_lacks_its_containers():
     steps = [census("ab", ready="ab"), census("ab"), census("abc", actual_state="pending"), census("abc")]
-    assert [one.left for one in steps] == [3, 2, 1, 0]
+    assert [step.left for step in steps] == [3, 2, 1, 0]
 
 
 def resize(warren, folder, *sizes, between=lambda: None, **options):
@@ -85,7 +85,7 @@ def fixture_warren(monkeypatch):
 def test_a_size_has_the_same_mix_after_a_larger_one(warren, tmp_path):
     kinds = json.dumps([{"image": IMAGE, "replicas": replicas} for replicas in (1, 2, 3)])
     resize(warren, tmp_path, 5, 1, 3, kinds=kinds)
-    assert [one.replicas for one in warren.services.values()] == [1, 2, 3]
+    assert [service.replicas for service in warren.services.values()] == [1, 2, 3]
 
 
 @pytest.mark.parametrize(("state", "numbers"), [("running", ["1", "2"]), ("shutdown", ["4", "5"])])
@@ -95,7 +95,7 @@ def test_services_with_retired_containers_are_not_kept_for_a_smaller_size(warren
             next(iter(warren.containers.values())).desired_state = state
 
     resize(warren, tmp_path, 3, 2, between=overload)
-    assert [one.name[-1] for one in warren.services.values()] == numbers
+    assert [service.name[-1] for service in warren.services.values()] == numbers
 
 
 def test_a_search_ends_if_a_larger_size_cannot_be_removed(warren, tmp_path, monkeypatch):

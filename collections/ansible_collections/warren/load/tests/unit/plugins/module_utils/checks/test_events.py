@@ -53,8 +53,8 @@ def test_the_replay_goes_on_after_any_damaged_field(replay):
     assert list(intact(EVENTS)) == EVENTS
     for place, event in enumerate(EVENTS):
         for name in event:
-            without = {key: one for key, one in event.items() if key != name}
-            for damaged in [without, *({**event, name: one} for one in (None, "x", 5, [[]], {"a": [[]]}))]:
+            without = {key: value for key, value in event.items() if key != name}
+            for damaged in [without, *({**event, name: junk} for junk in (None, "x", 5, [[]], {"a": [[]]}))]:
                 assert "b" in replay([*EVENTS[:place], damaged, *EVENTS[place + 1 :], *LATER]).services
 
 

@@ -49,52 +49,52 @@ class Story:
         self.changes.take(self.records.values(), self.now)
 
     def start(self, service, node):
-        one = message("Container")(id=f"c{next(self.ids)}", service_id=service, service_name=service, node_id=node)
-        one.desired_state = one.actual_state = "running"
-        self.records[one.id] = one
+        record = message("Container")(id=f"c{next(self.ids)}", service_id=service, service_name=service, node_id=node)
+        record.desired_state = record.actual_state = "running"
+        self.records[record.id] = record
 
-    def stop(self, one):
+    def stop(self, record):
         """End a container in one of the ways in which Warren's records show that."""
         how = self.random.choice(["failed", "shutdown", "deleted"])
         if how == "deleted":
-            del self.records[one.id]
+            del self.records[record.id]
         elif how == "failed":
-            one.actual_state = "failed"
+            record.actual_state = "failed"
         else:
-            one.desired_state = "shutdown"
+            record.desired_state = "shutdown"
 
     def active(self):
-        return [one for one in self.records.values() if one.desired_state == one.actual_state == "running"]
+        return [record for record in self.records.values() if record.desired_state == record.actual_state == "running"]
 
     def misbehave(self, chance, spared=None):
         """Perhaps change one container, though nothing that the run did concerns it. Each service suffers once."""
         taken = {*self.edited, *(service for service, _how in self.wrong)}
-        others = [one for one in self.active() if one.service_id not in taken and one.node_id != spared]
+        others = [record for record in self.active() if record.service_id not in taken and record.node_id != spared]
         if not others or self.random.random() >= chance:
             return
-        one = self.random.choice(others)
-        how = self.random.choice(["restart", "extra"] + ["move"] * (one.service_id != GLOBAL))
-        self.wrong.append((one.service_id, how))
+        victim = self.random.choice(others)
+        how = self.random.choice(["restart", "extra"] + ["move"] * (victim.service_id != GLOBAL))
+        self.wrong.append((victim.service_id, how))
         if how == "move":
-            one.node_id = self.random.choice([node for node in NODES if node not in (one.node_id, spared)])
+            victim.node_id = self.random.choice([node for node in NODES if node not in (victim.node_id, spared)])
         else:
-            self.start(one.service_id, one.node_id)
+            self.start(victim.service_id, victim.node_id)
             self.poll()
-            self.stop(one if how == "restart" else self.active()[-1])
+            self.stop(victim if how == "restart" else self.active()[-1])
         self.poll()
 
     def worker_fault(self, chance):
         node, since = self.random.choice(NODES), self.now + 0.5
-        lost = [one for one in self.active() if one.node_id == node and self.random.random() < 0.8]
-        for one in lost:
-            self.stop(one)
+        lost = [record for record in self.active() if record.node_id == node and self.random.random() < 0.8]
+        for record in lost:
+            self.stop(record)
         self.poll()
         self.misbehave(chance, spared=node)
-        for one in (one for one in lost if one.service_id != GLOBAL):
-            self.start(one.service_id, self.random.choice([other for other in NODES if other != node]))
+        for record in (record for record in lost if record.service_id != GLOBAL):
+            self.start(record.service_id, self.random.choice([other for other in NODES if other != node]))
         self.poll()
         back, self.now = self.now, self.now + 1
-        if any(one.service_id == GLOBAL for one in lost):
+        if any(record.service_id == GLOBAL for record in lost):
             self.start(GLOBAL, node)
         self.poll()
         self.write("hit", node=node, since=since, back=back, until=self.now)
@@ -108,9 +108,9 @@ class Story:
         clean = [name for name in REPLICATED if name not in dict(self.wrong)]
         since, changed = self.now + 0.5, self.random.sample(clean, self.random.randint(0, min(1, len(clean))))
         self.edited.update(changed)
-        for one in [one for one in self.active() if one.service_id in changed]:
-            self.stop(one)
-            self.start(one.service_id, self.random.choice(NODES))
+        for record in [record for record in self.active() if record.service_id in changed]:
+            self.stop(record)
+            self.start(record.service_id, self.random.choice(NODES))
         self.poll()
         self.misbehave(chance)
         self.write("edited", since=since, ids=changed)
@@ -123,7 +123,7 @@ class Story:
         if change > 0:
             self.start(name, self.random.choice(NODES))
         else:
-            self.stop(retired := next(one for one in self.active() if one.service_id == name))
+            self.stop(retired := next(record for record in self.active() if record.service_id == name))
             self.write("retired", of={name: [retired.id]})
         self.poll()
         self.write("rolled-out", converged=[name])
@@ -134,7 +134,7 @@ class Story:
             self.misbehave(chance)
         nodes = [message("Node")(id=name, role="worker", status="ready") for name in NODES]
         spread = Spread.of([GLOBAL], nodes, self.records.values())
-        counts = Counter(one.service_id for one in self.active())
+        counts = Counter(record.service_id for record in self.active())
         return check(journal.read(self.reporter.journal.path), counts, self.now + 1, spread)
 
 

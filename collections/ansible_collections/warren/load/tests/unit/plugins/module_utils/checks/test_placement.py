@@ -36,9 +36,9 @@ def node(name, status="ready", joined=0.0):
 
 
 def stop(cluster, node_id):
-    for one in cluster.containers.values():
-        if one.node_id == node_id:
-            one.desired_state, one.actual_state = "shutdown", "failed"
+    for container in cluster.containers.values():
+        if container.node_id == node_id:
+            container.desired_state, container.actual_state = "shutdown", "failed"
 
 
 @pytest.fixture
@@ -110,8 +110,8 @@ def test_a_node_that_joins_during_the_wait_is_timed_from_its_join(spread, wait, 
 
 
 def test_a_load_of_global_services_does_not_run_without_nodes(spread, wait, cluster):
-    for one in cluster.nodes:
-        one.status = "down"
+    for worker in cluster.nodes:
+        worker.status = "down"
     assert not wait(0.2)["settled"]
 
 

@@ -315,9 +315,9 @@ def test_who_answers_where_nobody_leads() -> None:
 def test_a_load_that_fits_five_workers_but_not_one(spread, foreign, machine, refusal):
     names = [f"w{number}" for number in range(5)]
     hosts = [worker(name, 1000) for name in names]
-    for one in hosts:
-        one["host"]["machine"] = machine or one["host"]["name"]
-        one["host"] |= {"own_memory": machine == "lxc", "process_space": one["host"]["name"]}
+    for report in hosts:
+        report["host"]["machine"] = machine or report["host"]["name"]
+        report["host"] |= {"own_memory": machine == "lxc", "process_space": report["host"]["name"]}
     wanted = Requirements(
         workers=5,
         hosts=hosts,
@@ -327,4 +327,4 @@ def test_a_load_that_fits_five_workers_but_not_one(spread, foreign, machine, ref
         _spread={"trusted": True, "lost": 0} | spread,
     )
     found = refusals(cluster(workers_ready=names, services_foreign=foreign), wanted)
-    assert [refusal in one for one in found] == [True] * bool(refusal)
+    assert [refusal in text for text in found] == [True] * bool(refusal)

@@ -41,9 +41,11 @@ class Leader:
         reply = message(METHODS[method].response)
         stored = next((records for kind, records in self.records.items() if kind in method), [])
         asked = [(field.name, value) for field, value in request.ListFields()]
-        found = [copy.deepcopy(one) for one in stored if all(getattr(one, key) == value for key, value in asked)]
-        for one in found if asked else ():
-            self.change(method, one)
+        found = [
+            copy.deepcopy(record) for record in stored if all(getattr(record, key) == value for key, value in asked)
+        ]
+        for record in found if asked else ():
+            self.change(method, record)
         if method == "GetClusterInfo":
             return reply()
         if method.startswith("Get") and not found:

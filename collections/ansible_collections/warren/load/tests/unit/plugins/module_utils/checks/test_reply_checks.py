@@ -103,7 +103,7 @@ def test_get_service_returns_the_service_that_was_asked_for():
 @pytest.mark.parametrize(("method", "noun"), [("ListContainers", "container"), ("ListNodes", "node")])
 def test_what_is_listed_before_and_after_must_be_listed_between(method, noun):
     lists = ["a", "ab", "b", "ab", "b", ""]
-    answers = {sent: {f"{noun}s": [{"id": one} for one in ids]} for sent, ids in enumerate(lists)}
+    answers = {sent: {f"{noun}s": [{"id": record_id} for record_id in ids]} for sent, ids in enumerate(lists)}
     assert checked(method, answers) == ["", "", f"lacks a {noun}", "", "", ""]
 
 
@@ -130,9 +130,9 @@ def test_distinct_replies_are_sampled_over_the_whole_window_in_bounded_memory(mo
     store = replies.Replies()
     for index in range(20_000):
         store.keep(index, call("ListServices", b"" if index % 1000 == 999 else b"%1000d" % index))
-        assert index % 100 or sum(len(one.data) for one in store.kept) <= 100_000
-    assert {one.calls[0] // 5000 for one in store.kept} == {0, 1, 2, 3}
-    assert [len(one.calls) for one in store.kept if not one.data] == [20]
+        assert index % 100 or sum(len(reply.data) for reply in store.kept) <= 100_000
+    assert {reply.calls[0] // 5000 for reply in store.kept} == {0, 1, 2, 3}
+    assert [len(reply.calls) for reply in store.kept if not reply.data] == [20]
 
 
 @pytest.mark.parametrize(
@@ -149,9 +149,9 @@ def test_a_list_is_read_again_before_something_counts_as_gone(lists, seen):
     confirmed, left = ConfirmedList(), list(lists)
 
     async def fetch():
-        return [types.SimpleNamespace(id=one) for one in left.pop(0)]
+        return [types.SimpleNamespace(id=record_id) for record_id in left.pop(0)]
 
-    assert ["".join(one.id for one in asyncio.run(confirmed.read(fetch))) for _read in seen] == seen
+    assert ["".join(record.id for record in asyncio.run(confirmed.read(fetch))) for _read in seen] == seen
     assert not left
 
 
@@ -214,7 +214,7 @@ def test_a_step_of_the_clock_is_no_wrong_reply(cluster, tmp_path, monkeypatch, s
 
     async def main(stop):
         with Reporter(tmp_path, "cleanup", 10, stop) as reporter:
-            reporter.journal.path.write_text("".join(json.dumps(one) + "\n" for one in JOURNAL))
+            reporter.journal.path.write_text("".join(json.dumps(event) + "\n" for event in JOURNAL))
             monkeypatch.setattr(time, "time", lambda: unstepped() + step)
             checks = ReplyChecks(cluster, "manager-1", reporter)
             await checks.apply(recording)

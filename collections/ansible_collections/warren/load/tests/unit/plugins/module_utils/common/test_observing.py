@@ -37,7 +37,7 @@ def test_a_list_without_a_message_is_no_answer(cluster):
 )
 def test_a_raw_reply_that_lacks_a_container_is_wrong(cluster, lists, desired, wrong):
     def show(looks):
-        cluster.containers = {one: message("Container")(id=one, desired_state=desired) for one in lists[looks - 1]}
+        cluster.containers = {key: message("Container")(id=key, desired_state=desired) for key in lists[looks - 1]}
 
     cluster.on_look, observer = show, Observer(cluster)
     with call_times.recording() as calls:
@@ -51,7 +51,7 @@ def test_a_raw_reply_that_lacks_a_container_is_wrong(cluster, lists, desired, wr
 def test_a_retired_record_that_a_heartbeat_restores_is_no_wrong_reply(cluster, desired, wrong):
     def show(looks):
         listed = "a" if looks == 2 else "ab"
-        cluster.containers = {one: message("Container")(id=one, desired_state=desired) for one in listed}
+        cluster.containers = {key: message("Container")(id=key, desired_state=desired) for key in listed}
 
     cluster.on_look, observer = show, Observer(cluster)
     with call_times.recording() as calls:

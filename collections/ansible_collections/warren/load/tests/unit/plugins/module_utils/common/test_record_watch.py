@@ -31,32 +31,32 @@ def journaled(folder):
 
 def test_records_that_end_go_and_come(service, cluster, tmp_path):
     def ours():
-        return [one for one in cluster.containers.values() if one.service_id == service.id]
+        return [record for record in cluster.containers.values() if record.service_id == service.id]
 
     with Reporter(tmp_path, "await", None) as reporter:
         changes = record_watch.Changes(reporter)
         for at in (10.0, 11.0):
             changes.take(ours(), at)
-    one, two, three = ours()
-    one.actual_state = "complete"
-    del cluster.containers[two.id]
+    completed, deleted, steady = ours()
+    completed.actual_state = "complete"
+    del cluster.containers[deleted.id]
     # Another phase looks, and knows from the journal what there was.
     with Reporter(tmp_path, "latency", None) as reporter:
         changes = record_watch.Changes(reporter)
         changes.take(ours(), 20.0)
-        four = cluster.add_container(service, state="pending")
+        added = cluster.add_container(service, state="pending")
         changes.take(ours(), 25.0)
     assert record_watch.container_times(journal.read(tmp_path / "journal.jsonl")) == {
-        "came": {one.id: 10.0, two.id: 10.0, three.id: 10.0, four.id: 25.0},
+        "came": {completed.id: 10.0, deleted.id: 10.0, steady.id: 10.0, added.id: 25.0},
         "ran": {},
-        "ended": {one.id: 20.0, two.id: 20.0},
+        "ended": {completed.id: 20.0, deleted.id: 20.0},
     }
     assert journaled(tmp_path)["running"] == [(10.0, 3), (20.0, 1)]
 
 
 def test_a_container_that_starts_and_fails_between_two_polls_ends_at_the_second(service, cluster, tmp_path):
     def ours():
-        return [one for one in cluster.containers.values() if one.service_id == service.id]
+        return [record for record in cluster.containers.values() if record.service_id == service.id]
 
     with Reporter(tmp_path, "recovery", None) as reporter:
         changes = record_watch.Changes(reporter)

@@ -230,7 +230,7 @@ def test_failures_are_counted_by_text_and_keep_out_of_the_percentiles():
                 raise RuntimeError("no leader" if index % 4 == 1 else "")
 
         both = calls.open_loop(call, [0.0] * 9), calls.closed_loop(call, 9, 3)
-        return [await one for one in both]
+        return [await coroutine for coroutine in both]
 
     for recording in loop.run(main):
         assert recording.errors() == {"no leader": 2, "RuntimeError": 2}

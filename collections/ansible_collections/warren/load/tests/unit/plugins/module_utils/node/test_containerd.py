@@ -163,7 +163,7 @@ def test_what_warren_still_removes_is_not_left(monkeypatch, step, stays):
 
     def look(_address, _timeout):
         done = clock.now // step
-        ours = {str(one): "stopped" if one < done else "running" for one in range(5) if one >= done - 5}
+        ours = {str(number): "stopped" if number < done else "running" for number in range(5) if number >= done - 5}
         return ours | stays | {"others": "running"}
 
     monkeypatch.setattr(containerd, "_active_pulls", lambda _address: [])

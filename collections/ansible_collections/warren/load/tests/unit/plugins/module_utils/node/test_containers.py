@@ -38,7 +38,7 @@ def shim(tmp_path: Path) -> Iterator[Shim]:
 
     def start(namespace: str, code: str) -> None:
         words = ["/usr/bin/containerd-shim-runc-v2", "-c", code, "-namespace", namespace, "-id", "0f3c"]
-        one = subprocess.Popen(
+        process = subprocess.Popen(
             words,
             executable=str(program),
             stdout=subprocess.PIPE,
@@ -46,14 +46,14 @@ def shim(tmp_path: Path) -> Iterator[Shim]:
             start_new_session=True,
             env={"PYTHONHOME": sys.base_prefix},  # it cannot go by its name
         )
-        started.append(one)
-        assert one.stdout is not None
-        assert one.stdout.readline() == "ready\n"
+        started.append(process)
+        assert process.stdout is not None
+        assert process.stdout.readline() == "ready\n"
 
     yield start
-    for one in started:
-        os.killpg(one.pid, signal.SIGKILL)
-        one.communicate()
+    for process in started:
+        os.killpg(process.pid, signal.SIGKILL)
+        process.communicate()
 
 
 @pytest.fixture

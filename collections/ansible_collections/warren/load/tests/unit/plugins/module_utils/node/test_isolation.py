@@ -101,7 +101,7 @@ def test_an_isolated_manager_keeps_its_identity_and_the_other_files(namespaces, 
     (run / "a folder/new").write_text("late")
     pid = identity.running_record(pid_file).pid
     assert identity.recover_record(pid_file).pid == pid
-    assert [Path(f"/proc/{pid}/root{run}/{one}").read_text() for one in (".file", "link/new")] == ["early", "late"]
+    assert [Path(f"/proc/{pid}/root{run}/{name}").read_text() for name in (".file", "link/new")] == ["early", "late"]
     assert not answers()
 
 

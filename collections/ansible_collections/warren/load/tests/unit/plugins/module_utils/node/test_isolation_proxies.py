@@ -66,7 +66,7 @@ def test_a_unit_has_the_settings_of_the_login_and_of_systemd(program, monkeypatc
 @pytest.mark.parametrize("more", [{}, {"GRPC_POLL_STRATEGY": "unknown", "GRPC_DNS_RESOLVER": "unknown"}])
 def test_our_channels_ignore_the_environment(more):
     with socket.create_server(("127.0.0.1", 0)) as manager, socket.create_server(("127.0.0.1", 0)) as proxy:
-        target, detour = (f"127.0.0.1:{one.getsockname()[1]}" for one in (manager, proxy))
+        target, detour = (f"127.0.0.1:{server.getsockname()[1]}" for server in (manager, proxy))
         given = dict.fromkeys(("grpc_proxy", "https_proxy", "http_proxy"), f"http://{detour}") | {"no_proxy": ""}
         given |= {"GRPC_ADDRESS_HTTP_PROXY": detour, "GRPC_ADDRESS_HTTP_PROXY_ENABLED_ADDRESSES": "127.0.0.0/8"}
         environment = os.environ | python_environment() | given | more

@@ -273,7 +273,7 @@ def test_of_two_workers_only_the_named_one_is_chosen(start, port):
     address = f"127.0.0.1:{port}"
     with socket.create_server(("127.0.0.1", port)):
         pids = [
-            start(f"exec ./node worker start --node-id {one} --manager ADDRESS", address, "connect") for one in "ab"
+            start(f"exec ./node worker start --node-id {name} --manager ADDRESS", address, "connect") for name in "ab"
         ]
         assert warren_nodes.find("worker", [address], "b") == (pids[1], "")
         assert warren_nodes.find("worker", [address], "c") == (None, "2 processes on the host match")
@@ -312,7 +312,8 @@ def test_a_match_of_the_user_wins_over_the_addresses(start, port):
     other = start("exec ./other mine", address, "idle")
     ours = identity.generated("other mine")
     found = [
-        identity.find(match=one, api_addresses=[address])[0] for one in (ours, "other mine", f"/{ours}", f"{ours}$")
+        identity.find(match=pattern, api_addresses=[address])[0]
+        for pattern in (ours, "other mine", f"/{ours}", f"{ours}$")
     ]
     assert found == [manager, other, other, other]
 

@@ -196,7 +196,10 @@ def test_a_run_whose_services_vanished_fails(run_phase, cluster, tmp_path, kept)
     """Another run's cleanup, or a person, deleted them while they were measured; also where the load is to stay."""
     fill(cluster, services=3)
     gone, deleted, *_rest = cluster.services
-    lines = [f'{{"event": "created", "service": "{one.name}", "id": "{one.id}"}}' for one in cluster.services.values()]
+    lines = [
+        f'{{"event": "created", "service": "{service.name}", "id": "{service.id}"}}'
+        for service in cluster.services.values()
+    ]
     lines.append(f'{{"event": "delete", "ids": ["{deleted}"]}}')
     (tmp_path / "journal.jsonl").write_text("\n".join(lines) + "\n")
     for service_id in (gone, deleted):

@@ -43,7 +43,7 @@ def test_a_round_leaves_only_what_the_next_one_needs(host):
     code = "print('noise'); print(json.dumps({'progress': 'create'})); print(json.dumps({'sides': 'x' * 300_000}))"
     assert host.run(code) == "x" * 300_000
     assert json.loads((host.work / "status.json").read_bytes())["text"] == "create"
-    assert sorted(one.name for one in host.work.parent.iterdir()) == ["20261123-120102-4f1a", "rounds-1"]
+    assert sorted(path.name for path in host.work.parent.iterdir()) == ["20261123-120102-4f1a", "rounds-1"]
     assert ((host.work / "base").exists(), host.lock.exists()) == (False, True)
 
 

@@ -29,8 +29,8 @@ def compare(folder, say=lambda phase, sides: None, variables=(), **settings):
 
 
 def failed(document):
-    exact = (one for one in document["judgement"]["objectives"] if one["direction"] == "equal")
-    return {one["id"] for one in exact if one["verdict"] == "fail"}
+    exact = (row for row in document["judgement"]["objectives"] if row["direction"] == "equal")
+    return {row["id"] for row in exact if row["verdict"] == "fail"}
 
 
 def test_both_sides_get_the_same_calls_and_ordinary_results(tmp_path):
@@ -39,13 +39,13 @@ def test_both_sides_get_the_same_calls_and_ordinary_results(tmp_path):
     assert base["measurements"]["latency"]["calls"] == new["measurements"]["latency"]["ok"]
     for document in (base, new):
         assert failed(document) == set()
-        assert [(one["name"], one["status"]) for one in document["run"]["phases"]] == [
+        assert [(phase["name"], phase["status"]) for phase in document["run"]["phases"]] == [
             (name, "ok") for name in ("create", "await", "latency", "settle")
         ]
         assert document["measurements"]["invariants"]["containers_running"] == 8
         assert document["measurements"]["replies"]["checked"] > 0
         assert document["measurements"]["replies"]["read_back"] > 0
-        assert {one.id for one in readings(document)} >= {
+        assert {measure.id for measure in readings(document)} >= {
             *("api-latency-p50", "create-p50", "delete-p50", "heartbeat-p50", "manager-memory", "manager-log")
         }
     assert len(list(comparison.series.folder.glob("*/*/samples/latency-samples.csv.gz"))) == 2
@@ -71,7 +71,7 @@ def test_a_manager_that_dies_breaks_the_round_off_and_only_its_side_gets_results
     comparison = compare(tmp_path, kill)
     ((name, document),) = comparison.play().items()
     assert (name, "process-stability" in failed(document)) == ("new", True)
-    (error,) = (one["error"] for one in document["run"]["phases"] if one["name"] == "round")
+    (error,) = (phase["error"] for phase in document["run"]["phases"] if phase["name"] == "round")
     assert error in abort_reason(document)
     assert "\nnew: " in (comparison.series.folder / "logs/round.log").read_text()
 
@@ -84,15 +84,15 @@ def test_a_manager_that_loses_its_start_up_race_five_times_in_a_row_still_runs(t
         return {"sides": on_loopback(spec, lambda phase, sides: None)}
 
     documents = Comparison(tmp_path, answer, **QUICK).play()
-    counts = [one["measurements"]["manager_starts"] for one in documents.values()]
-    assert sorted((one["attempts"], one["known_panics"]) for one in counts) == [(1, 0), (6, 5)]
-    assert [failed(one) for one in documents.values()] == [set(), set()]
+    counts = [document["measurements"]["manager_starts"] for document in documents.values()]
+    assert sorted((count["attempts"], count["known_panics"]) for count in counts) == [(1, 0), (6, 5)]
+    assert [failed(document) for document in documents.values()] == [set(), set()]
 
 
 @pytest.mark.parametrize("name", ["base", "new"])
 def test_one_other_crash_is_shown_with_its_stack_and_blamed_on_its_side(tmp_path, name):
     def answer(spec):
-        (side,) = (one for one in spec["sides"] if one["name"] == name)
+        (side,) = (side for side in spec["sides"] if side["name"] == name)
         side["manager"]["argv"][:0] = panics.crashing(tmp_path / "starts", 1, panics.OTHER)
         return {"sides": on_loopback(spec, lambda phase, sides: None)}
 
@@ -102,7 +102,7 @@ def test_one_other_crash_is_shown_with_its_stack_and_blamed_on_its_side(tmp_path
     small, large = two_sets.report(*sides.values(), 5), two_sets.report(RunSet(), RunSet(), 5, sizes=[size])
     assert [small.verdict == "fails", size.verdict == "fails"] == [name == "new"] * 2
     for report in (small, large):
-        assert any(panics.FRAME in "".join(one.stack) for one in report.problems) == (name == "new")
+        assert any(panics.FRAME in "".join(problem.stack) for problem in report.problems) == (name == "new")
         assert panics.FRAME in banner.render(banner.report_lines(report))
         assert name == "base" or panics.FRAME in report.suite.cases[-1].text
 
@@ -114,13 +114,16 @@ def test_a_manager_that_dies_once_it_seemed_ready_crashed_at_start_up(tmp_path, 
         raise side.break_off("connection refused")
 
     monkeypatch.setattr(Side, "admit", die)
-    assert [one["node"] for one in compare(tmp_path).play()["new"]["measurements"]["start_crashes"]] == ["manager-1"]
+    assert [crash["node"] for crash in compare(tmp_path).play()["new"]["measurements"]["start_crashes"]] == [
+        "manager-1"
+    ]
 
 
 def test_a_manager_that_does_not_start_is_named(tmp_path):
     documents = compare(tmp_path, variables={"manager_program": ["sh", "-c", "echo panic: early; exit 3"]}).play()
     assert [
-        "exit code 3 before it was ready. Its log says: panic: early" in abort_reason(one) for one in documents.values()
+        "exit code 3 before it was ready. Its log says: panic: early" in abort_reason(document)
+        for document in documents.values()
     ] == [True] * 2
 
 
@@ -130,4 +133,4 @@ def test_managers_that_demand_client_certificates_are_compared(tmp_path):
         return {"sides": on_loopback(spec, lambda phase, sides: None)}
 
     documents = Comparison(tmp_path, answer, **{**QUICK, "dialect": "containers"}).play()
-    assert [failed(one) for one in documents.values()] == [set(), set()]
+    assert [failed(document) for document in documents.values()] == [set(), set()]

@@ -172,22 +172,22 @@ class DoubleCluster:
     def add_container(
         self, service: t.Any, delay: float = 1.0, state: str = "running", node: str = "worker-1"
     ) -> t.Any:
-        one = message("Container")(
+        record = message("Container")(
             id=f"c{next(self._ids)}", service_id=service.id, service_name=service.name, node_id=node
         )
-        one.desired_state, one.actual_state = "running", state
-        one.created_at.FromNanoseconds(service.created_at.ToNanoseconds() + int(delay * 1e9))
-        self.containers[one.id] = one
-        return one
+        record.desired_state, record.actual_state = "running", state
+        record.created_at.FromNanoseconds(service.created_at.ToNanoseconds() + int(delay * 1e9))
+        self.containers[record.id] = record
+        return record
 
     def reconcile(self) -> None:
         """One tick of Warren's reconciler: one step for each record, but no last step for those on lost nodes."""
         nodes = {node.id for node in self.nodes}
-        for one in list(self.containers.values()):
-            if one.actual_state == "failed" and one.desired_state == "running":
-                one.desired_state = "shutdown"
-            elif one.node_id in nodes and one.desired_state == "shutdown" and one.actual_state == "complete":
-                del self.containers[one.id]
+        for record in list(self.containers.values()):
+            if record.actual_state == "failed" and record.desired_state == "running":
+                record.desired_state = "shutdown"
+            elif record.node_id in nodes and record.desired_state == "shutdown" and record.actual_state == "complete":
+                del self.containers[record.id]
 
 
 @pytest.fixture(autouse=True)

@@ -100,7 +100,7 @@ def test_what_was_sent_last_without_an_answer_is_waited_for(run_phase, cluster, 
     sent = time.time() - 2.0
     older = Write(f"wl-{RUN_ID}-0001", AMBIGUOUS, time=sent - 60.0)
     last = Write(f"wl-{RUN_ID}-0002", said, time=sent)
-    monkeypatch.setattr(audit_writes, "writes", lambda _events: {one.service: one for one in (older, last)})
+    monkeypatch.setattr(audit_writes, "writes", lambda _events: {write.service: write for write in (older, last)})
     pauses = []
 
     async def pause(seconds):

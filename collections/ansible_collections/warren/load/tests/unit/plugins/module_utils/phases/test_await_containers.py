@@ -35,8 +35,8 @@ def test_it_waits_until_all_run_and_measures_by_the_servers_stamps(run_phase, cl
                 cluster.add_container(service, delay=1.5, state="pending")
                 cluster.add_container(service, delay=2.5, state="pending", node="worker-2")
         if looks == 4:
-            for one in cluster.containers.values():
-                one.actual_state = "running"
+            for container in cluster.containers.values():
+                container.actual_state = "running"
 
     cluster.on_look = on_look
     ran = run_phase(await_containers, OPTIONS)
@@ -75,8 +75,8 @@ def test_times_that_cannot_be_pass_nothing(run_phase, cluster, delay):
     """The clock of a manager was set between a service and its containers, or it does not stamp them."""
     create_services(run_phase, services=1, replicas=3)
     (service,) = cluster.services.values()
-    for one in (0.1, 0.2, delay):
-        cluster.add_container(service, delay=one)
+    for seconds in (0.1, 0.2, delay):
+        cluster.add_container(service, delay=seconds)
     measured = run_phase(await_containers, OPTIONS).measurements
     assert measured["impossible"] == 1
     worst = measured["scheduling_latency"]["p99"]
@@ -118,7 +118,7 @@ def test_what_fails_again_and_again_is_not_waited_for(run_phase, cluster):
     assert re.match(
         r"\d+ containers exited or never started \(3 attempts per .* none is running", ran.reporter.ended_early
     )
-    tried = [one.service_id for one in cluster.containers.values()]
+    tried = [container.service_id for container in cluster.containers.values()]
     assert (tried.count(first.id), tried.count(second.id)) == (len(tried) - 3, 3)
 
 
@@ -137,8 +137,8 @@ def test_without_a_ready_worker_there_is_no_use_in_waiting(run_phase, cluster, m
     assert ran.reporter.ended_early == "no worker has been ready for 0 s"
     assert ran.measurements["duration"] < 5
     assert any(
-        one.startswith("None of 2 nodes is ready: if the workers have lost the leader")
-        for one in ran.measurements["missing"]
+        sentence.startswith("None of 2 nodes is ready: if the workers have lost the leader")
+        for sentence in ran.measurements["missing"]
     )
     assert "running, 0 placed on nodes, 0 of 2 nodes ready" in ran.status["text"]
 

@@ -20,9 +20,9 @@ def record(state="pending", node="worker-1", *, desired="running", error="", ima
 
 
 def node(name="worker-1", status="ready", age=2.0, role="worker"):
-    one = message("Node")(id=name, role=role, status=status)
-    one.last_heartbeat.FromNanoseconds(int((NOW - age) * 1e9))
-    return one
+    node_record = message("Node")(id=name, role=role, status=status)
+    node_record.last_heartbeat.FromNanoseconds(int((NOW - age) * 1e9))
+    return node_record
 
 
 def missing(records, nodes, **more):
@@ -107,7 +107,7 @@ def test_what_does_not_run_on_its_node(nodes, end):
 
 
 def test_only_the_worst_nodes_have_a_sentence_of_their_own():
-    records = [record(node=f"worker-{index}") for index in range(1, 6) for _one in range(index)]
+    records = [record(node=f"worker-{index}") for index in range(1, 6) for _replica in range(index)]
     found = missing(records, [node(f"worker-{index}") for index in range(1, 6)])
     assert [text.partition(" not ")[0] for text in found] == [
         "5 containers on worker-5",

@@ -71,7 +71,11 @@ def test_only_what_carries_the_run_s_name_is_touched(run_phase, cluster):
     fill(cluster, OTHER_RUN_ID, services=1)
     for name in ("theirs", "wl-mine", f"wl-{RUN_ID}", f"wl-{RUN_ID}-x", f"my-wl-{RUN_ID}-0001", ""):
         cluster.add_container(cluster.add_service(name))
-    before = {one.id: one.SerializeToString() for one in cluster.containers.values() if RUN_ID not in one.service_name}
+    before = {
+        record.id: record.SerializeToString()
+        for record in cluster.containers.values()
+        if RUN_ID not in record.service_name
+    }
     ticking(cluster)
     assert run_phase(cleanup, OPTIONS).measurements["containers_purged"] == 12
     assert {service.name for service in cluster.services.values()} == {
@@ -111,8 +115,8 @@ def test_workers_that_write_their_state_back_are_outlasted(run_phase, cluster):
 
     def on_look(looks):
         if looks in (4, 8):  # a heartbeat: every record is what its worker says, whatever we said
-            for one in cluster.containers.values():
-                one.actual_state = "running"
+            for record in cluster.containers.values():
+                record.actual_state = "running"
         elif looks % 6 == 0:
             cluster.reconcile()
 
@@ -154,7 +158,7 @@ def test_the_deadline_ends_it_and_the_rest_is_counted(run_phase, cluster):
     ran = run_phase(cleanup, OPTIONS, deadline=0.3)
     assert (ran.measurements["services_left"], ran.measurements["containers_left"]) == (0, 12)
     assert "deadline" in ran.reporter.ended_early
-    assert sorted(one.actual_state for one in cluster.containers.values()) == ["failed"] + 11 * ["running"]
+    assert sorted(record.actual_state for record in cluster.containers.values()) == ["failed"] + 11 * ["running"]
     assert ran.reporter.problems == [
         "1 leftover container record: reported failed, but not yet processed by Warren's reconciler",
         "the purge had not reached 11 container records",
@@ -168,7 +172,7 @@ def test_a_cleanup_that_makes_progress_is_not_ended_by_its_deadline(run_phase, c
     fill(cluster)
 
     def on_look(_looks):
-        if any(one.actual_state != "running" for one in cluster.containers.values()):
+        if any(record.actual_state != "running" for record in cluster.containers.values()):
             clock[0] += 200.0
             cluster.reconcile()
 
@@ -180,10 +184,10 @@ def test_a_cleanup_that_makes_progress_is_not_ended_by_its_deadline(run_phase, c
 
 
 def test_what_is_left_says_whose_turn_it_was():
-    one = message("Container")
-    records = [one(desired_state="running", actual_state="running")] * 3
-    records += [one(desired_state="shutdown", actual_state="running")] * 2
-    records += [one(desired_state="shutdown", actual_state="complete")]
+    container = message("Container")
+    records = [container(desired_state="running", actual_state="running")] * 3
+    records += [container(desired_state="shutdown", actual_state="running")] * 2
+    records += [container(desired_state="shutdown", actual_state="complete")]
     assert [text.partition(": ")[::2] for text in cleanup.why_left(records)] == [
         (
             "3 leftover container records",
@@ -430,8 +434,8 @@ def test_a_heartbeat_just_before_each_pass_of_the_reconciler_is_raced(run_phase,
     async def pause(_reporter, seconds):
         before, now[0] = now[0], now[0] + max(seconds, 0.001)
         if (before + 0.02) // 5 < (now[0] + 0.02) // 5:
-            for one in cluster.containers.values():
-                one.actual_state = "running" if one.desired_state == "running" else one.actual_state
+            for record in cluster.containers.values():
+                record.actual_state = "running" if record.desired_state == "running" else record.actual_state
         if before // 10 < now[0] // 10:
             passes.append(cluster.reconcile())
 

@@ -79,8 +79,8 @@ def test_availability_is_judged_by_what_the_polls_can_prove(polls, gap, expected
 def test_times_have_the_polls_as_bounds():
     target = follow("a b", "a b", "a- b-", "X+ Y+", "X+ Y+", "X Y+", "X Y", "X Y")
 
-    def ends(one):
-        return one["low"], one["high"]
+    def ends(metric):
+        return metric["low"], metric["high"]
 
     assert ends(time_to_converge([target], 3.5)) == (2.5, 3.0)
     assert ends(availability([target])["downtime"]) == (1.0, 2.0)

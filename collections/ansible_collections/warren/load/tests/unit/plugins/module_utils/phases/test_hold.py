@@ -41,7 +41,7 @@ def working(cluster, replicas=2):
     def tick(_looks):
         cluster.reconcile()
         for service in list(cluster.services.values()):
-            if not any(one.service_id == service.id for one in cluster.containers.values()):
+            if not any(container.service_id == service.id for container in cluster.containers.values()):
                 for _replica in range(replicas):
                     cluster.add_container(service)
 
@@ -120,9 +120,9 @@ def test_churn_replaces_the_oldest_and_purges(run_phase, cluster):
     assert (churn["deleted"], churn["created"], churn["failed"], churn["slow"]) == (4, 4, 0, 0)
     assert churn["records_left"] == churn["records_purged"] == 8
     assert churn["left_per_service"]["value"] == 2
-    names = sorted(one.name for one in cluster.services.values() if run_id_of(one.name) == RUN_ID)
+    names = sorted(service.name for service in cluster.services.values() if run_id_of(service.name) == RUN_ID)
     assert names == [f"wl-{RUN_ID}-{index:04d}" for index in range(5, 15)]
-    assert sum(run_id_of(one.name) == OTHER_RUN_ID for one in cluster.services.values()) == 10
+    assert sum(run_id_of(service.name) == OTHER_RUN_ID for service in cluster.services.values()) == 10
     assert held["least"] == 100  # a service that is new may take its time
     assert churn["to_running"]["p50"]["n"] == churn["create_time"]["p50"]["n"] == 4
     assert held["records"][0] == 20
@@ -178,7 +178,7 @@ def test_what_is_created_in_vain_is_tried_again(run_phase, cluster, monkeypatch)
 
 
 def ours(cluster):
-    return sorted(one.name for one in cluster.services.values() if run_id_of(one.name) == RUN_ID)
+    return sorted(service.name for service in cluster.services.values() if run_id_of(service.name) == RUN_ID)
 
 
 def broken_after(cluster, monkeypatch, method, count, *, patience=-1.0):
@@ -403,7 +403,7 @@ def test_a_second_round_has_services_of_its_own(run_phase, cluster):
         del cluster.services[service]  # deleted, and their records are left
     created = run_phase(create, create.Options(RUN_ID, services=2, replicas=2, image="i", first=4)).measurements
     assert created["created"] == 2
-    assert [one.name for one in cluster.services.values()] == [f"wl-{RUN_ID}-0004", f"wl-{RUN_ID}-0005"]
+    assert [service.name for service in cluster.services.values()] == [f"wl-{RUN_ID}-0004", f"wl-{RUN_ID}-0005"]
     working(cluster)
     waited = run_phase(await_containers, await_containers.Options(RUN_ID, interval=0.01, first=4)).measurements
     assert (waited["expected"], waited["running"], waited["records"], waited["settled"]) == (4, 4, 4, True)

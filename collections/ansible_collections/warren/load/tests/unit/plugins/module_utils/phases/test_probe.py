@@ -133,12 +133,12 @@ async def heard(trio, tmp_path, names, count=1):
 
 def at(row, moment):
     """The outages of a row that were under way then. A busy machine may add others."""
-    return [one for one in row["outages"] if one["start"] < moment < (one["end"] or math.inf)]
+    return [outage for outage in row["outages"] if outage["start"] < moment < (outage["end"] or math.inf)]
 
 
 def silence(row, moment):
     """For how long a row was silent then, in seconds; on a busy machine all may be, for less than the story takes."""
-    return max((one["seconds"] for one in at(row, moment)), default=0)
+    return max((outage["seconds"] for outage in at(row, moment)), default=0)
 
 
 def probed(tmp_path, story, run=probe.run, **more):

@@ -82,15 +82,15 @@ def test_a_worker_that_is_killed_and_replaced(look, cluster):
     def story(looks):
         if looks == 4:
             cluster.nodes[0].status = "down"
-            for one in list(cluster.containers.values()):
-                one.desired_state, one.actual_state = "shutdown", "failed"
+            for container in list(cluster.containers.values()):
+                container.desired_state, container.actual_state = "shutdown", "failed"
             for service in cluster.services.values():
                 for _each in range(2):
                     cluster.add_container(service, time.time() - began, "pending", "worker-2")
         if looks == 8:
-            for one in cluster.containers.values():
-                if one.node_id == "worker-2":
-                    one.actual_state = "running"
+            for container in cluster.containers.values():
+                if container.node_id == "worker-2":
+                    container.actual_state = "running"
 
     measured = look(story).measurements
     assert (measured["settled"], measured["running"], measured["records"]) == (True, 4, 8)
@@ -116,12 +116,14 @@ def test_a_worker_that_comes_back(look, cluster):
         if looks == 8:
             seen["restored"] = time.time()
             cluster.nodes[0].status = "ready"
-            for one in [one for one in cluster.containers.values() if one.node_id == "worker-1"]:
-                del cluster.containers[one.id]
+            for container in [
+                container for container in cluster.containers.values() if container.node_id == "worker-1"
+            ]:
+                del cluster.containers[container.id]
         if looks == 20:
-            for one in cluster.containers.values():
-                if one.service_id == min(cluster.services):
-                    one.node_id = "worker-1"
+            for container in cluster.containers.values():
+                if container.service_id == min(cluster.services):
+                    container.node_id = "worker-1"
             look.over(lost=[], silent=True)
 
     measured = look(story).measurements
@@ -137,8 +139,8 @@ def test_records_that_say_running_on_a_worker_that_is_gone_do_not_count(look, cl
 
     def story(looks):
         if looks == 5:  # nobody replaced them, but a worker that was never ill runs them
-            for one in cluster.containers.values():
-                one.node_id = "worker-2"
+            for container in cluster.containers.values():
+                container.node_id = "worker-2"
 
     assert look(story).measurements["looks"] >= 5
 
@@ -148,8 +150,8 @@ def test_workers_that_never_come_back_end_it(look, cluster):
 
     def story(looks):
         if looks == 3:
-            for one in cluster.nodes:
-                one.status = "down"
+            for worker in cluster.nodes:
+                worker.status = "down"
             for container in cluster.containers.values():
                 container.desired_state, container.actual_state = "shutdown", "failed"
             look.over(lost=["manager-1"], silent=True)
@@ -212,8 +214,8 @@ def test_what_is_placed_on_who_is_gone(look, cluster, ahead):
             look.hit("worker-2")
             look.over(lost=["worker-1", "worker-2"], silent=True)
         elif looks == 8:
-            for one in cluster.nodes:
-                one.status = "down"
+            for worker in cluster.nodes:
+                worker.status = "down"
 
     measured = look(story).measurements
     assert (measured["placed_on_lost"], measured["replaced"]) == (1, 2)
@@ -227,8 +229,8 @@ def test_what_came_last_is_the_replacement_whatever_its_leaders_clock(look, clus
 
     def story(looks):
         if looks == 4:
-            for one in list(cluster.containers.values()):
-                one.desired_state, one.actual_state = "shutdown", "failed"
+            for container in list(cluster.containers.values()):
+                container.desired_state, container.actual_state = "shutdown", "failed"
             for service in cluster.services.values():
                 for _each in range(2):
                     cluster.add_container(service, ahead, "running", "worker-2")
@@ -255,9 +257,9 @@ def test_containers_go_into_the_journal_of_the_run(look, tmp_path):
 
 
 def beating(cluster, *nodes):
-    for one in cluster.nodes:
-        if one.id in nodes:
-            one.last_heartbeat.GetCurrentTime()
+    for worker in cluster.nodes:
+        if worker.id in nodes:
+            worker.last_heartbeat.GetCurrentTime()
 
 
 @pytest.mark.parametrize("lost", [["worker-1"], []], ids=["killed", "stranded by the loss of the leader"])
@@ -325,7 +327,7 @@ def test_a_steady_load_needs_no_create_step_to_end(look, cluster, tmp_path):
     look.hit("worker-2")
     look.over(load=False, lost=[], silent=False)
     assert look(steady=True).measurements["expected"] == 4
-    assert {"watching", "recovered"} <= {one.name for one in tmp_path.iterdir()}
+    assert {"watching", "recovered"} <= {path.name for path in tmp_path.iterdir()}
 
 
 def test_records_that_an_earlier_fault_left_are_not_replacements(look, cluster):

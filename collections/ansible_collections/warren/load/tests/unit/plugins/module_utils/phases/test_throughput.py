@@ -60,7 +60,13 @@ def test_the_server_is_warm_before_the_first_closed_loop(run_phase, cluster):
     loops = [ran.measurements[name]["calls"] for name in ("ab", "parallel")]
     planned = ran.measurements["planned"]
     held = ran.measurements["wider"]
-    calls = [*loops, *(one["calls"] for one in held), planned["calls"], warmed["calls"], planned["warm_up"]["calls"]]
+    calls = [
+        *loops,
+        *(wider["calls"] for wider in held),
+        planned["calls"],
+        warmed["calls"],
+        planned["warm_up"]["calls"],
+    ]
     assert len(cluster.measured) == cluster.connections + sum(calls)  # each connection has one call of its own
 
 

@@ -201,8 +201,8 @@ def waiting(*counts):
 def test_goroutines_of_each_service_are_told():
     pair = [waiting(3, 20), waiting(9, 20)]
     assert not list(goroutine_remarks(pair))
-    (one,) = goroutine_remarks(pair, services=3, process="worker-1")
-    assert one.sentence == (
+    (remark,) = goroutine_remarks(pair, services=3, process="worker-1")
+    assert remark.sentence == (
         "6 goroutines of worker-1 more than before are in w.Wait0 (9 now, 3 before), 2 for each of 3 services."
     )
     assert not list(goroutine_remarks(pair, services=50))

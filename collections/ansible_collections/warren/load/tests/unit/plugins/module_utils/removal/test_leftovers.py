@@ -33,13 +33,13 @@ def warren(cluster, orphans, every=5, share=1):
         if looks % every:
             return
         cluster.reconcile()
-        for one in list(cluster.containers.values()):
-            if one.service_id in cluster.services or int(one.id[1:]) % share:
+        for record in list(cluster.containers.values()):
+            if record.service_id in cluster.services or int(record.id[1:]) % share:
                 continue
             if orphans == "remove":
-                del cluster.containers[one.id]
+                del cluster.containers[record.id]
             elif orphans == "stop":
-                one.desired_state, one.actual_state = "shutdown", "complete"
+                record.desired_state, record.actual_state = "shutdown", "complete"
 
     cluster.on_look = on_look
 
@@ -74,13 +74,13 @@ def test_a_canary_that_never_turns_does_not_hold_the_purge(run_phase, cluster, m
     monkeypatch.setattr(leftovers, "CANARY_TIMEOUT", 0.0)
     fill(cluster)
     run_phase(cleanup, OPTIONS, deadline=0.5)
-    assert {one.actual_state for one in cluster.containers.values()} == {"failed"}
+    assert {record.actual_state for record in cluster.containers.values()} == {"failed"}
 
 
 def test_the_cleanup_of_all_runs_does_not_wait_and_blames_nobody(run_phase, cluster):
     fill(cluster)
     measured = run_phase(cleanup, cleanup.Options(None, all_runs=True, interval=0.01), deadline=0.5).measurements
-    assert {one.actual_state for one in cluster.containers.values()} == {"failed"}
+    assert {record.actual_state for record in cluster.containers.values()} == {"failed"}
     assert measured["containers_left_behind"] is None
 
 
@@ -123,7 +123,7 @@ def listed(**states):
         SimpleNamespace(id=name, service_id="s", desired_state=state, actual_state="pending")
         for name, state in states.items()
     )
-    return {one.id: one for one in made}
+    return {record.id: record for record in made}
 
 
 @pytest.mark.parametrize(("state", "fate"), [("shutdown", "undecided"), ("running", "untouched")])
@@ -145,10 +145,10 @@ def marking(cluster, monkeypatch, seconds):
 
     def on_look(_looks):
         cluster.reconcile()
-        for one in (one for one in cluster.containers.values() if one.service_id not in cluster.services):
-            one.desired_state = "shutdown"
-            if time.monotonic() - marked.setdefault(one.id, time.monotonic()) >= seconds:
-                one.actual_state = "complete"
+        for record in (record for record in cluster.containers.values() if record.service_id not in cluster.services):
+            record.desired_state = "shutdown"
+            if time.monotonic() - marked.setdefault(record.id, time.monotonic()) >= seconds:
+                record.actual_state = "complete"
 
     fill(cluster)
     cluster.on_look = on_look
@@ -180,8 +180,8 @@ def test_a_short_deadline_leaves_time_for_the_purge_and_blames_nobody(run_phase,
 @pytest.mark.parametrize(("phase", "given"), DELETING)
 def test_records_that_were_marked_before_the_delete_cost_no_time(run_phase, cluster, phase, given):
     fill(cluster)
-    for one in list(cluster.containers.values())[:8]:
-        one.desired_state = "shutdown"
+    for record in list(cluster.containers.values())[:8]:
+        record.desired_state = "shutdown"
     warren(cluster, "keep")
     measured = run_phase(phase, given, deadline=120).measurements
     assert fates(measured) == {"untouched": 4, "undecided": 8}

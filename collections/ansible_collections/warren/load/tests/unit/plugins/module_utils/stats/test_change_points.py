@@ -113,7 +113,7 @@ def test_a_suspect_gets_the_change_only_if_the_values_allow_it():
 def test_a_step_of_10_percent_is_found_and_its_range_holds_it():
     found = [change_points(series((20, 1), (20, 1.1), seed=seed), ALPHA) for seed in range(200)]
     assert sum(map(bool, found)) >= 180
-    assert sum(any(one.earliest <= 20 <= one.latest for one in changes) for changes in found) >= 180
+    assert sum(any(point.earliest <= 20 <= point.latest for point in changes) for changes in found) >= 180
 
 
 @pytest.mark.parametrize(

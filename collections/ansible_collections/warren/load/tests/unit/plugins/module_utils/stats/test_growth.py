@@ -20,18 +20,18 @@ def fits(curve, count=100):
 
 @pytest.mark.parametrize("curve", [lambda _size: 30, lambda size: 30 + size / 5, lambda size: size**0.6])
 def test_linear_growth_is_not_called_faster(curve):
-    assert sum(one.superlinear for one in fits(curve)) <= 3
+    assert sum(fitted.superlinear for fitted in fits(curve)) <= 3
 
 
 def test_quadratic_growth_above_a_constant_is_found():
     found = fits(lambda size: 5 + size**2 / 4000)
-    assert all(one.superlinear for one in found)
-    assert sum(one.exponent[1] <= 2 <= one.exponent[2] for one in found) >= 90
+    assert all(fitted.superlinear for fitted in found)
+    assert sum(fitted.exponent[1] <= 2 <= fitted.exponent[2] for fitted in found) >= 90
 
 
 @pytest.mark.parametrize("curve", [lambda size: 30 + size / 5, lambda size: 5 + size**2 / 4000])
 def test_a_prediction_covers_the_truth(curve):
-    predictions = [one.at(1000) for one in fits(curve)]
+    predictions = [fitted.at(1000) for fitted in fits(curve)]
     assert sum(low <= curve(1000) <= high for _value, low, high in predictions) >= 93
     assert sum(high < 3 * curve(1000) for _value, _low, high in predictions) >= 93
 

@@ -31,16 +31,16 @@ def test_buckets_are_in_order_without_gaps(value):
 
 @given(VALUES, VALUES)
 def test_merging_is_the_same_as_counting_together(first, second):
-    together, one, other = Histogram(), Histogram(), Histogram()
+    together, merged, other = Histogram(), Histogram(), Histogram()
     for value in first:
-        one.add(value)
+        merged.add(value)
         together.add(value)
     for value in second:
         other.add(value)
         together.add(value)
-    one.merge(other)
-    assert one.counts == together.counts
-    assert Histogram.from_dict(json.loads(json.dumps(one.as_dict()))).counts == one.counts
+    merged.merge(other)
+    assert merged.counts == together.counts
+    assert Histogram.from_dict(json.loads(json.dumps(merged.as_dict()))).counts == merged.counts
 
 
 @given(VALUES, st.sampled_from([0.0, 0.5, 0.95, 0.99, 1.0]))

@@ -14,8 +14,8 @@ from ansible_collections.warren.load.plugins.module_utils.timing.probe_results i
 
 def estimate(seed, serve, count=20):
     requested = probe_times(count, 60.0, seed)
-    served = [serve(one) for one in requested]
-    return timer_period([1.8e9 + one for one in served], [b - a for a, b in zip(requested, served, strict=True)])
+    served = [serve(moment) for moment in requested]
+    return timer_period([1.8e9 + moment for moment in served], [b - a for a, b in zip(requested, served, strict=True)])
 
 
 @pytest.mark.parametrize("period", [0.25, 1.0, 3.0, 5.0, 7.3, 20.0])

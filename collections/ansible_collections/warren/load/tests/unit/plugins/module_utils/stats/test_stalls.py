@@ -40,9 +40,9 @@ def test_calls_that_wait_together_are_one_stall():
 @pytest.mark.parametrize("length", [0.5, 1.0])
 def test_a_timer_is_found(length, period):
     found = [cycle(stalls(*calls(seed, length, period)), 60.0) for seed in range(TRIES)]
-    named = [one for one in found if one is not None and one.period == pytest.approx(period, rel=0.02)]
+    named = [timer for timer in found if timer is not None and timer.period == pytest.approx(period, rel=0.02)]
     assert len(named) >= TRIES - 1
-    assert all(one.steady and one.length <= length + 0.01 for one in named)
+    assert all(timer.steady and timer.length <= length + 0.01 for timer in named)
 
 
 @pytest.mark.parametrize(
@@ -51,8 +51,8 @@ def test_a_timer_is_found(length, period):
 def test_a_known_timer_is_told_by_two_cycles(period, count, seconds):
     window = {"count": count, "seconds": float(seconds)}
     found = [cycle(stalls(*calls(seed, 0.4, period, **window)), seconds, periods()) for seed in range(TRIES)]
-    assert sum(one is not None and one.period == period for one in found) >= TRIES - 1
-    assert all(one.steady for one in found if one is not None)
+    assert sum(timer is not None and timer.period == period for timer in found) >= TRIES - 1
+    assert all(timer.steady for timer in found if timer is not None)
 
 
 def test_when_a_cycle_stalled_first():
@@ -66,7 +66,7 @@ def test_when_a_cycle_stalled_first():
 @pytest.mark.parametrize("noise", [0.0, 0.002, 0.02, 0.1])
 def test_stalls_by_chance_are_no_timer(noise, timers):
     found = [cycle(stalls(*calls(seed, 0.0, 5.0, noise=noise)), 60.0, timers) for seed in range(TRIES)]
-    assert sum(one is not None for one in found) <= 1
+    assert sum(timer is not None for timer in found) <= 1
 
 
 @pytest.mark.parametrize(("length", "period"), [(1.0, 15.0), (0.5, 5.0), (0.5, 15.0)])
@@ -87,5 +87,5 @@ def test_p99_of_a_server_with_a_timer_is_bounded_and_true(length, period):
 @pytest.mark.parametrize("period", [2.0, 6.0, 7.0, 9.0, 12.0, 20.0])
 def test_a_period_of_no_known_timer_is_measured(period):
     found = [cycle(stalls(*calls(seed, 0.5, period)), 60.0, periods()) for seed in range(10)]
-    assert [one.period for one in found] == pytest.approx(10 * [period], rel=0.01)
-    assert all(one.steady for one in found)
+    assert [timer.period for timer in found] == pytest.approx(10 * [period], rel=0.01)
+    assert all(timer.steady for timer in found)

@@ -110,7 +110,7 @@ def test_a_long_memory_is_no_trend(count, memory):
     """Values that resemble their neighbours wander: taken for independent, a third of them had a trend."""
     source = random.Random(9)
     found = [trend(minutes(count), autoregressive(memory)(source, count)) for _run in range(60)]
-    assert sum(one.p is not None and one.p < 0.05 for one in found) <= 6
+    assert sum(fitted.p is not None and fitted.p < 0.05 for fitted in found) <= 6
 
 
 def test_known_values():

@@ -61,8 +61,8 @@ def test_a_refusal_is_excused_only_if_a_fault_can_have_moved_the_leadership():
 def test_latency_before_during_and_after():
     (found,) = around_faults(calls({12: "timeout"}), [episode("worker-1"), episode("worker-2", began=2000.0)])
     periods = [found[name] for name in ("before", "during", "after")]
-    assert [(one["calls"], one["failed"]) for one in periods] == [(10, 0), (10, 1), (10, 0)]
-    assert [round(one["response_time"]["max"]["value"]) for one in periods] == [1, 100, 1]
+    assert [(period["calls"], period["failed"]) for period in periods] == [(10, 0), (10, 1), (10, 0)]
+    assert [round(period["response_time"]["max"]["value"]) for period in periods] == [1, 100, 1]
 
 
 def mark(folder, node, began=None, over=False):
@@ -115,4 +115,4 @@ def test_a_hold_excuses_only_the_direct_effects(run_phase, cluster, tmp_path, no
     cluster.on_look = story
     found = run_phase(hold, hold.Options(RUN_ID, 0.5, 2, "one", interval=0.01)).measurements
     assert (found["running_least"]["value"], found["failed_looks"]) == (least, failed)
-    assert [one.nodes for one in read_episodes(tmp_path)] == [{node}]
+    assert [fault.nodes for fault in read_episodes(tmp_path)] == [{node}]

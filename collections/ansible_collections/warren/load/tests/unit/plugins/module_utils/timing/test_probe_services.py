@@ -54,7 +54,7 @@ def scheduler(cluster, monkeypatch):
         assert (method, bool(request.service_id)) == ("ListContainers", True)
         if not controls.stopped:
             cluster.add_container(cluster.services[request.service_id], delay=0.5, state="pending")
-        records = [one for one in cluster.containers.values() if one.service_id == request.service_id]
+        records = [record for record in cluster.containers.values() if record.service_id == request.service_id]
         return message("ListContainersResponse")(containers=records)
 
     monkeypatch.setattr(cluster, "read", read)
@@ -75,7 +75,7 @@ def test_a_probe_is_owned_by_its_run_but_is_no_part_of_its_load(cluster):
 
 def test_each_slot_has_one_probe_at_a_seeded_moment():
     times = probe_times(20, 60.0, 7)
-    assert [int(one // 3) for one in times] == list(range(20))
+    assert [int(moment // 3) for moment in times] == list(range(20))
     assert times == probe_times(20, 60.0, 7) != probe_times(20, 60.0, 8)
 
 
@@ -103,10 +103,10 @@ def test_probes_are_timed_journaled_and_deleted(run_phase, cluster, scheduler, t
     assert probes["create_rate"]["value"] > 0
     assert steps[0]["ok"] == 40
     assert cluster.services == {}
-    names = {one.service_name for one in cluster.containers.values()}
-    assert names == {probe_name(RUN_ID, 1 + index) for index in range(sum(one["probes"]["sent"] for one in steps))}
+    names = {record.service_name for record in cluster.containers.values()}
+    assert names == {probe_name(RUN_ID, 1 + index) for index in range(sum(step["probes"]["sent"] for step in steps))}
     rows = container_ids.service_histories(journal.read(tmp_path / "journal.jsonl"))
-    assert {one for row in rows for one in row["ids"]} == set(cluster.containers)
+    assert {container_id for row in rows for container_id in row["ids"]} == set(cluster.containers)
     assert all(row["probe"] and row["deleted"] for row in rows)
 
 
@@ -260,7 +260,7 @@ def test_probes_that_miss_a_limit_are_repeated_unmeasured(limited, cluster, tmp_
     assert len(ran.repeated) >= least
     rows = container_ids.service_histories(journal.read(tmp_path / "journal.jsonl"))
     assert len(rows) - len(set(ran.repeated)) == ran.probes["sent"] == sum(ran.creates["answered"].values())
-    assert {one for row in rows for one in row["ids"]} == set(cluster.containers)
+    assert {container_id for row in rows for container_id in row["ids"]} == set(cluster.containers)
     assert all(row["probe"] and row["deleted"] for row in rows)
 
 

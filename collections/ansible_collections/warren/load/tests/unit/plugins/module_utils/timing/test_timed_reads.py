@@ -144,23 +144,23 @@ def test_a_manager_that_lost_the_leadership_may_be_behind_for_any_time(run_phase
 
 def test_the_worst_round_is_judged():
     rounds = [{"orphans": 0, "deleted": 1, "duration": 1, "reads": reads(3, random.Random(1), lock)} for lock in (1, 0)]
-    merged = merge_rounds([{"measurements": one} for one in rounds])["measurements"]
+    merged = merge_rounds([{"measurements": measured} for measured in rounds])["measurements"]
     assert verdict({"settle": merged}, "reads-during-delete-p99", "leak-detection") == "fail"
-    assert merged["reads"]["calls"] == sum(one["reads"]["calls"] for one in rounds)
+    assert merged["reads"]["calls"] == sum(measured["reads"]["calls"] for measured in rounds)
 
 
 def test_a_paced_rate_never_exceeds_its_cap(run_phase):
     measured = run_phase(create, options(2, rate=10.0)).measurements
     merged = merge_rounds([{"measurements": measured}] * 2)["measurements"]
-    for one in (measured, merged):
-        assert max(one["rate"]["value"], one["server_rate"]["value"]) <= 10
+    for figures in (measured, merged):
+        assert max(figures["rate"]["value"], figures["server_rate"]["value"]) <= 10
 
 
 def test_a_cap_below_the_limit_is_no_failure(run_phase, cluster):
     measured = run_phase(create, options(1, rate=0.25)).measurements
     assert measured["rate"]["value"] == pytest.approx(0.25)
     merged = merge_rounds([{"measurements": measured}] * 2)["measurements"]
-    assert [verdict({"create": one}, "service-creation") for one in (measured, merged)] == ["not judged"] * 2
+    assert [verdict({"create": figures}, "service-creation") for figures in (measured, merged)] == ["not judged"] * 2
 
 
 def test_a_cap_excuses_the_scheduling_rate(run_phase, cluster):

@@ -100,7 +100,7 @@ def test_values_survive_the_shell_and_ansible(name):
     line = "\n".join(shell.continued(line, 20))
     words = subprocess.check_output([shutil.which(name) or "sh", "-c", line], encoding="utf-8").split("\0")[2::2]
     parsed = [yaml.safe_load(word) if word.startswith("{") else parse_kv(word) for word in words]
-    assert [value for one in parsed for value in one.values()] == values
+    assert [value for variables in parsed for value in variables.values()] == values
 
 
 def test_a_follow_up_keeps_the_cluster_and_the_login_but_no_secret_or_consent(monkeypatch):
@@ -154,7 +154,7 @@ def test_the_command_of_a_note_or_an_error_stays_whole():
     for lines in (plan_lines([], [message], [], "Plan"), short_plan([], [message], "Plan")):
         assert f"    {line}" in render(lines).splitlines()
     phase = {"name": "bring-up", "status": "failed", "error": shell.shortened(message, 20)}
-    assert [one.command for one in find({"run": {"phases": [phase]}})] == [line]
+    assert [finding.command for finding in find({"run": {"phases": [phase]}})] == [line]
     assert not shell.split_error("The log says:\nEach run is a new ansible-playbook process")[1]
 
 

@@ -229,9 +229,9 @@ def test_the_report_names_what_grows_faster_and_extrapolates():
     found = grown(predict=1000)
     assert found["prediction"]["memory"]["value"] == pytest.approx(230)  # without the size after the overload
     facts = {
-        one.name: one.text
-        for one in capacity.Capacity.sections["capacity"]({"measurements": {"capacity": found}})
-        if isinstance(one, Fact)
+        fact.name: fact.text
+        for fact in capacity.Capacity.sections["capacity"]({"measurements": {"capacity": found}})
+        if isinstance(fact, Fact)
     }
     assert facts["Faster than linear"].startswith("manager CPU, as size^2 ")
     assert ";" not in facts["Faster than linear"]
@@ -276,7 +276,7 @@ def test_the_report_compares_the_raft_commits_at_both_ends_of_the_bracket():
     measured = capacity.add_sampler_readings(search, {"managers": [{"name": "m", "host": "h", "counters": series}]}, {})
     assert "commit_time" not in measured["capacity"]["sizes"][0]
     facts = capacity.Capacity.sections["capacity"]({"measurements": measured})
-    (commits,) = (one.text for one in facts if isinstance(one, Fact) and one.name == "Raft commits")
+    (commits,) = (fact.text for fact in facts if isinstance(fact, Fact) and fact.name == "Raft commits")
     assert commits == "80/s, 20 ms each, at 100 services; 90/s, 1500 ms each, at 200 services"
 
 
@@ -311,7 +311,9 @@ def test_global_services_are_judged_by_containers_and_nodes(sizes, containers, g
     ],
 )
 def test_real_workers_logs_show_late_heartbeats(logged, summary):
-    workers = [{"name": f"w{n}", "host": "h", "counters": {"heartbeats_failed": one}} for n, one in enumerate(logged)]
+    workers = [
+        {"name": f"w{n}", "host": "h", "counters": {"heartbeats_failed": series}} for n, series in enumerate(logged)
+    ]
     search = {"capacity": answer(size(100), size(200), size(300))}
     measured = capacity.add_sampler_readings(search, {"workers": converted_rows(workers, 1000)}, {"h": 0.1})
     assert measured["capacity"]["summary"] == summary

@@ -40,11 +40,14 @@ def inject(run, monkeypatch):
             return {"faults": armed[-1:]}
 
         host.answers |= {
-            "fault_target": lambda given: {"targets": [one for one in NODES if one not in given["hit"]], "notes": []},
+            "fault_target": lambda given: {
+                "targets": [node for node in NODES if node not in given["hit"]],
+                "notes": [],
+            },
             "fault": arm,
             "fault renewed": {},
             "fault undone": {},
-            "fault queried": lambda _given: {"faults": [one | {"ended": host.now} for one in armed]},
+            "fault queried": lambda _given: {"faults": [fault | {"ended": host.now} for fault in armed]},
             **(answers or {}),
         }
         step = tasks.run().schedule.step("faults")
@@ -70,7 +73,7 @@ def test_each_target_is_chosen_when_its_turn_comes(inject):
     assert (second["count"], second["hit"], second.get("beside")) == (1, ["worker-1"], None)
     assert (times(tasks, None), times(tasks, "renewed")) == ([0, 30 - faults.MIN_SETUP_SECONDS], [])
     rows = tasks.run().state.records["faults"]["measurements"]["rows"]
-    assert [(one["target"], one["host"], one["own_clock"], bool(one["ended"])) for one in rows] == [
+    assert [(row["target"], row["host"], row["own_clock"], bool(row["ended"])) for row in rows] == [
         ("worker-1", "localhost", False, True),
         ("worker-2", "localhost", False, True),
     ]

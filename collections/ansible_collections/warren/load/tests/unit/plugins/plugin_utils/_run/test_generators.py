@@ -29,9 +29,9 @@ def with_others(run, *errors, forks=20):
 
 
 def test_several_generators_keep_the_total_load(run):
-    one, three = run("load"), with_others(run, READY, READY)
-    for step in one.schedule.steps:
-        alone, shared = arguments(one, step), arguments(three, step)
+    single, three = run("load"), with_others(run, READY, READY)
+    for step in single.schedule.steps:
+        alone, shared = arguments(single, step), arguments(three, step)
         assert "generators" not in alone
         if step["phase"] == "latency":
             assert shared.pop("generators") == ["localhost", "g2", "g3"]

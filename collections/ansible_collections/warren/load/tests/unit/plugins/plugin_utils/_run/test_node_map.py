@@ -37,9 +37,9 @@ def inspected(run):
         tasks = Tasks(run("steps: [{phase: create}]", facts, sandbox=False, **settings))
         assert not tasks("check").get("failed")
         tasks("begin")
-        for one in reports:
-            tasks.host.answers["host_info"] = one
-            tasks("inspect", inventory_hostname=one["host"]["name"])
+        for host_info in reports:
+            tasks.host.answers["host_info"] = host_info
+            tasks("inspect", inventory_hostname=host_info["host"]["name"])
         return tasks
 
     return make
@@ -54,16 +54,16 @@ def test_a_hybrid_manager_is_watched_and_cleaned_through_its_own_containerd(insp
     tasks.run().state.cleanup = {"containers": {"services": [{"ids": ["c"]}]}, "measurements": {"services_left": 0}}
     tasks("collect", BOSS)
     sampler = tasks.host.called("sampler")[0]
-    assert (sampler["_sockets"], [one["kind"] for one in sampler["processes"]]) == ({BOSS: SOCKET}, ["manager"])
+    assert (sampler["_sockets"], [target["kind"] for target in sampler["processes"]]) == ({BOSS: SOCKET}, ["manager"])
     assert tasks.host.called("preflight")[0]["worker_names"] == ["alpha", "beta"]
-    assert [(one["ids"], one["_sockets"]) for one in tasks.host.called("containers")] == [(["c"], [SOCKET])]
+    assert [(call["ids"], call["_sockets"]) for call in tasks.host.called("containers")] == [(["c"], [SOCKET])]
 
 
 @pytest.mark.parametrize("host", [BOSS, "localhost"])
 def test_a_worker_counts_in_any_group(inspected, host):
     run = inspected(report(host, process("beta", "worker", "beta")), workers=()).run()
     assert (run.worker_names, run.settings["container_hosts"]) == (["beta"], [host])
-    assert "beta" in [one["name"] for sampler in run.settings["samplers"] for one in sampler["processes"]]
+    assert "beta" in [target["name"] for sampler in run.settings["samplers"] for target in sampler["processes"]]
 
 
 def test_a_machine_that_is_listed_twice_has_one_sampler_and_one_node(inspected):
@@ -170,7 +170,7 @@ def test_a_worker_that_the_controller_sees_too_is_watched_through_its_listed_log
 def test_a_hybrid_manager_is_watched_on_the_host_where_it_was_found(inspected):
     run = inspected(report(HAND, HYBRID | {"name": f"{BOSS}:8080"})).run()
     assert (run.nodes.hosts, run.sampler_hosts) == ({"alpha": HAND}, [HAND, "localhost"])
-    assert [one["name"] for one in run.settings["samplers"][0]["processes"]] == [BOSS]
+    assert [target["name"] for target in run.settings["samplers"][0]["processes"]] == [BOSS]
 
 
 def test_check_mode_asks_the_cluster_which_worker_comes_first(inspected):

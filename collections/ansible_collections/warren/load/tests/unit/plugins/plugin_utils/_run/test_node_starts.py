@@ -48,7 +48,7 @@ def test_a_node_that_died_before_it_was_measured_is_the_first_problem(run, fails
     results = tasks.host.results
     assert results["judgement"]["verdict"] == "error"
     assert content(results).problems[0].stack == [f"in {FRAME}"]
-    assert [one.name for one in junit.document_cases(results) if FRAME in one.text] == ["start-up"]
+    assert [case.name for case in junit.document_cases(results) if FRAME in case.text] == ["start-up"]
 
 
 def test_a_crash_while_nodes_are_restored_fails_the_run(run):

@@ -36,9 +36,9 @@ def changed(**settings: t.Any) -> dict[str, t.Any]:
 
 
 def test_equal_values_are_recorded_equal() -> None:
-    one = changed(latency_seconds="1m", latency_rate="200", keep="yes", defects="a, b")
-    assert one == changed(latency_seconds=60, latency_rate=200.0, keep=True, defects=["a", "b"])
-    assert one == {"latency_seconds": 60, "latency_rate": 200, "keep": True, "defects": ["a", "b"]}
+    from_text = changed(latency_seconds="1m", latency_rate="200", keep="yes", defects="a, b")
+    assert from_text == changed(latency_seconds=60, latency_rate=200.0, keep=True, defects=["a", "b"])
+    assert from_text == {"latency_seconds": 60, "latency_rate": 200, "keep": True, "defects": ["a", "b"]}
 
 
 def test_defaults_are_left_out_however_they_are_typed() -> None:

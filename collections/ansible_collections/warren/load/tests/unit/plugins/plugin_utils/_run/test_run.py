@@ -73,12 +73,16 @@ def test_later_creates_continue_the_numbers_and_an_await_covers_the_new_services
 def test_every_round_has_its_own_name_for_its_record_and_samples(run):
     state = run("leak-detection", rounds=3, services=5, settle=90)
     creates = [module_arguments(state, step) for step in state.schedule.steps if step["phase"] == "create"]
-    assert [(one["step"], one["first"]) for one in creates] == [("create", 1), ("create-2", 6), ("create-3", 11)]
+    assert [(create["step"], create["first"]) for create in creates] == [
+        ("create", 1),
+        ("create-2", 6),
+        ("create-3", 11),
+    ]
     assert (state.sizes["services"], state.sizes["records"]) == (5, 45)
     assert [module_arguments(state, step)["seconds"] for step in state.schedule.steps if step["phase"] == "settle"] == [
         30
     ] * 3
-    records = {one["step"]: {"measurements": {"created": 5, "duration": 2.0}} for one in creates}
+    records = {create["step"]: {"measurements": {"created": 5, "duration": 2.0}} for create in creates}
     found = fold(state.schedule.steps, records, {})
     assert found["measurements"]["create"]["created"] == 15
     assert [(row["name"], row["duration"]) for row in found["phases"][3:6]] == [

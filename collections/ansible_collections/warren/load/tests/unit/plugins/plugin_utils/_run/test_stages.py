@@ -169,7 +169,7 @@ def test_the_claim_is_released_if_no_cleanup_did_that_and_the_cluster_stays(run,
     tasks = Tasks(run(MODULES, **settings))
     tasks.host.answers["cleanup"] = answer
     tasks.load_test()
-    assert [one.get("claim_only") for one in tasks.host.called("cleanup")] == claim_only
+    assert [call.get("claim_only") for call in tasks.host.called("cleanup")] == claim_only
 
 
 def test_another_controllers_claim_refuses_the_run(run):
@@ -310,7 +310,7 @@ def test_containers_are_removed_from_hosts_only_after_their_services(run, servic
         "containers": {"services": [{"ids": ["c"]}]},
     }
     tasks("collect", "localhost")
-    assert [one.get("check_mode") for one in tasks.host.called("containers")] == removals
+    assert [call.get("check_mode") for call in tasks.host.called("containers")] == removals
 
 
 def test_the_plan_hides_credentials_in_the_image(run):

@@ -49,7 +49,7 @@ def binary(tmp_path):
 
 def decided(run, *processes, memory=8000):
     tasks = Tasks(run)
-    rows = [{"name": "manager-1", "kind": "manager", "labels": {}, "program": None} | one for one in processes]
+    rows = [{"name": "manager-1", "kind": "manager", "labels": {}, "program": None} | process for process in processes]
     tasks.host.answers["host_info"] = {"host": {"arch": "x86_64", "memory_available": memory}, "processes": rows}
     assert not tasks("check").get("failed")
     tasks("survey")
@@ -141,7 +141,7 @@ def test_only_real_workers_that_the_user_asks_for_get_hosts(run, binary, monkeyp
     monkeypatch.setattr(sandbox_network, "_free_range", lambda _name: "10.213.0.0/16")
     starting = {"settings_playbook": "run"}
     hosts = sandbox_hosts.to_add(run(STEPS, starting, binary=binary, worker_kind="real"))
-    assert [(one["name"], one["address"]) for one in hosts] == [
+    assert [(host["name"], host["address"]) for host in hosts] == [
         ("manager-1", "10.213.0.1"),
         ("worker-1", "10.213.0.2"),
         ("worker-2", "10.213.0.3"),
@@ -209,7 +209,7 @@ def test_an_update_uses_the_registry_that_cluster_up_left(run, current):
     stamp = f"1-2-{worker_hosts._registry_checksum()}" if current else "1-2"
     host.answers["host_info"] = {"processes": [{"name": worker_hosts.REGISTRY, "labels": {"archive": stamp}}]}
     worker_hosts.find_registry(given, host)
-    (step,) = (one for one in given.schedule.steps if one["phase"] == "rolling_update")
+    (step,) = (step for step in given.schedule.steps if step["phase"] == "rolling_update")
     options = given.schedule.options(step) | {"registry_hosts": list(given.state.registries)}
     assert phase_of(step).arguments(options)["_own_registry"] is current
 
@@ -226,7 +226,7 @@ def test_the_role_offers_a_cluster_with_the_settings_of_its_play(run):
     given = run(STEPS, {"load_cannot_replace": True}, costs="measured", hold=5, log_file="/log")
     command = decided(given, running)[1].splitlines()[-1]
     kept = ("state_dir", "costs", "results_dir")
-    assert re.findall(r"-e (\w+)=", command) == [*(f"warren_load_{one}" for one in kept), "wipe"]
+    assert re.findall(r"-e (\w+)=", command) == [*(f"warren_load_{name}" for name in kept), "wipe"]
 
 
 def test_only_cluster_up_gets_more_of_a_play_than_its_cluster(run, monkeypatch):

@@ -34,7 +34,7 @@ def sentences(tmp_path):
             (tmp_path / side / "trace.json").write_text(json.dumps(content))
         measure = Measure("create-p50", "Create p50", "ms", rpc="CreateService")
         change = Change(measure, [3], [3 + slowdown], SLOWER if slowdown > 0 else FASTER, 5)
-        return [one.sentence for one in trace_gains(tmp_path, [change])]
+        return [gain.sentence for gain in trace_gains(tmp_path, [change])]
 
     return compare
 

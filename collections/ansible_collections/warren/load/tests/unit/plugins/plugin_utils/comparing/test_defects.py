@@ -37,15 +37,15 @@ def side(states, names=("placement",), *, listed=False):
             entries, verdict = document["judgement"]["objectives"], {"S": "fail", "A": "pass"}.get(state, "not judged")
             own = {"direction": "equal", "verdict": verdict, "value": int(state == "S"), "limit": 0}
             entries += [entries[0] | own | {"id": f"fixed-{name}", "defect": name} for name in names]
-    return RunSet(documents, [Path("/runs", one["run"]["id"]) for one in documents])
+    return RunSet(documents, [Path("/runs", document["run"]["id"]) for document in documents])
 
 
 def outcome(base, new):
     """Return the comparison's verdict, and the first defect's verdict and JUnit state."""
     report = two_sets.report(base, new, 5)
     assert report.green == (report.verdict == "no change")
-    assert [one.name for one in report.suite.cases if one.name.startswith("fixed-")] == []
-    case = next(one for one in report.suite.cases if one.classname == "warren.load.defects")
+    assert [case.name for case in report.suite.cases if case.name.startswith("fixed-")] == []
+    case = next(case for case in report.suite.cases if case.classname == "warren.load.defects")
     return report.verdict, report.summary["defects"][0]["verdict"], case.state
 
 

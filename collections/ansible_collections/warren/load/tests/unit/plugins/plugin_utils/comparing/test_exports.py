@@ -93,7 +93,7 @@ def test_openmetrics_has_base_units_and_the_times_of_the_runs(tmp_path):
     found = families(tmp_path)
     latency = found["warren_load_api_latency_p50_seconds"]
     assert (latency.type, latency.unit, latency.documentation) == ("gauge", "seconds", "API latency p50")
-    assert [(one.labels["version"], one.value, float(one.timestamp)) for one in latency.samples[6:8]] == [
+    assert [(sample.labels["version"], sample.value, float(sample.timestamp)) for sample in latency.samples[6:8]] == [
         ("v1.6.0", pytest.approx(0.00206), FIRST.timestamp() + 6 * 86400),
         ("v1.7.0", pytest.approx(0.003), FIRST.timestamp() + 7 * 86400),
     ]

@@ -166,7 +166,7 @@ def test_workers_are_compared_by_the_profiles_that_they_have(runs, has_cpu, kind
 def test_a_saving_is_no_gain(runs):
     found = profile_gains(runs("base", TWICE), runs("new"))
     assert found.gains == []
-    assert [(one.kind, one.function) for one in found.savings] == both("api.(*Server).ListServices")
+    assert [(saving.kind, saving.function) for saving in found.savings] == both("api.(*Server).ListServices")
     assert re.search(r" ms less CPU per call \(-[45]\d %\), most of it in \S+$", found.savings[0].sentence)
 
 
@@ -216,8 +216,8 @@ def test_a_large_size_names_the_function_from_three_rounds(runs, tmp_path):
     sides = []
     for name, program, cpu in (("base", PROGRAM, 30.0), ("new", {**PROGRAM, TICKS: 40.0}, 60.0)):
         documents = [stored_runs.run(at) for at in range(3)]
-        for at, one in enumerate(documents):
-            one["measurements"] = {"latency": {"turns": {"round": str(at)}}, "cost": {"manager_cpu": cpu}}
+        for at, document in enumerate(documents):
+            document["measurements"] = {"latency": {"turns": {"round": str(at)}}, "cost": {"manager_cpu": cpu}}
         sides.append(RunSet(documents, runs(name, program)[:3]))
     outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), 5.0)
     assert (

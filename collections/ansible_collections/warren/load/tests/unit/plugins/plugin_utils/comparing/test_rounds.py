@@ -33,7 +33,12 @@ def side(name, factor=1.0, **by_round):
     """Return the runs of one side. Each keyword has values for the rounds, which repeat."""
     noise = NOISE if name == "new" else (1,) * ROUNDS
     documents = [
-        run(at, name, factor * MACHINE[at] * noise[at], **{key: one[at % len(one)] for key, one in by_round.items()})
+        run(
+            at,
+            name,
+            factor * MACHINE[at] * noise[at],
+            **{key: values[at % len(values)] for key, values in by_round.items()},
+        )
         for at in range(ROUNDS)
     ]
     return RunSet(documents, [stored_runs.UNPACKED] * ROUNDS)
@@ -89,8 +94,8 @@ def test_a_certain_change_within_the_tolerance_is_no_change():
 )
 def test_each_measurement_has_its_tolerance(change, worse):
     report = compare(side("base"), side("new", **change))
-    assert [one["id"] for one in report.summary["changes"] if one["verdict"] == "slower"] == worse
-    assert [one.name.partition(":")[0] for one in report.suite.cases[:-1] if one.state == "failure"] == worse
+    assert [row["id"] for row in report.summary["changes"] if row["verdict"] == "slower"] == worse
+    assert [case.name.partition(":")[0] for case in report.suite.cases[:-1] if case.state == "failure"] == worse
     assert report.green == (not worse)
 
 
@@ -112,7 +117,9 @@ def test_stalls(base, new, green):
 def test_a_noisy_tail_does_not_decide_the_verdict(factor, verdict):
     report = compare(side("base", slowest=[10, 10, 20]), side("new", factor, slowest=[10, 90, 10]))
     assert outcome(report) == (verdict, True)
-    assert "not enough runs" not in str(next(one for one in report.sections if one.id == "measurements").tables)
+    assert "not enough runs" not in str(
+        next(section for section in report.sections if section.id == "measurements").tables
+    )
 
 
 def test_a_gain_is_not_stored_as_faster_beside_a_likely_loss():
@@ -137,7 +144,7 @@ def test_a_row_that_is_only_noise_is_left_out_of_the_summary():
     report = compare(side("base"), side("new", create=[1.5, 6]))
     assert outcome(report) == ("no change", True)
     assert "Create p50" not in [row[0] for row in report.sections[0].tables[0].rows]
-    assert "create-p50" in [one["id"] for one in report.summary["changes"]]
+    assert "create-p50" in [row["id"] for row in report.summary["changes"]]
 
 
 def test_the_cpu_of_real_workers_is_compared():

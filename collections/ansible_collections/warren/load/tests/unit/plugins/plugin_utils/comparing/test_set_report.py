@@ -56,7 +56,7 @@ def sides(factor=1.0, count=5):
     """Alternating runs of two programs."""
     base = [run(2 * index, value) for index, value in enumerate(STEADY[:count])]
     new = [run(2 * index + 1, value * factor, "v1.7.0") for index, value in enumerate(STEADY[:count])]
-    return [RunSet(side, [Path("/runs", one["run"]["id"]) for one in side]) for side in (base, new)]
+    return [RunSet(side, [Path("/runs", document["run"]["id"]) for document in side]) for side in (base, new)]
 
 
 def fail(documents, name):
@@ -109,9 +109,9 @@ def test_many_measurements_raise_no_more_false_alarms():
     alarms = 0
     for _trial in range(200):
         base, new = (
-            {one: [chance.lognormvariate(0, 0.01) for _each in range(6)] for one in measures} for _each in "ab"
+            {measure: [chance.lognormvariate(0, 0.01) for _each in range(6)] for measure in measures} for _each in "ab"
         )
-        alarms += any(one.verdict in ("slower", "faster") for one in compute_changes(base, new, 5))
+        alarms += any(change.verdict in ("slower", "faster") for change in compute_changes(base, new, 5))
     assert alarms == 0
 
 
@@ -364,7 +364,7 @@ def test_an_undecided_series_says_how_to_add_runs():
 
 
 def entry(document, name):
-    return next(one for one in document["judgement"]["objectives"] if one["id"] == name)
+    return next(row for row in document["judgement"]["objectives"] if row["id"] == name)
 
 
 def compared(name, before, after, **fields):
@@ -377,7 +377,7 @@ def compared(name, before, after, **fields):
 
 def test_a_change_follows_from_the_values_beside_it():
     base, new = {LATENCY: NOISY, SEND_LAG: NOISY}, {LATENCY: times(NOISY, 0.78), SEND_LAG: times(NOISY, 0.7)}
-    assert [one.percent for one in compute_changes(base, new, 5)] == [pytest.approx(-22)]
+    assert [change.percent for change in compute_changes(base, new, 5)] == [pytest.approx(-22)]
 
 
 SLOPES = [0.5, -0.4, 0.1, -0.2, 0.3]
@@ -399,8 +399,8 @@ SLOPES = [0.5, -0.4, 0.1, -0.2, 0.3]
         ("own", STEADY, [1, 1, None, None, None], {}, "invalid"),
         ("own", [None] * 5, STEADY, {}, "no change"),
         ("own", [None] * 5, [None] * 5, {"required": True, "verdict": "not judged"}, "invalid"),
-        ("leaked-heap", SLOPES, [one + 0.3 for one in SLOPES], {"statistic": "slope"}, "no change"),
-        ("leaked-heap", SLOPES, [one + 30 for one in SLOPES], {"statistic": "slope"}, "slower"),
+        ("leaked-heap", SLOPES, [slope + 0.3 for slope in SLOPES], {"statistic": "slope"}, "no change"),
+        ("leaked-heap", SLOPES, [slope + 30 for slope in SLOPES], {"statistic": "slope"}, "slower"),
         ("wrong-replies", [2] * 5, [2] * 5, {"direction": "equal", "limit": 0, "verdict": "fail"}, "no change"),
         ("wrong-replies", [2] * 5, [900] * 5, {"direction": "equal", "limit": 0, "verdict": "fail"}, "slower"),
         ("writes-applied", [2] * 5, [2] * 5, {"direction": "equal", "limit": 0, "verdict": "fail"}, "fails"),
@@ -448,7 +448,7 @@ def test_an_objective_that_also_fails_without_the_error_is_a_problem_of_its_own(
     new.broken = [run(20, phases=[{"name": "create", "status": "failed", "error": "full"}])]
     new.errors = ["full"]
     fail(new.broken, "failed-creations")
-    assert [one.cause for one in two_sets.report(base, new, 5).problems] == ["in the phase create, full"]
+    assert [problem.cause for problem in two_sets.report(base, new, 5).problems] == ["in the phase create, full"]
     fail(new.documents, "failed-creations")
     assert "failed in 6 of 6 new runs" in two_sets.report(base, new, 5).sentence
 

@@ -160,7 +160,7 @@ def test_slow_hardware_leads_the_warnings_of_a_passing_run(small, manager, words
 
 def test_fast_hardware_is_no_finding(small):
     found = report(small, disk={"sync_p50": 1.0, "free": 5000.0}, round_trips={"manager-2": 0.3})
-    assert not [one for one in found.findings if one.id.startswith(("slow-", "disk-"))]
+    assert not [finding for finding in found.findings if finding.id.startswith(("slow-", "disk-"))]
 
 
 def test_an_idle_scheduler_is_named_only_without_a_better_cause(small):
@@ -280,13 +280,13 @@ def test_a_disk_of_middling_speed_is_named_if_heartbeats_were_late(small, sync, 
     small["measurements"]["await"]["placement"] = {"worker-1": 600}
     small["measurements"]["hollow"]["missed_deadlines"] = late
     found = report(small, disk={"sync_p50": sync}, seconds_syncing=60).findings
-    assert any("The disk of manager-1 is slow" in one.sentence for one in found) == named
+    assert any("The disk of manager-1 is slow" in finding.sentence for finding in found) == named
 
 
 def slow_disks(measurements, sync, commits="0:0 60:6000"):
     manager = {"name": "manager-1", "disk": {"sync_p50": sync}, "counters": {"commits": commits}}
     measurements.setdefault("resources", {})["managers"] = annotate_peaks({"managers": [manager]}, {})["managers"]
-    return [one.sentence for one in cause_rules.disk(Evidence({"measurements": measurements}))]
+    return [finding.sentence for finding in cause_rules.disk(Evidence({"measurements": measurements}))]
 
 
 @pytest.mark.parametrize(("sync", "named"), [(9.0, True), (5.0, True), (3.0, False)])
@@ -295,7 +295,7 @@ def slow_disks(measurements, sync, commits="0:0 60:6000"):
 )
 def test_the_containers_of_all_workers_count_for_the_disk(late, sync, named):
     found = slow_disks({"await": {"placement": {f"worker-{n}": 6 for n in range(100)}}, **late}, sync)
-    assert ["(for 600 containers and 100 workers, limit 3.57 ms)" in one for one in found] == [True] * named
+    assert ["(for 600 containers and 100 workers, limit 3.57 ms)" in sentence for sentence in found] == [True] * named
 
 
 @pytest.mark.parametrize(("cause", "named"), [("heartbeats", True), ("memory", False)])
@@ -303,7 +303,7 @@ def test_a_capacity_search_names_the_disk_for_the_size_that_failed(cause, named)
     held = {"size": 5, "containers": 500, "nodes": 100, "per_node": 5, "recovery": False, "failures": []}
     failed = held | {"size": 6, "containers": 600, "per_node": 6, "failures": [{"cause": cause}]}
     found = slow_disks({"capacity": {"sizes": [held, failed]}}, 5.0)
-    assert ["600 containers and 100 workers" in one for one in found] == [True] * named
+    assert ["600 containers and 100 workers" in sentence for sentence in found] == [True] * named
 
 
 @pytest.mark.parametrize("commits", ["0:0 5:600 60:700", ""])
@@ -316,7 +316,7 @@ def test_a_late_heartbeat_is_one_finding(small):
     times = {"p50": {"value": 900.0}, "p99": {"value": 5000.0}, "max": {"value": 5000.0}}
     row = {"caller": "hollow", "method": "Heartbeat", "calls": 40, "failed": 1, "refused": 0, **times}
     small["measurements"]["rpcs"] = {"rows": [row | {"errors": {"DEADLINE_EXCEEDED": 1}}]}
-    assert [one.id for one in report(small).findings if "eartbeat" in one.sentence] == ["heartbeats-missed"]
+    assert [finding.id for finding in report(small).findings if "eartbeat" in finding.sentence] == ["heartbeats-missed"]
 
 
 def test_the_summary_has_the_cost_of_the_manager_in_one_line(small):

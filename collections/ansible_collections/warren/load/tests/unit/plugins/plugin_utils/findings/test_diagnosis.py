@@ -64,7 +64,7 @@ def said(change: Any = lambda _picture: None) -> str:
 def found(change: Any) -> list[Any]:
     picture = copy.deepcopy(HEALTHY)
     change(picture)
-    return [one for findings in diagnose(ClusterSnapshot(**picture)).values() for one in findings]
+    return [finding for findings in diagnose(ClusterSnapshot(**picture)).values() for finding in findings]
 
 
 def row(picture: dict[str, Any], host: str) -> dict[str, Any]:
@@ -228,9 +228,9 @@ def test_hosts_with_the_same_trouble_are_one_finding() -> None:
         for name in ("w1", "w2"):
             row(picture, name).update(pid=None, why="no such process is running on the host")
 
-    (one,) = found(stop)
-    assert one.what == "2 workers are not running: w1, w2."
-    assert one.how == "w1: No such process is running on the host."
+    (finding,) = found(stop)
+    assert finding.what == "2 workers are not running: w1, w2."
+    assert finding.how == "w1: No such process is running on the host."
 
 
 def test_an_old_line_in_a_log_is_no_present_trouble() -> None:
@@ -246,11 +246,11 @@ def test_an_old_line_in_a_log_is_no_present_trouble() -> None:
 @pytest.mark.parametrize("case", CASES)
 def test_what_is_wrong_is_said_with_how_it_is_known_and_what_to_do(case: str) -> None:
     change, check, what, remedy = CASES[case]
-    (one,) = [each for each in found(change) if each.check == check]
-    assert what in one.what
-    assert one.how
-    assert remedy in one.remedy
-    assert all(sentence.endswith(".") for sentence in (one.what, split_error(one.remedy)[0]))
+    (finding,) = [each for each in found(change) if each.check == check]
+    assert what in finding.what
+    assert finding.how
+    assert remedy in finding.remedy
+    assert all(sentence.endswith(".") for sentence in (finding.what, split_error(finding.remedy)[0]))
 
 
 @pytest.mark.parametrize("symptom", ["disk", "panic"])
@@ -258,7 +258,7 @@ def test_a_crashed_manager_of_the_sandbox_is_restarted_without_a_wipe(symptom: s
     findings = found(
         lambda p: (row(p, "m1").update(pid=None, signs=sign(**{symptom: "line"})), p.update(embedded=True))
     )
-    (remedy,) = [one.remedy for one in findings if one.check == "managers"]
+    (remedy,) = [finding.remedy for finding in findings if finding.check == "managers"]
     assert split_error(remedy)[1].endswith(("cluster-up.yml", "cluster_up"))
 
 
@@ -269,7 +269,7 @@ def test_hosts_are_compared_with_nodes_of_other_names(running: int, checks: list
             picture["hosts"][node["name"]]["containers"] = {"running": count, "stopped": 0}
             node["name"] += "-node"
 
-    assert [one.check for one in found(change)] == checks
+    assert [finding.check for finding in found(change)] == checks
 
 
 @pytest.mark.parametrize("name", ["disk", "leader_changes", "heartbeat"])
@@ -280,7 +280,7 @@ def test_a_line_of_a_log_shows_its_age(name: str) -> None:
 def test_each_reason_for_a_silent_host_is_a_finding() -> None:
     silent = {f"x{n}": {"error": f"ssh: connect to host 192.0.2.{n} port 22: No route"} for n in range(1, 5)}
     findings = found(lambda p: p["hosts"].update(silent, y={"error": "no Python", "reached": True}))
-    assert [(one.what, one.how) for one in findings] == [
+    assert [(finding.what, finding.how) for finding in findings] == [
         ("x[1:4] cannot be reached.", "No route."),
         ("y cannot be read.", "no Python."),
     ]
@@ -306,8 +306,8 @@ def test_a_manager_on_a_host_starts_again_only_without_its_data(signs: dict[str,
 
 @pytest.mark.parametrize("name", CASES)
 def test_no_playbook_is_offered_to_restart_the_nodes_of_somebody_else(name: str) -> None:
-    for one in found(lambda p: (CASES[name][0](p), p.update(ours=False))):
-        assert not re.search(r"cluster.down|cluster_up|(with|run) cluster-up", one.remedy)
+    for finding in found(lambda p: (CASES[name][0](p), p.update(ours=False))):
+        assert not re.search(r"cluster.down|cluster_up|(with|run) cluster-up", finding.remedy)
 
 
 @pytest.mark.parametrize(

@@ -96,7 +96,7 @@ def test_the_period_and_the_rate_of_the_scheduler(period, found):
     placing = {"rate": {"value": 1800.0, "unit": "1/min"}, "duration": {"value": 5.0, "unit": "s"}}
     measured = {"await": {"scheduler": placing}, "latency": probed(period)}
     found = [*found, ("note", "The scheduler placed the load in 5 s, at 30 containers a second.")]
-    assert [(one.severity, one.sentence) for one in find({"measurements": measured})] == found
+    assert [(finding.severity, finding.sentence) for finding in find({"measurements": measured})] == found
 
 
 @pytest.mark.parametrize(("placement", "ready"), [({"a": 2, "b": 1}, 2), ({"a": 1, "b": 1, "c": 1}, 10)])
@@ -440,7 +440,9 @@ def test_containers_that_containerd_still_knows_are_named():
 
 def test_what_stays_of_rounds_that_were_deleted_is_records():
     measured = {"create": {"services": 150, "created": 150}, "settle": {"services_left": 0, "records_left": 450}}
-    (finding,) = [one for one in find({"measurements": measured, "run": {"keep": True}}) if one.id == "kept"]
+    (finding,) = [
+        finding for finding in find({"measurements": measured, "run": {"keep": True}}) if finding.id == "kept"
+    ]
     assert (
         finding.sentence
         == "0 services and 450 container records of deleted services stayed on the cluster because warren_load_keep "
@@ -459,18 +461,19 @@ def test_what_a_fault_did_to_workers():
     ]
     (sentence,) = sentences({"loss": {**lost, "replaced": 111}})
     assert sentence.endswith("did not run again, and 111 were rescheduled to workers that went down as well.")
-    one = {**lost, "targets": ["worker-1"], "down": 1, "ready_end": 4, "missing": 0, "placed_on_lost": 39}
-    assert sentences({"loss": {**one, "restored": {"value": 45.7, "unit": "s"}}}) == [
+    one_down = {**lost, "targets": ["worker-1"], "down": 1, "ready_end": 4, "missing": 0, "placed_on_lost": 39}
+    assert sentences({"loss": {**one_down, "restored": {"value": 45.7, "unit": "s"}}}) == [
         "worker-1 was marked down 38.9 s after the fault, and all its replicas ran elsewhere after 45.7 s.",
         "39 containers were placed on a worker that had already failed.",
     ]
-    two = {**one, "targets": ["worker-1", "worker-2"], "down": 2, "placed_on_lost": 0}
-    assert sentences({"loss": {**two, "restored": {"value": 95.7, "unit": "s"}}}) == [
+    two_down = {**one_down, "targets": ["worker-1", "worker-2"], "down": 2, "placed_on_lost": 0}
+    assert sentences({"loss": {**two_down, "restored": {"value": 95.7, "unit": "s"}}}) == [
         "worker-1 and worker-2 were hit, and Warren marked 2 workers down, each within 38.9 s of its fault, and all "
         "their replicas ran elsewhere after 95.7 s, counted from the first fault."
     ]
     assert (
-        sentences({"loss": {**one, "missing": 2, "placed_on_lost": 0}})[0] == "2 containers did not run again (none)."
+        sentences({"loss": {**one_down, "missing": 2, "placed_on_lost": 0}})[0]
+        == "2 containers did not run again (none)."
     )
     assert sentences({"loss": {**LOSS, "down": 0}}) == []
 
@@ -565,7 +568,7 @@ def test_only_a_peak_during_the_measured_calls_is_blamed_on_them(phase, blamed):
         "resources": {"manager_rss_max": 600.0, "peaks": {"manager": {"phase": phase}}},
     }
     found = find({"measurements": measured, "judgement": {"objectives": [{"id": "manager-memory", "failing": True}]}})
-    assert ("measuring-was-the-load" in [one.id for one in found]) == blamed
+    assert ("measuring-was-the-load" in [finding.id for finding in found]) == blamed
 
 
 def test_a_scenario_without_a_steady_load_gets_no_advice_on_the_memory_trend():
@@ -575,7 +578,7 @@ def test_a_scenario_without_a_steady_load_gets_no_advice_on_the_memory_trend():
 
 def test_records_that_are_left_come_with_the_reason_and_the_remedy():
     cleaned = {"containers_left": 3, "why_left": ["the purge had not reached 3 container records", "9 calls failed"]}
-    (found,) = (one for one in find({"measurements": {"cleanup": cleaned}}) if one.id == "records-left")
+    (found,) = (finding for finding in find({"measurements": {"cleanup": cleaned}}) if finding.id == "records-left")
     assert found.sentence.endswith("ended early (the purge had not reached 3 container records; 9 calls failed).")
     assert found.because == "Run cleanup.yml to remove them."
 

@@ -54,7 +54,7 @@ def test_records_are_blamed_on_whoever_left_them(fates, forgotten, who, because)
         "cleanup": {"containers_left_behind": 6, "fates": fates},
     }
     judgement = {"objectives": [{"id": "leaked-records", "failing": True}]}
-    findings = {one.id: one for one in find({"measurements": measured, "judgement": judgement})}
+    findings = {finding.id: finding for finding in find({"measurements": measured, "judgement": judgement})}
     for name in ("leaked-records", "records-purged"):
         assert findings[name].sentence.startswith(who)
         assert findings[name].because.endswith(because)

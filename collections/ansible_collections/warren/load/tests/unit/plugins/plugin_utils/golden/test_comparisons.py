@@ -36,10 +36,10 @@ def test_summary(name, tmp_path, monkeypatch):
         for member in archive:
             (home / member.name).parent.mkdir(parents=True, exist_ok=True)
             (home / member.name).write_bytes(archive.extractfile(member).read())
-    functions, verdict = (json.loads((home / f"{one}.json").read_bytes()) for one in ("functions", "verdict"))
-    small = {kind: [Gain(*one) for one in found] for kind, found in functions.get("small", {}).items()}
+    functions, verdict = (json.loads((home / f"{stem}.json").read_bytes()) for stem in ("functions", "verdict"))
+    small = {kind: [Gain(*fields) for fields in found] for kind, found in functions.get("small", {}).items()}
     monkeypatch.setattr(two_sets, "_profile_changes", lambda *_given: Gains(pages={"cpu.html": ""}, notes=[], **small))
-    monkeypatch.setattr(sizes, "_gains", lambda rounds, _change: [Gain(*one) for one in functions[rounds.id]])
+    monkeypatch.setattr(sizes, "_gains", lambda rounds, _change: [Gain(*fields) for fields in functions[rounds.id]])
     series = Series.find(home, "ab", next(home.glob("ab-*")).name)
 
     stopped = STOPPED.format(2) if series.pending() else ""

@@ -43,10 +43,10 @@ def stored_run(name):
 
 def anew(stored):
     """Derive the judgements, the findings and the verdict from the stored measurements."""
-    run, applied = stored["run"], {one["id"] for one in stored["judgement"]["objectives"]}
+    run, applied = stored["run"], {row["id"] for row in stored["judgement"]["objectives"]}
     rows = [dataclasses.replace(row, scenarios=()) for row in ROWS if row.id in applied]
     judged = judge(stored["measurements"], stored["audit"], rows, scale=run["scale"], marks=run["marks"])
-    given = [one["sentence"] for one in stored["findings"] if one["id"] == "given"]
+    given = [finding["sentence"] for finding in stored["findings"] if finding["id"] == "given"]
     return assemble(stored | {"marks": run["marks"], "phases": run["phases"], "judgement": judged, "findings": given})
 
 

@@ -302,8 +302,8 @@ def test_rows_come_from_what_the_modules_return() -> None:
         "placement": {"availability_zone": "eu-central-1a"},
         "tags": {"warren-load-run": "a", "warren-load-role": "worker"},
     }
-    (one,) = cloud_listing.host_rows("aws", [aws])
-    assert (one["run"], one["role"], one["name"], one["address"], one["place"]) == (
+    (host,) = cloud_listing.host_rows("aws", [aws])
+    assert (host["run"], host["role"], host["name"], host["address"], host["place"]) == (
         "a",
         "worker",
         "i-1",
@@ -311,8 +311,8 @@ def test_rows_come_from_what_the_modules_return() -> None:
         "eu-central-1a",
     )
     server = {"id": 5, "name": "a-worker-1", "status": "off", "labels": {"warren-load-host": "worker-1"}}
-    (one,) = cloud_listing.host_rows("hetzner", [server])
-    assert (one["id"], one["name"], one["state"], one["run"]) == ("5", "worker-1", "off", "")
+    (host,) = cloud_listing.host_rows("hetzner", [server])
+    assert (host["id"], host["name"], host["state"], host["run"]) == ("5", "worker-1", "off", "")
 
 
 def test_prices_of_hetzner_are_those_of_the_place_with_an_address() -> None:

@@ -46,7 +46,7 @@ def test_the_inotify_limit_is_raised_at_every_boot_and_never_lowered(tmp_path, u
     limit = tmp_path / "max_user_instances"
     if before:
         limit.write_text(f"{before}\n")
-    (script,) = (one for one in yaml.safe_load(user_data)["bootcmd"] if "/proc/sys/fs/inotify/" in one)
+    (script,) = (command for command in yaml.safe_load(user_data)["bootcmd"] if "/proc/sys/fs/inotify/" in command)
     script = script.replace("/proc/sys/fs/inotify/", "./") + "echo next command"
     output = subprocess.check_output(["sh", "-euc", script], cwd=tmp_path, stderr=subprocess.STDOUT, text=True)
     assert output == "next command\n"

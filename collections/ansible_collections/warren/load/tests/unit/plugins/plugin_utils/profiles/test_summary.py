@@ -57,10 +57,10 @@ def packed(tmp_path, rows, contents):
     """An archive as a node sends it."""
     archive = tmp_path / "sent.tar"
     with tarfile.open(archive, "w") as out:
-        for one, content in zip(rows, contents, strict=True):
+        for capture, content in zip(rows, contents, strict=True):
             path = tmp_path / "content"
             path.write_bytes(content)
-            out.add(path, arcname=one["file"])
+            out.add(path, arcname=capture["file"])
     return archive
 
 
@@ -71,27 +71,27 @@ def recorded(profile):
 def unpacked(tmp_path, rows, contents=None):
     folder = tmp_path / "profiles"
     folder.mkdir(exist_ok=True)
-    contents = contents or [recorded(one["profile"]) for one in rows]
+    contents = contents or [recorded(capture["profile"]) for capture in rows]
     kept, notes = profiles.unpack(packed(tmp_path, rows, contents), folder, rows)
-    return folder, [{"host": "node-1", **one} for one in kept], notes
+    return folder, [{"host": "node-1", **capture} for capture in kept], notes
 
 
 def test_files_stay_as_they_were_served_for_their_owner_alone(tmp_path):
     folder, kept, notes = unpacked(tmp_path, [row("load", name) for name in ("cpu", "heap", "goroutine")])
     assert notes == []
-    for one in kept:
-        path = folder / one["file"]
-        assert path.read_bytes() == recorded(one["profile"])
+    for capture in kept:
+        path = folder / capture["file"]
+        assert path.read_bytes() == recorded(capture["profile"])
         assert stat.S_IMODE(path.stat().st_mode) == 0o600
-        assert one["top"]["function"]
-        assert 0 < one["top"]["share"] <= 100
+        assert capture["top"]["function"]
+        assert 0 < capture["top"]["share"] <= 100
     assert kept[2]["top"]["total"].endswith("goroutines")
 
 
 def test_what_cannot_be_read_is_a_sentence_and_no_file(tmp_path):
     rows = [row("load", "heap"), row("load", "allocs")]
     folder, kept, notes = unpacked(tmp_path, rows, [recorded("heap"), recorded("allocs")[:-30]])
-    assert [one["profile"] for one in kept] == ["heap"]
+    assert [capture["profile"] for capture in kept] == ["heap"]
     assert notes == ["manager-1-load-allocs.pb.gz is cut short: capture it again."]
     assert not (folder / "manager-1-load-allocs.pb.gz").exists()
 
@@ -99,7 +99,7 @@ def test_what_cannot_be_read_is_a_sentence_and_no_file(tmp_path):
 def test_a_profile_of_another_kind_costs_only_itself(tmp_path):
     rows = [row("load", "heap"), row("load", "cpu"), row("load", "allocs")]
     _folder, kept, notes = unpacked(tmp_path, rows, [recorded("heap"), recorded("heap"), recorded("allocs")])
-    assert [one["profile"] for one in kept] == ["heap", "allocs"]
+    assert [capture["profile"] for capture in kept] == ["heap", "allocs"]
     (sentence,) = notes
     assert sentence.startswith("The profile holds no samples: it has alloc_objects")
 
@@ -122,7 +122,7 @@ def test_a_host_cannot_write_elsewhere(tmp_path, name):
 def test_mutexes_that_nobody_counts_are_left_out(tmp_path):
     empty = made.encoded(made.heap([]))
     _folder, kept, notes = unpacked(tmp_path, [row("now", "mutex"), row("now", "heap")], [empty, recorded("heap")])
-    assert [one["profile"] for one in kept] == ["heap"]
+    assert [capture["profile"] for capture in kept] == ["heap"]
     assert notes == []
 
 
@@ -154,7 +154,7 @@ def test_rows_of_all_hosts_and_sentences_of_those_without():
             {"failed": True, "msg": "No space left\non device.", "item": {"host": "node-4"}},
         ]
     )
-    assert [(one["process"], one["moment"], one["host"]) for one in rows] == [
+    assert [(capture["process"], capture["moment"], capture["host"]) for capture in rows] == [
         ("manager-1", "baseline", "node-1"),
         ("manager-1", "load", "node-1"),
         ("worker-1", "load", "node-2"),
@@ -176,10 +176,10 @@ def run(tmp_path):
 
 def test_sentences_and_pages_of_a_run(run):
     _folder, kept, index = run
-    assert {one["id"] for one in index["findings"]} == {"profile-cpu", "profile-heap"}
-    assert all(" of manager-1 (" in one["sentence"] for one in index["findings"])
+    assert {finding["id"] for finding in index["findings"]} == {"profile-cpu", "profile-heap"}
+    assert all(" of manager-1 (" in finding["sentence"] for finding in index["findings"])
     assert index["pages"] == ["manager-1-load-cpu.html", "manager-1-load-heap.html"]
-    assert [one["at"] for one in index["captures"]] == [30.0] * len(kept)
+    assert [capture["at"] for capture in index["captures"]] == [30.0] * len(kept)
     (cost,) = index["overhead"]
     assert cost["cpu"] == {"value": 0.008, "unit": "s", "low": None, "high": None, "n": 2}
     assert cost["cpu_profiled"] == 30.0
@@ -191,8 +191,8 @@ def test_heaps_are_compared_only_where_all_was_removed(tmp_path):
     contents = [before, recorded("heap"), recorded("goroutine"), recorded("goroutine")]
     folder, kept, _notes = unpacked(tmp_path, rows, contents)
     grown = profiles.study(kept, folder, services=50)
-    assert any(one["id"] == "profile-growth" for one in grown.findings)
-    assert "for each of 50 services" in " ".join(one["sentence"] for one in grown.findings)
+    assert any(finding["id"] == "profile-growth" for finding in grown.findings)
+    assert "for each of 50 services" in " ".join(finding["sentence"] for finding in grown.findings)
     assert list(grown.pages) == ["manager-1-heap-change.html"]
     kept_running = profiles.study(kept, folder, services=0)
     assert (kept_running.findings, kept_running.pages) == ([], {})
@@ -227,7 +227,7 @@ def test_the_heap_of_the_load_is_that_of_most_services(tmp_path, looks, chosen):
     ]
     folder, kept, _notes = unpacked(tmp_path, rows, contents)
     found = profiles.study(kept, folder, first_create=1000.0)
-    held = [one["sentence"].split()[0] for one in found.findings if one["id"] == "profile-heap"]
+    held = [finding["sentence"].split()[0] for finding in found.findings if finding["id"] == "profile-heap"]
     assert held == ([] if chosen is None else [f"main.at{chosen}"])
     assert list(found.pages) == ([] if chosen is None else ["manager-1-load-heap.html"])
     if chosen is not None:
@@ -260,7 +260,7 @@ def test_heaps_of_a_process_that_was_started_again_are_not_compared(tmp_path):
     found = profiles.study(kept, folder, services=50)
     assert found.notes == ["manager-1 was restarted between the captures, so its heaps are not compared."]
     assert list(found.pages) == ["manager-2-heap-change.html"]
-    assert not any("manager-1" in one["sentence"] for one in found.findings)
+    assert not any("manager-1" in finding["sentence"] for finding in found.findings)
 
 
 def test_of_a_hundred_workers_not_all_get_pages(tmp_path):
@@ -321,11 +321,11 @@ def test_a_capture_is_compared_with_the_last_one_of_the_same_process(tmp_path):
         "then, 0 services now)."
     )
     told = profiles.study(kept, folder, earlier=found)
-    (grown,) = [one["sentence"] for one in told.findings if one["id"] == "profile-growth"]
+    (grown,) = [finding["sentence"] for finding in told.findings if finding["id"] == "profile-growth"]
     assert grown.startswith("main.heaps of manager-1 holds 2")
     assert "services" not in grown
     assert "manager-1-heap-change.html" in told.pages
-    assert not any(one["id"] == "profile-growth" for one in profiles.study(kept, folder).findings)
+    assert not any(finding["id"] == "profile-growth" for finding in profiles.study(kept, folder).findings)
 
 
 def test_without_a_heap_of_now_nothing_is_said_of_earlier_ones(tmp_path):
@@ -342,7 +342,7 @@ def test_what_is_not_the_same_process_is_not_compared(tmp_path, more):
     (tmp_path / "old").mkdir()
     old = earlier(tmp_path / "old", **{name: value for name, value in more.items() if name != "host"})
     _folder, kept, _notes = unpacked(tmp_path, [row("now", "heap")])
-    rows = [{**one, "host": more.get("host", one["host"])} for one in kept]
+    rows = [{**capture, "host": more.get("host", capture["host"])} for capture in kept]
     assert profiles.earlier_of([old], rows) is None
 
 
@@ -363,10 +363,10 @@ def test_the_report_of_a_run_with_profiles(run, small):
     assert "  Profiling: true\n" in text
     assert "Profiles:\n  manager-1: 0.02 s of CPU in 30 s (0.0667 % of a core), 34 MB of heap, " in text
     assert "  Flame Graphs: profiles/manager-1-load-cpu.html and 1 more\n" in text
-    found = [one for one in document["findings"] if one["id"].startswith("profile-")]
-    assert [one["severity"] for one in found[:4]] == ["warning"] * 4
+    found = [finding for finding in document["findings"] if finding["id"].startswith("profile-")]
+    assert [finding["severity"] for finding in found[:4]] == ["warning"] * 4
     assert found[3]["sentence"] == "2 more profiles are missing, see results.json."
-    assert any("holds" in one["sentence"] and one["severity"] == "note" for one in found)
+    assert any("holds" in finding["sentence"] and finding["severity"] == "note" for finding in found)
 
 
 def test_the_document_of_a_run_with_rounds_or_a_hold_is_valid(tmp_path, small):
@@ -390,7 +390,7 @@ def test_heaps_after_each_round_are_compared_before_ours_is_purged(tmp_path):
     assert (grown["process"], grown["function"]) == ("manager-1", "main.heaps")
     assert grown["per_service"]["low"] < grown["per_service"]["value"] < grown["per_service"]["high"]
     assert grown["per_service"]["n"] == 150
-    assert any(one["id"] == "profile-growth" for one in found.findings)
+    assert any(finding["id"] == "profile-growth" for finding in found.findings)
     assert profiles.index(kept, [], found, None)["growth"] == [grown]
 
 
@@ -407,7 +407,7 @@ def test_heaps_while_a_load_was_held_are_compared_with_each_other(tmp_path):
     folder, kept, _notes = held_heaps(tmp_path, [before, *[recorded("heap")] * 4])
     found = profiles.study(kept, folder, services=50, held=profiles.Held(2000.0, 3800.0))
     assert found.growth == []
-    assert "profile-no-growth" in [one["id"] for one in found.findings]
+    assert "profile-no-growth" in [finding["id"] for finding in found.findings]
 
 
 @pytest.mark.parametrize("services", [50, 0])
@@ -420,7 +420,7 @@ def test_what_grew_while_a_load_was_held_is_told_by_the_hour(tmp_path, services)
     assert (grown["process"], grown["function"]) == ("manager-1", "main.heaps")
     # Nothing came and went, whatever was created before.
     assert set(grown) == {"process", "function", "per_hour"}
-    (sentence,) = [one["sentence"] for one in found.findings if one["id"] == "profile-growth"]
+    (sentence,) = [finding["sentence"] for finding in found.findings if finding["id"] == "profile-growth"]
     assert sentence.endswith(" an hour, and was still growing at the end.")
     rate = grown["per_hour"]
     assert (rate["unit"], rate["n"]) == ("KB/h", 4)
@@ -439,7 +439,7 @@ def test_what_grew_with_churn_is_told_for_each_service_that_was_replaced_meanwhi
     (grown,) = found.growth
     assert grown["per_service"]["n"] == 20
     assert grown["per_service"]["value"] == pytest.approx(grown["per_hour"]["value"] / 2 / 20, rel=1e-4)
-    assert "for each of 20 services" in " ".join(one["sentence"] for one in found.findings)
+    assert "for each of 20 services" in " ".join(finding["sentence"] for finding in found.findings)
 
 
 def goroutines(count):
@@ -462,7 +462,7 @@ def test_goroutines_by_stack_are_told_for_each_service(tmp_path):
             "grew": True,
         }
     ]
-    (sentence,) = [one["sentence"] for one in found.findings if one["id"] == "profile-goroutines"]
+    (sentence,) = [finding["sentence"] for finding in found.findings if finding["id"] == "profile-goroutines"]
     assert sentence.endswith("started as main.main), 1 (1 to 1) for each of 6 services.")
     assert profiles.study(kept, folder).stacks == []
 

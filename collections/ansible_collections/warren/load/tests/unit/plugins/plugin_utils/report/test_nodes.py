@@ -161,7 +161,7 @@ def test_a_hundred_real_workers_take_a_few_lines(spread):
         {"name": name, "cpu_share": 2.0 + 10 * (name == "worker-5"), "rss_peak": 20.0, "ended": True} for name in NAMES
     ]
     assert facts(spread)["Worker CPU"] == "median 2% of a core, most 12% of a core (worker-5)"
-    ended = [one.sentence for one in content(assemble(spread)).findings if one.id == "process-ended"]
+    ended = [finding.sentence for finding in content(assemble(spread)).findings if finding.id == "process-ended"]
     assert ended[4:] == ["worker-5 exited during the run. results.json has 95 more findings of this kind."]
 
 

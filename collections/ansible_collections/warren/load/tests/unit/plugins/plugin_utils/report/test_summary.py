@@ -67,7 +67,7 @@ def test_a_busy_host_is_said_once(small, verdict):
     if verdict != "pass":
         miss(small, "api-latency-p99", 900.0).update(verdict=verdict, failing=True)
     report = content(assemble(small))
-    assert {"audit-void", "manager-disturbed"} <= {one.id for one in report.findings}
+    assert {"audit-void", "manager-disturbed"} <= {finding.id for finding in report.findings}
     text = " ".join(" ".join(lines_of(report)).split())
     assert [text.count(words) for words in ("for a CPU", "host was busy")] == [1, 1]
 
@@ -104,7 +104,7 @@ def test_a_user_s_objective_joins_the_family_that_it_declares_or_starts_with(sma
     changes.append({"id": "api-latency-p50", "limits": {"target": 0.001, "acceptable": 0.001}})
     rows = load_rows(merge(built_in_objectives(), changes))
     report = content(assemble(small | {"judgement": judge(small["measurements"], {}, rows, scale="small")}))
-    assert sum(one.verdict == "fail" for one in report.problems) == blocks
+    assert sum(problem.verdict == "fail" for problem in report.problems) == blocks
     assert "Answered" in [row.label for row in report.objectives if row.listed]
 
 
@@ -117,7 +117,7 @@ def test_a_listed_defect_takes_what_it_explains(small):
     small["measurements"]["cleanup"]["fates"] = {"untouched": 30}
     miss(small, "no-leftover", 3).update(id="leaked-records", family="leaks")
     miss(small, "failed-creations", 3).update(id="leaked-heap", family="leaks")
-    found = [one.objectives for one in content(assemble(small)).problems]
+    found = [problem.objectives for problem in content(assemble(small)).problems]
     assert found == [["fixed-records", "leaked-records"], ["leaked-heap"]]
 
 

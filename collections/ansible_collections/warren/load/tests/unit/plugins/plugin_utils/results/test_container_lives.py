@@ -205,8 +205,8 @@ def test_warrens_word_alone():
         "ended": {"early": 15.0, "a": 50.0, "b": 50.0, "c": 101.0},
     }
     told = container_metrics(nobody, run("early", *"abcde", records=seen, counts=counts), AWAITED)
-    assert {name: one["value"] for name, one in told.items()} == {"running": 1, "died": 2, "came": 2}
-    assert {one["coverage"] for one in told.values()} == {"as Warren reports"}
+    assert {name: metric["value"] for name, metric in told.items()} == {"running": 1, "died": 2, "came": 2}
+    assert {metric["coverage"] for metric in told.values()} == {"as Warren reports"}
     (finding,) = find({"measurements": {"containers": told}})
     assert (
         finding.sentence

@@ -27,7 +27,7 @@ def process(name, start, end, ms=2000):
 
 def judged(measurements, resources, clocks=None):
     marked = shortages.mark_cpu_shortages({"cleanup": CLEAN} | measurements, resources, clocks or {})
-    return {one["id"]: one for one in judge(marked, {}, rows(), scale="massive", marks=["hollow"])["judgements"]}
+    return {row["id"]: row for row in judge(marked, {}, rows(), scale="massive", marks=["hollow"])["judgements"]}
 
 
 @pytest.mark.parametrize(
@@ -116,7 +116,7 @@ def test_a_cluster_that_starved_while_it_recovered_is_not_blamed(waits, verdict)
         "loss": {"missing": 5},
     }
     marked = shortages.mark_cpu_shortages(measurements, {"managers": [process("one", *waits, 600)]}, {})
-    found = {one["id"]: one["verdict"] for one in judge(marked, {}, rows(), **WORKER_LOSS)["judgements"]}
+    found = {row["id"]: row["verdict"] for row in judge(marked, {}, rows(), **WORKER_LOSS)["judgements"]}
     assert (found["writes-recovered"], found["replicas-missing"]) == (verdict, verdict)
 
 

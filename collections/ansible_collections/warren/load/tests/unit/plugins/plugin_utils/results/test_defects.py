@@ -283,7 +283,7 @@ def results(small, measurements, *fixed):
 def test_each_listed_defect_is_a_junit_case_and_fails_the_run_if_seen(small, measurements, fixed, verdict, cases):
     document = results(small, measurements, *fixed)
     assert (document["judgement"]["verdict"], document["judgement"]["green"]) == (verdict, verdict == "pass")
-    assert [one.state for one in junit.document_cases(document) if one.name.startswith("fixed-")] == cases
+    assert [case.state for case in junit.document_cases(document) if case.name.startswith("fixed-")] == cases
 
 
 @pytest.mark.parametrize(("failed", "verdict"), [(0, "fail"), (1, "fail"), (5000, "not judged")])
@@ -302,7 +302,7 @@ def test_failed_heartbeats_never_pass_a_listed_defect(small, defect, measurement
 
 @pytest.mark.parametrize("objectives", [0, 1])
 def test_an_absent_defect_does_not_pass_a_run_that_was_not_judged(small, objectives):
-    rows = [one | {"verdict": "not judged", "required": False} for one in small["judgement"]["judgements"][:objectives]]
+    rows = [row | {"verdict": "not judged", "required": False} for row in small["judgement"]["judgements"][:objectives]]
     judgement = results(small | {"judgement": {"judgements": rows}}, placed(2, 50), "placement")["judgement"]
     assert (judgement["green"], judgement["objectives"][-1]["id"]) == (False, "fixed-placement")
 
@@ -313,4 +313,4 @@ def test_a_rare_defect_that_had_its_chance_is_a_trial_for_comparisons():
 
 def test_the_setting_that_keeps_a_defect_out_keeps_what_is_listed(small):
     _title, *facts = known_defects.section(results(small, placed(2, 50), "failover"))
-    assert "-e warren_load_fixed=failover,placement" in [one.text for one in facts]
+    assert "-e warren_load_fixed=failover,placement" in [fact.text for fact in facts]

@@ -40,11 +40,11 @@ linux = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 
 def verdicts(measurements, *ids, scenario="soak", audit=None):
     rows = judge(measurements, audit or {}, SHIPPED, scale="small", scenario=scenario)["judgements"]
-    return [row["verdict"] for one in ids for row in rows if row["id"] == one]
+    return [row["verdict"] for objective in ids for row in rows if row["id"] == objective]
 
 
 def findings(measurements):
-    return [one.sentence for one in find({"measurements": measurements}) if one.id == "unreadable-records"]
+    return [finding.sentence for finding in find({"measurements": measurements}) if finding.id == "unreadable-records"]
 
 
 class Node:
@@ -287,5 +287,5 @@ def test_steal_time_on_a_manager_is_not_blamed_on_warren(tmp_path, monkeypatch, 
     audit = {"managers": process_figures.disturbance(node.collect()["resources"])}
     slow = {"await": {"scheduling_latency": {"p99": {"value": 12.0, "unit": "s"}}}}
     assert verdicts(slow, "scheduler-latency", audit=audit) == [verdict]
-    said = [f"{one.sentence} {one.because}" for one in find({"audit": audit})]
+    said = [f"{finding.sentence} {finding.because}" for finding in find({"audit": audit})]
     assert ["(steal time)" in text and "dedicated" in text for text in said] == [True] * (steal == 50)

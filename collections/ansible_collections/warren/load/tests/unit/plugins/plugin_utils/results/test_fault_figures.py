@@ -62,7 +62,7 @@ def test_everything_is_in_seconds_since_the_run_began_and_fits_the_schema():
         terms=[("manager-1", 1000.1, 1030.1), ("manager-2", 1031.2, 1059.9)],
     )
     told = timeline(990.0, one_clock(), {"probe": seen})
-    assert [(one["kind"], one["what"], one["target"], one["start"], one["end"]) for one in told["intervals"]] == [
+    assert [(span["kind"], span["what"], span["target"], span["start"], span["end"]) for span in told["intervals"]] == [
         ("phase", "probe", None, 10.0, 70.0),
         ("leader", "acknowledges writes", "manager-1", 10.1, 40.1),
         ("fault", "pause", "manager-1", 40.0, 60.0),
@@ -87,7 +87,7 @@ def test_phases_nodes_and_replicas_are_on_the_same_clock():
         "audit_writes": {"acknowledged": 3},
     }
     told = timeline(990.0, one_clock(), measured)
-    assert [(one["kind"], one["what"], one["target"], one["start"], one["end"]) for one in told["intervals"]] == [
+    assert [(span["kind"], span["what"], span["target"], span["start"], span["end"]) for span in told["intervals"]] == [
         ("phase", "create", None, 10.0, 60.0),
         ("phase", "recovery", None, 10.5, 90.0),
         ("fault", "pause", "manager-1", 40.0, 60.0),

@@ -26,7 +26,7 @@ MISS = ["it went elsewhere", "Aim better."]
 
 
 def told(*faults):
-    return [one["failure"] for one in failures(fault_metrics(faults))]
+    return [row["failure"] for row in failures(fault_metrics(faults))]
 
 
 @pytest.mark.parametrize("kind", KINDS)

@@ -105,13 +105,15 @@ def several(what, *processes):
 
 
 def heap_of(*processes):
-    return leaks(rounds(len(processes[0]) - 1), several("heap", *([1024 * each for each in one] for one in processes)))
+    return leaks(
+        rounds(len(processes[0]) - 1), several("heap", *([1024 * size for size in sizes] for sizes in processes))
+    )
 
 
 def test_the_process_that_grew_most_counts_and_as_far_as_any_may_have():
     steady = [1000, 1550, 2100, 2650]
     wild = [3000, 200, 4000, 2000]
-    alone, other = (heap_of(one)["heap"] for one in (steady, wild))
+    alone, other = (heap_of(sizes)["heap"] for sizes in (steady, wild))
     assert (alone["low"], alone["value"], alone["high"]) == (11, 11, 11)
     assert other["low"] < 0 < other["high"]
     both = heap_of(wild, steady)["heap"]

@@ -32,7 +32,7 @@ def with_probes(measured, probing):
     """Fold a load's measurements with those of steps that may have created probe services."""
     *loading, last = built_in_steps("load")
     keys = [f"latency-{place}" for place in range(len(probing))]
-    records = {key: {"measurements": one} for key, one in [*measured.items(), *zip(keys, probing, strict=True)]}
+    records = {key: {"measurements": figures} for key, figures in [*measured.items(), *zip(keys, probing, strict=True)]}
     found = fold([*loading, *(last | {"key": key} for key in keys)], records, {})["measurements"]
     return {name: found[name] for name in ("create", "await") if name in found}
 
@@ -66,7 +66,7 @@ def test_the_lower_creation_rate_counts(create, concurrency, rate):
 
 
 def test_the_fold_adds_the_overall_figures():
-    records = {name: {"measurements": one} for name, one in (load() | {"latency": step(19.0)}).items()}
+    records = {name: {"measurements": figures} for name, figures in (load() | {"latency": step(19.0)}).items()}
     waited = fold(built_in_steps("load"), records, {})["measurements"]["await"]
     assert waited["overall_scheduling_latency"]["p99"]["value"] == 19.0
 
@@ -83,7 +83,7 @@ def test_the_fold_adds_the_overall_figures():
     ],
 )
 def test_which_steps_probe(scenario, keys):
-    assert [one["key"] for one in built_in_steps(scenario, {"rounds": 3}) if one["probes"]] == keys
+    assert [planned["key"] for planned in built_in_steps(scenario, {"rounds": 3}) if planned["probes"]] == keys
 
 
 @pytest.mark.parametrize(

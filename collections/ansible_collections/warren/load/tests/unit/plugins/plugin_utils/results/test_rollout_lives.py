@@ -51,6 +51,9 @@ def test_only_a_death_counts(watched, dies):
     seen = [{"item": {"host": "w"}, "containerd": watch | {"since": 1.0, "until": None}}] if watched else []
     run = {"time": 99.0, "running": [], "services": service_histories(events), "records": container_times(events)}
     found = container_metrics(seen, run, {"await": {"expected": 2, "running": 2, "last_running": 20.0}})
-    values = {name: one["value"] if isinstance(one, dict) and "value" in one else one for name, one in found.items()}
+    values = {
+        name: metric["value"] if isinstance(metric, dict) and "value" in metric else metric
+        for name, metric in found.items()
+    }
     assert (values["died"], values["running"]) == ((1, 1) if dies else (0, 2))
     assert not values.get("came")

@@ -117,11 +117,11 @@ def test_what_is_left_is_counted_over_all_rounds_already() -> None:
 
 
 def test_of_one_round_all_stays_and_of_none_there_is_nothing() -> None:
-    one = result(created(1000), "the deadline has passed", ("A problem.",))
-    assert merge_rounds([one]) == one
+    first = result(created(1000), "the deadline has passed", ("A problem.",))
+    assert merge_rounds([first]) == first
     assert merge_rounds([]) == merge_rounds([{"failed": True, "msg": "No leader."}]) == {}
     # What broke in the second round has no figures, but the first has.
-    assert merge_rounds([one, {"failed": True, "msg": "No leader."}]) == one
+    assert merge_rounds([first, {"failed": True, "msg": "No leader."}]) == first
 
 
 def test_a_bad_first_round_fails_the_run() -> None:

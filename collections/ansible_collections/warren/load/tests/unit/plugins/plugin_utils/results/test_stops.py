@@ -73,5 +73,5 @@ def test_the_objective(small, samplers, verdict):
     judgement = judging.judge(measured, small["audit"], own, scale="small", marks=["hollow"])
     assert (judgement["judgements"][-1]["verdict"], judgement["green"]) == (verdict, verdict != "fail")
     findings = assemble(small | {"measurements": measured, "judgement": judgement})["findings"]
-    told = [one["because"] for one in findings if one["id"] == "containers-not-stopped"]
+    told = [finding["because"] for finding in findings if finding["id"] == "containers-not-stopped"]
     assert told == ["For example, c of web on worker-1."] * (verdict == "fail")

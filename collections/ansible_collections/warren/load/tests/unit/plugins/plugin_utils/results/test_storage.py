@@ -61,7 +61,7 @@ def test_a_run_with_a_fault_has_a_timeline(small):
     run = {**small["run"], "started": 1763900000.0}
     document = json.loads(encode(assemble({**small, "run": run, "measurements": measurements})))
     VALIDATOR.validate(document)
-    assert [(one["kind"], one["start"], one["end"]) for one in document["timeline"]["intervals"]] == [
+    assert [(span["kind"], span["start"], span["end"]) for span in document["timeline"]["intervals"]] == [
         ("phase", 10.0, 70.0),
         ("fault", 40.0, None),
         ("outage", 40.0, 41.0),
@@ -129,7 +129,7 @@ def test_a_clock_that_was_set_back_gives_no_duration(small):
     small["run"]["finished"] = "2026-11-23T11:11:02+00:00"
     document = assemble(small)
     assert document["run"]["duration"] is None
-    (found,) = [one for one in document["findings"] if one["id"] == "clock-set-back"]
+    (found,) = [finding for finding in document["findings"] if finding["id"] == "clock-set-back"]
     assert "was set back by 3000 s or more" in found["sentence"]
 
 

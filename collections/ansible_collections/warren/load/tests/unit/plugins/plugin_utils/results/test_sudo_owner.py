@@ -33,7 +33,7 @@ def test_the_caller_owns_the_results(home):
     run_folders.prepare(folder / "samples")
     run_folders.write(folder / "results.json", b"{}")
     run_folders.point_latest(folder)
-    assert {(one.lstat().st_uid, one.lstat().st_gid) for one in home.rglob("*")} == {(USER, USER)}
+    assert {(path.lstat().st_uid, path.lstat().st_gid) for path in home.rglob("*")} == {(USER, USER)}
 
 
 @needs_root

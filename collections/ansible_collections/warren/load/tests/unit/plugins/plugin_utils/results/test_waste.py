@@ -59,7 +59,7 @@ def run(idle=0.01, cpu=0.1, commits=30, per_commit=40_000, extra=0, grown=2, log
     }
     measured["cost"] = {"waste": waste.find_waste(measured["resources"], measured)}
     found = find({"measurements": measured, "audit": {}, "run": {}})
-    return {one.id: one.sentence for one in found if one.id.startswith("waste-")}
+    return {finding.id: finding.sentence for finding in found if finding.id.startswith("waste-")}
 
 
 @pytest.mark.parametrize(

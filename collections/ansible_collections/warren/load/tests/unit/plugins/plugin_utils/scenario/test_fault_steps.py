@@ -103,13 +103,13 @@ def test_each_fault_gets_its_own_verdict_and_findings(run):
     judged = judging.judge(
         measured, {}, wanted, scale="small", scenario="soak", steps=state.schedule.separately_judged_steps
     )
-    assert {one["id"]: (one["value"], one["verdict"]) for one in judged["judgements"]} == {
+    assert {row["id"]: (row["value"], row["verdict"]) for row in judged["judgements"]} == {
         "worker-detection-faults": (35, "pass"),
         "worker-detection-faults-2": (70, "fail"),
         "workers-back-faults": (2, "pass"),
         "workers-back-faults-2": (2, "pass"),
     }
-    said = [one.sentence for one in find({"measurements": measured}) if one.id == "workers-down"]
+    said = [finding.sentence for finding in find({"measurements": measured}) if finding.id == "workers-down"]
     assert [text.partition(" after")[0] for text in said] == [
         "worker-1 was marked down 35 s",
         "worker-2 was marked down 70 s",

@@ -25,7 +25,7 @@ def test_sizes_follow_the_steps(run):
     steps = "- {phase: scale, repeat: 2}\n- {phase: create, with: {services: 1}}\n- phase: await\n"
     state = run(RUNNING + steps + "- {phase: scale, with: {scale_to: initial}}\n", services=5, replicas=3)
     scaling = [state.schedule.options(step) for step in state.schedule.steps if step["phase"] == "scale"]
-    sizes = [(one["containers_before"], one["containers"]) for one in scaling]
+    sizes = [(options["containers_before"], options["containers"]) for options in scaling]
     assert sizes == [(15, 30), (30, 60), (63, 18)]
     assert (state.sizes["containers"], state.sizes["records"], state.schedule.methods) == (63, 63, ["UpdateService"])
     assert arguments(state, "to", "deadline") == [("double", 600), ("double", 1200), ("initial", 1050)]

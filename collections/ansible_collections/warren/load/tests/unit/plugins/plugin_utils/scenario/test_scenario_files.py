@@ -87,7 +87,7 @@ def test_the_documented_scenarios_are_valid_and_the_example_is_short(run, valida
         (f"{CREATE}- {{phase: latency, beside: create, repeat: 2}}\n", 3, "put `repeat` on that step instead"),
         (f"{CREATE}- {{phase: probe, beside: create}}\n", 3, "has no `faults` step of its own"),
         (
-            CREATE + "".join(f"- {{phase: {one}, beside: create}}\n" for one in ("faults", "probe", "recovery")),
+            CREATE + "".join(f"- {{phase: {phase}, beside: create}}\n" for phase in ("faults", "probe", "recovery")),
             3,
             "fault_target",
         ),
@@ -118,7 +118,7 @@ def test_variables_win_over_a_scenarios_settings_and_with_wins_over_both(run):
     text = "settings: {services: 7, replicas: 4}\nsteps:\n- phase: create\n- {phase: create, with: {replicas: 1}}\n"
     state = run(text, replicas=2)
     calls = [module_arguments(state, step) for step in state.schedule.steps]
-    sizes = [(one["services"], one["replicas"]) for one in calls]
+    sizes = [(call["services"], call["replicas"]) for call in calls]
     assert sizes == [(7, 2), (7, 1)]
 
 
@@ -142,7 +142,7 @@ def test_a_step_plans_its_own_calls(run):
 def test_a_typed_setting_that_no_step_reads_is_named(typed, said):
     scenario = files.parse("steps:\n- {phase: create, with: {services: 5}}\n", "mine.yml")
     warnings = list(selection.unused_setting_warnings(scenario, {typed}, from_file=False))
-    assert [said in one and f"warren_load_{typed}" in one for one in warnings] == ([True] if said else [])
+    assert [said in warning and f"warren_load_{typed}" in warning for warning in warnings] == ([True] if said else [])
 
 
 BESIDE = "{id: reads, phase: latency, beside: create}"

@@ -32,7 +32,7 @@ def test_the_plan_counts_the_workers_that_are_ready(with_kinds):
     creates = next(fact["text"] for fact in plan["facts"] if fact["label"] == "Creates")
     assert creates.startswith("6 services (2 global, 2 failing) = 18 containers, ")
     assert ": 2 of registry.k8s.io/pause:3.9 on each node," in creates
-    assert [(one["containers"], one["per_node"]) for one in tasks.host.called("preflight")] == [(12, 2)]
+    assert [(call["containers"], call["per_node"]) for call in tasks.host.called("preflight")] == [(12, 2)]
 
 
 def test_only_replicated_services_are_scaled(with_kinds):

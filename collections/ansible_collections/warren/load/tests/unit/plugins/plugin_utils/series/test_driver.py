@@ -36,20 +36,20 @@ class Bench:
         if progress.number == self.interrupt:
             self.interrupt = 0
             raise KeyboardInterrupt
-        self.batches.append([one.side for one in starts])
-        self.given += [one.variables for one in starts]
+        self.batches.append([start.side for start in starts])
+        self.given += [start.variables for start in starts]
         number = int(starts[0].log.name[:2])
         # In a round that breaks off, only the side that caused it gets results.
-        for one in [one for one in starts if number in self.failing or one.side in self.failing][:1] or starts:
-            document = stored_runs.run(2 * number + (one.side == "new"))
-            if number in self.failing or one.side in self.failing:
+        for start in [start for start in starts if number in self.failing or start.side in self.failing][:1] or starts:
+            document = stored_runs.run(2 * number + (start.side == "new"))
+            if number in self.failing or start.side in self.failing:
                 if len(starts) == 1:
-                    (self.series.folder / one.side).mkdir(exist_ok=True)
+                    (self.series.folder / start.side).mkdir(exist_ok=True)
                     error = '<testcase><error type="refused" message="Port in use."/></testcase>'
-                    (self.series.folder / one.side / "junit.xml").write_text(error)
+                    (self.series.folder / start.side / "junit.xml").write_text(error)
                     return 2
                 document["run"]["phases"] = [{"name": "round", "status": "failed", "error": "Port in use."}]
-            stored_runs.store(self.series.folder / one.side, document)
+            stored_runs.store(self.series.folder / start.side, document)
         return 0
 
     def run(self):
@@ -90,7 +90,9 @@ def test_a_stored_series_keeps_the_minimum_of_its_release(tmp_path):
     series.save()
     assert Series.find(tmp_path, "ab", series.id).runs == 12
     file = series.folder / "series.json"
-    file.write_text(json.dumps({key: one for key, one in json.loads(file.read_text()).items() if key != "min_rounds"}))
+    file.write_text(
+        json.dumps({key: value for key, value in json.loads(file.read_text()).items() if key != "min_rounds"})
+    )
     assert Series.find(tmp_path, "ab", series.id).runs == 6
 
 
@@ -103,18 +105,20 @@ def test_rounds_swap_sides_resume_and_are_repeated_if_they_break_off(tmp_path):
     assert bench.run() == ""
     assert all(sorted(batch) == ["base", "new"] for batch in bench.batches)
     assert [bench.batches[0], bench.batches[3]] == [bench.batches[1][::-1], bench.batches[4][::-1]]
-    assert [one["warren_load_seed"] for one in bench.given[::2]] == [7, 8, 9, 9, 10]
+    assert [variables["warren_load_seed"] for variables in bench.given[::2]] == [7, 8, 9, 9, 10]
     assert ("Port in use" in bench.said[2], " stopped" in bench.said[2]) == (True, True)
     sides = [bench.series.results(side) for side in ("base", "new")]
-    assert sorted((len(one.documents), len(one.errors)) for one in sides) == [(4, 0), (4, 1)]
+    assert sorted((len(run_set.documents), len(run_set.errors)) for run_set in sides) == [(4, 0), (4, 1)]
     assert bench.said[-1] == "round 4 of 4: base pass, new pass"
 
 
 def test_each_run_gets_its_program_and_each_pair_a_seed(tmp_path):
     bench = Bench(tmp_path)
     assert bench.run() == ""
-    assert [one["warren_load_binary"] for one in bench.given] == [str(tmp_path / side) for side in bench.series.order()]
-    assert [one["warren_load_seed"] for one in bench.given] == [7, 7, 8, 8, 9, 9]
+    assert [variables["warren_load_binary"] for variables in bench.given] == [
+        str(tmp_path / side) for side in bench.series.order()
+    ]
+    assert [variables["warren_load_seed"] for variables in bench.given] == [7, 7, 8, 8, 9, 9]
     assert [line.endswith(" left") for line in bench.said] == [True] * 5 + [False]
 
 
@@ -123,7 +127,7 @@ def test_the_seeds_count_up_from_the_given_one_and_stay_valid_settings(tmp_path,
     bench = Bench(tmp_path)
     bench.series.seed = seeds[0]
     bench.run()
-    assert [SETTINGS["seed"].parse(one["warren_load_seed"]) for one in bench.given[::2]] == seeds
+    assert [SETTINGS["seed"].parse(variables["warren_load_seed"]) for variables in bench.given[::2]] == seeds
 
 
 def test_a_failed_run_is_named_and_repeated(tmp_path):

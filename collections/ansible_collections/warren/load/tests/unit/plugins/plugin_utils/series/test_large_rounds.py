@@ -79,7 +79,7 @@ def rounds_of(comparison):
 
 
 def lines(report):
-    return [one["summary"] for one in report.summary["sizes"]]
+    return [size["summary"] for size in report.summary["sizes"]]
 
 
 def same(_sides):
@@ -108,7 +108,8 @@ def test_the_large_rounds_follow_the_small_ones_and_are_kept_apart(compare):
     report = finish(comparison)
     assert rounds_of(comparison) == ["small"] * SMALL + [name for name in SIZES for _round in range(3)]
     loads = {
-        size_of(one): (one["services"], one["services"] * one["replicas"], one["workers"]) for one in comparison.specs
+        size_of(spec): (spec["services"], spec["services"] * spec["replicas"], spec["workers"])
+        for spec in comparison.specs
     }
     assert loads == {
         "small": (50, 150, 2),
@@ -140,7 +141,7 @@ def test_a_size_is_red_only_if_a_loss_is_large_and_certain(compare, factors, lin
     assert lines(report)[0].startswith(f"With 1000 services, {line}")
     assert (report.verdict, report.green) == (("slower", False) if red else ("no change", True))
     assert (report.sentence == lines(report)[0]) == red
-    assert [one.name for one in report.suite.cases if one.state == "failure"] == [
+    assert [case.name for case in report.suite.cases if case.state == "failure"] == [
         "many services: not worse than the base",
         "The new program passes",
     ] * red
@@ -217,7 +218,7 @@ def test_a_comparison_of_an_earlier_release_gets_no_large_rounds(compare):
     comparison = compare()
     comparison.series.save()
     path = comparison.series.folder / record.FILE
-    path.write_text(json.dumps({key: one for key, one in json.loads(path.read_bytes()).items() if key != "sizes"}))
+    path.write_text(json.dumps({key: value for key, value in json.loads(path.read_bytes()).items() if key != "sizes"}))
     comparison.series = record.Series.find(path.parents[1], "ab", "latest")
     assert (finish(comparison).green, rounds_of(comparison)) == (True, ["small"] * SMALL)
 

@@ -55,7 +55,7 @@ def test_the_default_load_runs_side_by_side(obstacles, given):
 
 
 def test_the_sections_and_settings_exist():
-    assert set(method._SECTIONS) <= {one.section for one in SETTINGS.values()}
+    assert set(method._SECTIONS) <= {setting.section for setting in SETTINGS.values()}
     assert {*method._HONOURED, *method._SIZE_SETTINGS} <= SETTINGS.keys()
 
 

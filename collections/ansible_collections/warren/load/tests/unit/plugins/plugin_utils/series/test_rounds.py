@@ -61,7 +61,7 @@ def test_the_user_s_settings_and_role_variables_apply(round_spec):
 
 def test_nodes_are_awaited_as_their_roles_await_them(round_spec):
     tasks = yaml.safe_load(Path(COLLECTION, "roles/hollow_workers/tasks/main.yml").read_text(encoding="utf-8"))
-    (task,) = (one for one in tasks if one.get("register") == "hollow_workers_start")
+    (task,) = (task for task in tasks if task.get("register") == "hollow_workers_start")
     start = {"ready_pattern": "up", "ready_timeout": 3, "retries": 2}
     side = round_spec({"_manager_start": start})["sides"][0]
     assert side["workers"]["ready_pattern"] == task["warren.load.process"]["ready_pattern"]
@@ -164,7 +164,10 @@ def test_secrets_reach_no_file(tmp_path):
 
 def test_fixed_defects_judge_the_new_side_and_change_the_hollow_workers_of_both(tmp_path):
     comparison = changed(tmp_path, lambda _sides: None, fixed="reconnect")
-    assert {name: one["run"]["fixed"] for name, one in comparison.play().items()} == {"base": [], "new": ["reconnect"]}
+    assert {name: document["run"]["fixed"] for name, document in comparison.play().items()} == {
+        "base": [],
+        "new": ["reconnect"],
+    }
     assert all("reconnect" in side["workers"]["argv"] for side in comparison.specs[0]["sides"])
 
 

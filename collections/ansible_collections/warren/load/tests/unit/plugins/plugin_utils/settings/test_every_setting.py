@@ -64,7 +64,7 @@ def derived(name: str, value: Any) -> dict[str, Any]:
         host_facts.derive(Public({"warren_load_provider": "netns"} | given), []),
         cloud_hosts.derive(Public({"warren_load_provider": "aws"} | given), clouds),
     ]
-    errors = {error for one in found for error in one.pop("errors") if error.startswith(f"warren_load_{name} is ")}
+    errors = {error for facts in found for error in facts.pop("errors") if error.startswith(f"warren_load_{name} is ")}
     return {"errors": sorted(errors), "found": found}
 
 
@@ -154,7 +154,7 @@ def test_modules_have_the_defaults_of_the_settings(module: str) -> None:
             option,
             f"churn_{option}" if option == "purge" else module * (option == "seconds"),
         )
-        name = next((one for one in names if one in SETTINGS), "")
+        name = next((candidate for candidate in names if candidate in SETTINGS), "")
         if name and "default" in spec and SETTINGS[name].default is not None:
             pairs[name] = (spec["default"], SETTINGS[name].default)
     assert pairs

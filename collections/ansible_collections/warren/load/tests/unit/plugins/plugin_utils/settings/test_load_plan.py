@@ -54,9 +54,9 @@ def test_a_faster_clock_needs_less_time():
 
 def test_more_calls_from_medium_on() -> None:
     found = [facts({"scale": scale}) for scale in ("small", "medium", "large", "massive")]
-    assert [one["latency_calls"] for one in found] == [1000, 3000, 3000, 3000]
-    assert [one["latency_seconds"] for one in found] == pytest.approx([60, 120, 120, 120])
-    assert [one["latency_rate"] for one in found] == pytest.approx([1000 / 60, 25, 25, 25])
+    assert [plan["latency_calls"] for plan in found] == [1000, 3000, 3000, 3000]
+    assert [plan["latency_seconds"] for plan in found] == pytest.approx([60, 120, 120, 120])
+    assert [plan["latency_rate"] for plan in found] == pytest.approx([1000 / 60, 25, 25, 25])
     given = facts({"scale": "large", "warren_load_latency_calls": 5, "warren_load_latency_rate": 7.5})
     assert [given["latency_calls"], given["latency_rate"]] == [5, 7.5]
 

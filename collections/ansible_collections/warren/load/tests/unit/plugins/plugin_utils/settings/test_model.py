@@ -37,7 +37,7 @@ def mismatches(value, kind, path):
     """Return the path of each part of ``value`` that does not have its type in ``kind``."""
     origin, arguments = t.get_origin(kind), t.get_args(kind)
     if origin in (t.Union, types.UnionType):
-        return min((mismatches(value, one, path) for one in arguments), key=len)
+        return min((mismatches(value, member, path) for member in arguments), key=len)
     if t.is_typeddict(kind) and isinstance(value, dict):
         if not value and path in EMPTY_IF_ABSENT:
             return []
@@ -45,10 +45,10 @@ def mismatches(value, kind, path):
         required = {key for key in kind.__required_keys__ if t.get_origin(marked[key]) is not t.NotRequired}
         wrong = [f"{path}.{key}" for key in (required - value.keys()) | (value.keys() - fields.keys())]
         parts = [(value[key], fields[key], f"{path}.{key}") for key in value.keys() & fields.keys()]
-        return wrong + [one for part in parts for one in mismatches(*part)]
+        return wrong + [mismatch for part in parts for mismatch in mismatches(*part)]
     if origin in (list, dict) and isinstance(value, origin):
         items = value.items() if origin is dict else enumerate(value)
-        return [one for key, item in items for one in mismatches(item, arguments[-1], f"{path}[{key}]")]
+        return [mismatch for key, item in items for mismatch in mismatches(item, arguments[-1], f"{path}[{key}]")]
     return [] if kind is object or (kind, type(value)) in ((kind, kind), (float, int)) else [path]
 
 

@@ -33,7 +33,9 @@ class Machine:
         patch.delenv("XDG_STATE_HOME", raising=False)
         patch.setattr(os, "geteuid", lambda: self.uid)
         patch.setattr("pwd.getpwuid", lambda uid: SimpleNamespace(pw_name=users[uid][0], pw_dir=users[uid][1]))
-        patch.setattr(process_table, "command_lines", lambda: {pid: one[1] for pid, one in self.processes.items()})
+        patch.setattr(
+            process_table, "command_lines", lambda: {pid: process[1] for pid, process in self.processes.items()}
+        )
         patch.setattr(process_table, "user_ids", lambda pid: {self.processes[pid][0]})
         patch.setattr(process_table, "has_own_network", lambda pid: pid in self.contained)
         patch.setattr(state_folder, "is_root", lambda: self.uid == 0)
@@ -58,7 +60,7 @@ class Machine:
         hosts = {f"manager-{number}": {"ansible_connection": "local"} for number in range(1, 6)}
         cluster = facts(values, environment=os.environ, root=self.uid == 0, host_vars=hosts)
         found = other_account.cluster_problems(playbook, Public(values), cluster, other_account.other_uid())
-        return "\n".join(one.text if one.fatal else f"warning: {one.text}" for one in found)
+        return "\n".join(problem.text if problem.fatal else f"warning: {problem.text}" for problem in found)
 
 
 @pytest.fixture
@@ -117,7 +119,9 @@ def test_what_is_not_in_the_way(machine):
     machine.logins[machine.start(0, ROOTS)] = 7
     assert not machine.meets()
     machine.start(0, ROOTS)
-    assert not any(machine.meets(**one) for one in ({"state_dir": "/mine"}, {"cluster": "b"}, {"endpoint": "a:1"}))
+    assert not any(
+        machine.meets(**settings) for settings in ({"state_dir": "/mine"}, {"cluster": "b"}, {"endpoint": "a:1"})
+    )
 
 
 def test_another_local_cluster_can_be_tested_but_not_stopped(machine):
@@ -155,7 +159,7 @@ def test_namespace_hosts_need_sudo(machine):
     public = Public({"warren_load_provider": "netns"})
     assert not list(other_account.host_problems(public))
     machine.owners[public.get("netns_directory")] = 0
-    assert [one.fatal for one in other_account.host_problems(public)] == [True]
+    assert [problem.fatal for problem in other_account.host_problems(public)] == [True]
 
 
 def test_a_dry_run_stays_one_under_the_other_account(machine, monkeypatch):

@@ -145,7 +145,7 @@ def test_manifests_are_read_with_the_defaults_of_warren_apply():
 
 def test_a_kind_can_be_global_or_failing():
     found = kinds("- {mode: Global}\n- {failing: yes, replicas: 2}\n- {failing: 'false', mode: replicated}")
-    assert [(one.mode, one.failing, one.containers(nodes=7)) for one in found] == [
+    assert [(kind.mode, kind.failing, kind.containers(nodes=7)) for kind in found] == [
         ("global", False, 7),
         ("replicated", True, 2),
         ("replicated", False, 3),

@@ -91,7 +91,7 @@ def test_three_managers_in_containers_are_refused() -> None:
     for managers, named in ((3, [True]), (1, [])):
         values = {"warren_load_managers": managers, "warren_load_binary": "/warren"}
         errors = facts(values, host_vars=real, files=("/warren",))["errors"]
-        assert ["add manager-join to warren_load_fixed" in one for one in errors] == named
+        assert ["add manager-join to warren_load_fixed" in error for error in errors] == named
 
 
 def test_an_endpoint_is_used_and_never_ours() -> None:
@@ -189,14 +189,15 @@ def spread(total: int, hosts: list[str], **more: Any) -> dict[str, Any]:
 @given(st.integers(0, 2000), st.integers(1, 9))
 def test_hosts_share_the_hollow_workers_evenly_and_no_number_twice(total: int, hosts: int) -> None:
     fleets = spread(total, [f"h{number}" for number in range(hosts)])["fleets"].values()
-    assert [one["first"] + index for one in fleets for index in range(one["count"])] == list(range(1, total + 1))
-    assert {one["count"] for one in fleets} <= {total // hosts, total // hosts + 1} - {0}
+    assert [fleet["first"] + index for fleet in fleets for index in range(fleet["count"])] == list(range(1, total + 1))
+    assert {fleet["count"] for fleet in fleets} <= {total // hosts, total // hosts + 1} - {0}
 
 
 def test_each_fleet_is_sampled_on_its_host_and_the_generator_has_none() -> None:
     found = spread(5, ["a", "m"], host="g")
     sampled = {
-        one["host"]: [row["name"] for row in one["processes"] if "stats_file" in row] for one in found["samplers"]
+        sampler["host"]: [row["name"] for row in sampler["processes"] if "stats_file" in row]
+        for sampler in found["samplers"]
     }
     assert sampled == {"a": ["a-hollow-workers"], "m": ["m-hollow-workers"], "g": []}
     assert found["fleet"]["count"] == 0

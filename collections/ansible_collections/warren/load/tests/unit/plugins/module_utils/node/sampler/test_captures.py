@@ -170,7 +170,7 @@ def test_a_worker_has_rises():
 def test_a_cpu_profile_that_another_one_prevents_is_no_error(tmp_path, pprof):
     pprof.status = 500
     captures.Captures(str(tmp_path), {}).take("manager-1", pprof.url, "calls", "cpu", 1)
-    assert [one.name for one in tmp_path.rglob("*") if one.is_file()] == [captures.SHARED]
+    assert [path.name for path in tmp_path.rglob("*") if path.is_file()] == [captures.SHARED]
 
 
 @pytest.mark.parametrize(("cpu", "paths"), [(5.0, []), (100.0, [f"profile?seconds={sampler.COST_PROFILE_SECONDS}"])])

@@ -33,7 +33,7 @@ def open_databases(tmp_path):
 def test_a_manager_s_row_has_its_disk_and_round_trips(folder, data):
     with socket.create_server(("127.0.0.1", 0)) as peer, socket.socket() as refusing:
         refusing.bind(("127.0.0.1", 0))
-        peers = {name: f"127.0.0.1:{one.getsockname()[1]}" for name, one in (("up", peer), ("down", refusing))}
+        peers = {name: f"127.0.0.1:{sock.getsockname()[1]}" for name, sock in (("up", peer), ("down", refusing))}
         start(folder, [sampling.Target("manager-1", pid=os.getpid())], peers=peers)
     (row,) = sampler.collect(folder, "run-1", NONE)["rows"]
     disk = {name: figure["value"] for name, figure in row["disk"].items()}

@@ -253,11 +253,12 @@ def test_what_keeps_a_manager_from_a_cpu_is_written(tmp_path, watch):
     code = f"import os; os.sched_setaffinity(0, [{cpu}]); print(flush=True)\nwhile True: pass"
     with contextlib.ExitStack() as stack:
         both = [
-            stack.enter_context(subprocess.Popen([sys.executable, "-c", code], stdout=subprocess.PIPE)) for _one in "ab"
+            stack.enter_context(subprocess.Popen([sys.executable, "-c", code], stdout=subprocess.PIPE))
+            for _name in "ab"
         ]
-        for one in both:
-            stack.callback(one.kill)
-            one.stdout.readline()
+        for process in both:
+            stack.callback(process.kill)
+            process.stdout.readline()
         watching = watch(tmp_path / "s", Target("manager-1", pid=both[0].pid))
         for _tick in range(2):
             watching.tick(time.time(), pages=True)
@@ -332,7 +333,8 @@ def test_a_manager_has_its_raft_commits(tmp_path, program, watch, monkeypatch):
     rows = [{"name": "m", "kind": "manager"}]
     process_rows.add_counters(rows, series(tmp_path / "s"), str(tmp_path / "s/metrics.csv"))
     found = [
-        [value for _at, value in counters.decode(rows[0]["counters"][one])[0]] for one in ("commits", "commit_time")
+        [value for _at, value in counters.decode(rows[0]["counters"][counter])[0]]
+        for counter in ("commits", "commit_time")
     ]
     assert found == [[4, 12], [1, 3]]
 

@@ -113,7 +113,7 @@ def test_a_hybrid_manager_s_redirected_output_is_read(folder, tmp_path, monkeypa
             log.write(b"Task 2 failed to pull image: 404\n")
             result = sampler.collect(folder, "run-1", NONE)
     (worker,) = result["_worker_logs"]
-    assert [(one["text"], one["count"]) for one in worker["reasons"]] == [("failed to pull image: 404", 1)]
+    assert [(reason["text"], reason["count"]) for reason in worker["reasons"]] == [("failed to pull image: 404", 1)]
     assert (worker["output"], worker["read"]) == (("file", True) if "stdout" in streams else ("pipe", False))
     assert result["rows"][0]["hybrid"]
 

@@ -172,7 +172,7 @@ def test_time_charts_share_the_axis_and_the_shading(run):
     for name in ("latency", "latency-heat", "calls", "memory"):
         layout = found[name].figure["layout"]
         assert layout["xaxis"]["range"] == [0, 31]
-        assert [(one["name"], one["x0"], one["x1"]) for one in layout["meta"]["spans"]] == [
+        assert [(span["name"], span["x0"], span["x1"]) for span in layout["meta"]["spans"]] == [
             ("pause m", 10, 11),
             ("latency", 9, 12),
         ]
