@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The blocks of a report on several runs, of which each cause gets one. PRIVATE to the collection."""
+"""The blocks of a report on several runs, one for each cause. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ MAX_NAMED = 2  # problems in the sentence of a verdict
 
 @dataclasses.dataclass(frozen=True)
 class Block(Problem):
-    """A problem or a gain. If an earlier block has the same ``cause``, that one gets the sentence ``again`` instead."""
+    """A problem or a gain. If an earlier block has the same ``cause``, only ``again`` is shown, in that block."""
 
     cause: Hashable = None
     again: str = ""

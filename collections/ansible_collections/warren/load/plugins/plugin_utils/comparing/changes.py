@@ -26,7 +26,7 @@ if t.TYPE_CHECKING:
 
 SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
 ALPHA = 0.01  # intervals have 99 % confidence, because a comparison tests about twenty measures
-# The noise of a tail exceeds any useful tolerance, so only its interval keeps it from raising false alarms.
+# Tail latencies are noisier than any useful tolerance, so only the confidence interval prevents false alarms.
 TAIL_TOLERANCE, TAIL_ALPHA = 50.0, 0.001
 MIN_SPREAD = 0.002  # lower bound on the standard deviation between runs, as rounded values can be identical
 MIN_RUNS = 2  # minimum runs per side
@@ -95,7 +95,7 @@ def compute_changes(
     """Return a Change for each measure in ``base`` or ``new``. ``threshold`` is in percent.
 
     ``paired`` lists the measures whose base and new values are paired by round, in the same order. ``factor``
-    says how many times wider a measure's tolerance is.
+    returns the multiplier for a measure's tolerance.
     """
     changes = [
         _judge(
@@ -151,7 +151,7 @@ def _capped(change: Change) -> Iterator[list[float]]:
 
     The caps are each run's own loss, and the lowest that leaves the mean beyond the tolerance. Capping discards
     real noise too, so nothing is yielded unless every run is worse, or enough of them for a sign test. Without that,
-    1 % more comparisons of equal programs would be red.
+    1 % more comparisons of identical programs would fail.
     """
     sign = -1 if change.measure.higher_is_better else 1
     base, new = ([value if change.scale else math.log(value) for value in side] for side in (change.base, change.new))

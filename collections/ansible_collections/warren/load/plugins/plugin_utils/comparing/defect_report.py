@@ -44,7 +44,7 @@ def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]
 
 
 def repairs(changes: Sequence[DefectChange]) -> list[Block]:
-    """Return one block for all repaired defects, with the setting that keeps them out."""
+    """Return one block for all repaired defects, with the setting that fails a run on a regression."""
     if not (repaired := [change for change in changes if change.verdict == REPAIRED]):
         return []
     names = all_of([change.defect.id for change in repaired])
@@ -79,7 +79,7 @@ def most_telling(changes: Iterable[DefectChange]) -> list[DefectChange]:
 
 
 def remarks(changes: Sequence[DefectChange]) -> list[Note]:
-    """Return what there is to say about the defects that are neither back nor repaired."""
+    """Return notes on the defects that neither regressed nor were repaired."""
     shared = [change for change in changes if change.base.seen and change.new.seen and not change.differs]
     items = [Note(_line(change)) for change in changes if change.verdict == RARER]
     items += [

@@ -37,8 +37,8 @@ if t.TYPE_CHECKING:
 RELAPSED, NOT_FIXED, REPAIRED = "relapsed", "not fixed", "repaired"
 MORE_FREQUENT, RARER, UNDECIDED = "more frequent", "rarer", "undecided"
 NOT_RULED_OUT = "not ruled out"
-ALPHA = 0.01  # for all rare defects together, and for each other one
-# Three rounds that all rule a defect out, against one of three, have a p-value of 0.2.
+ALPHA = 0.01  # shared by all rare defects; each other defect is tested at this level
+# The p-value if a defect is ruled out in 3 of 3 base rounds, but in only 1 of 3 new rounds.
 _LOST_EVIDENCE = 0.2
 
 
@@ -71,14 +71,14 @@ class Tally(t.NamedTuple):
 
 @dataclasses.dataclass(frozen=True)
 class DefectChange:
-    """What became of a defect. ``listed`` is true if warren_load_fixed listed it for the new runs."""
+    """How a defect changed between the sides. ``listed`` is true if warren_load_fixed listed it for the new runs."""
 
     defect: Defect
     base: Tally
     new: Tally
     verdict: str
     listed: bool
-    note: str = ""  # what the last new run that showed it saw
+    note: str = ""  # the note from the last new run that showed the defect
 
     @property
     def fails(self) -> bool:
@@ -162,7 +162,7 @@ def _row(document: Results, defect: Defect) -> Mapping[str, object]:
 
 
 def _tally(runs: RunSet, defect: Defect) -> Tally:
-    """Count runs, because what happens within one is not independent. Only the starts of a manager are."""
+    """Count runs, because events within a run are not independent. Manager starts are, so each of those counts."""
     rows = [_row(run, defect) for run in (*runs.documents, *runs.broken)]
     if defect == START_PANIC:
         panics, starts = (sum(int(value_at(row, key) or 0) for row in rows) for key in ("count", "of"))
@@ -171,6 +171,6 @@ def _tally(runs: RunSet, defect: Defect) -> Tally:
     seen, absent = states.count(SEEN), states.count(ABSENT)
     if defect.rare:
         return Tally(seen, 0, sum(row.get("state") == SEEN or bool(row.get("of")) for row in rows), "run")
-    # A finished run that could not tell counts too, but one that broke off was repeated.
+    # A finished run counts even if it did not test the defect. An aborted one does not, because it was repeated.
     untested = sum(state_in(run, defect) == NOT_TESTED for run in runs.documents)
     return Tally(seen, absent, seen + absent + untested if seen or absent else 0, "run")

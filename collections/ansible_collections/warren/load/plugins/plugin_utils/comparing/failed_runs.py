@@ -34,7 +34,7 @@ _PREDICATES = {"fail": "failed", "not judged": "could not be judged", "red": "di
 
 
 class _Ending(t.NamedTuple):
-    """How a run crashed, broke off, or both."""
+    """How a run crashed, aborted, or both."""
 
     document: Results | None
     error: str
@@ -42,7 +42,7 @@ class _Ending(t.NamedTuple):
 
     @property
     def cause(self) -> Hashable:
-        """Errors have ids and times in them, so those of one phase count as one."""
+        """The key for grouping. Error messages contain ids and times, so errors are grouped by phase."""
         if self.crash:
             return tuple(self.crash.stack[1:]) or self.crash.what
         phases = self.document["run"].get("phases") or () if self.document else ()
@@ -50,7 +50,7 @@ class _Ending(t.NamedTuple):
 
 
 def endings(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
-    """Return a block for each way in which runs crashed or broke off, crashes first."""
+    """Return a block for each way in which runs crashed or aborted, crashes first."""
     aborted = [_Ending(document, abort_reason(document), _crash(document)) for document in runs.broken]
     without_results = collections.Counter(runs.errors) - collections.Counter(ending.error for ending in aborted)
     aborted += [_Ending(None, error) for error in without_results.elements()]
@@ -161,7 +161,7 @@ def missing_values(measures: Sequence[Measure], size: str = "") -> list[Block]:
 
 
 def all_failures(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
-    """Describe every failure, whatever another set did. At a large size, only exact objectives count."""
+    """Describe every failure, regardless of the other side. At a large size, only exact objectives count."""
     failed = [
         Excess("fail", 0, count, objective)
         for objective, count in failed_objectives(runs).items()

@@ -113,7 +113,7 @@ def is_likely_loss(change: Change) -> bool:
 
 
 def _is_large_loss(change: Change) -> bool:
-    """Return whether an undecided loss is too large to pass. A loss in only some runs never becomes certain.
+    """Return whether an undecided loss is too large to pass. A loss in only some runs is never significant.
 
     Outliers can double a noisy value, so every new run must be worse than every base run, or one far worse.
     """

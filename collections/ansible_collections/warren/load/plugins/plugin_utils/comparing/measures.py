@@ -31,7 +31,7 @@ if t.TYPE_CHECKING:
 # The generator's send lag shows how busy the host was. It appears in histories and exports, but not in comparisons.
 SEND_LAG = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)
 _DELETE_P50 = ("settle.delete_time.p50", "cleanup.delete_time.p50")
-# (name, label, unit, the least value that counts as 100 %). One more log line must not count as twice the log.
+# (name, label, unit, the least value that counts as 100 %). One extra log line must not count as a doubling.
 _DISK_COSTS = (("written", "writes", "MB", 10), ("folder_growth", "folder growth", "MB", 10), ("log", "log", "KB", 200))
 # The measures that belong to no particular phase.
 _COMMON_MEASURES = (

@@ -84,7 +84,7 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[Excess]:
 
 
 def lost_verdicts(base: RunSet, new: RunSet) -> collections.Counter[Objective]:
-    """Count the finished new runs that did not judge an exact objective which every base run had to judge, and did."""
+    """Count the finished new runs that lack a verdict on a mandatory exact objective that all base runs judged."""
 
     def is_owed(entry: Judgement) -> bool:
         return is_judged(entry) and (bool(entry.get("required")) or derives_from(entry["id"], CERTAIN_FAILURES))

@@ -58,7 +58,7 @@ def owner(stack: Stack, common_functions: Collection[str]) -> Owner:
     names = [stable_name(frame.function) for frame in stack]
     ours = [index for index, name in enumerate(names) if _is_ours(name)]
     method = next(filter(None, (_method(name) for name in names)), "")
-    # An interceptor pays only for what it does outside the handler.
+    # Only usage outside the handler is attributed to an interceptor.
     ours = ours or [index for index, name in enumerate(names) if name.startswith(MODULE) and "Interceptor" in name][-1:]
     if not ours:
         return Owner("", "")

@@ -118,7 +118,7 @@ def _cpu(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
 
 
 def _heap(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
-    """Return the memory in use under load. It is no rate, so it gets a span of one second."""
+    """Return the memory in use under load. It is not a rate, so it gets a span of one second."""
     return _ProcessUsage(*_stacks(folder, _row(rows, "load", "heap"), "inuse_space"), 0.0, 1.0)
 
 

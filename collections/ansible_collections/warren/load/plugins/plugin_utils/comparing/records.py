@@ -61,7 +61,7 @@ class Record:
     conditions: dict[str, str]
     readings: dict[Measure, float]
     green: bool
-    error: str  # why the run broke off
+    error: str  # why the run aborted
     hosts: tuple[Machine, ...]
 
 

@@ -55,13 +55,13 @@ class Story:
     sentence: str
     problems: Sequence[Problem] = ()
     news: Sequence[Problem] = ()
-    """The gains, repairs and doubts, none of which turns the verdict red."""
+    """The gains, repairs and undecided changes, none of which fails the verdict."""
     sections: Sequence[Section] = ()
     tolerated: Sequence[Problem] = ()
     """The failed runs that do not count towards the verdict."""
     caveats: list[str] = dataclasses.field(default_factory=list)
     postscript: str = ""
-    """Follows the sentence wherever that is read without the caveats."""
+    """Appended to ``sentence`` wherever it is shown without the caveats."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

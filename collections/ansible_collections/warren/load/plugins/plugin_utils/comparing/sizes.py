@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Judge the rounds of a comparison in which one thing is large. Each size gets a verdict."""
+"""Judge the rounds of a comparison that scale up one dimension of the load. Each size gets a verdict."""
 
 from __future__ import annotations
 
@@ -70,18 +70,18 @@ class SizeRounds:
 
     @property
     def needs_control(self) -> bool:
-        """Whether the new program fails, and no run says if the base can carry the size."""
+        """Whether the new program fails, and no run shows whether the base can handle this size."""
         return self.new_fails and not (self.base.attempts or self.control.attempts or crashed_at_start(self.new))
 
     @property
     def defects(self) -> list[DefectChange]:
-        """What became of the known defects. Until the size has all its rounds, only a listed one can count."""
+        """The changes in known defects. Until all rounds have run, only failures of those listed as fixed count."""
         changes = compare_defects(self.base, self.new, test_rare=False)
         return [change for change in changes if self.has_all or (change.listed and change.fails)]
 
     @property
     def unjudged(self) -> list[Excess]:
-        """The objectives without a verdict in new runs, if the size would fail had they been missed."""
+        """The objectives that new runs did not judge, if missing them would fail this size."""
         lost = lost_verdicts(self.base, self.new)
         return [
             Excess("not judged", 0, runs, objective)
@@ -189,7 +189,7 @@ def _gains(rounds: SizeRounds, change: Change) -> list[Gain]:
 
 
 def _failures(runs: RunSet) -> int:
-    """Count the runs that broke off or missed an exact objective. Limits are for the small load."""
+    """Count the runs that aborted or missed an exact objective. Other limits apply only to the small load."""
     return len(runs.errors) + sum(bool(_failed_objectives(document)) for document in runs.documents)
 
 

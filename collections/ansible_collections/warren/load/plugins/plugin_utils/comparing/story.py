@@ -65,7 +65,7 @@ def tell(
     problems = merged(problems if gate.green else problems + doubts)
 
     small = f"{base.documents[0]['run'].get('services')} services" if sizes and base.documents else ""
-    # The last size is the heaviest, so its gain says the most.
+    # The last size is the heaviest, so its gain comes first.
     gains = [block for size in reversed(sizes) for block in size_report.gains(size)]
     gains = merged(gains + change_text.moved(gate.changes, FASTER, profiles.savings if profiles else [], small))
     repairs = defect_report.repairs(defects)

@@ -178,7 +178,7 @@ def report(
 
 
 def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
-    """Return the gate of the small rounds. If it is green, a size can turn it red, or make it `faster`."""
+    """Return the gate of the small rounds. If it passes, a large size can fail it, or make it `faster`."""
     if not gate.green:
         return gate
     if red := [size for size in sizes if not size.green]:
@@ -191,7 +191,7 @@ def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
 
 
 def _profile_changes(base: RunSet, new: RunSet, changes: Sequence[Change], traces: Path | None) -> Gains:
-    """Compare the profiles. Savings only explain a measurement that got better, so that chance alone names none."""
+    """Compare the profiles. Report savings only if a measurement improved, to avoid false positives."""
     moved = [change for change in changes if change.verdict in (SLOWER, FASTER)]
     gains = profile_gains(base.folders, new.folders, heap=any(change.measure.id.endswith("memory") for change in moved))
     if not any(change.verdict == FASTER for change in moved):

@@ -195,7 +195,7 @@ def _weights(site: Measurements, evidence: Evidence) -> dict[Miss, float]:
     if "calls" in families and "reads" in evidence.missed_families and site["kind"] == "calls":
         families.add("reads")
     misses = [miss for miss in evidence.misses if miss.family in families and AMOUNT in miss.traits]
-    # A profile is also taken for a value that recovers, or for growth that no objective limits.
+    # A profile is also taken for a value that later recovers, or for growth that no objective limits.
     misses += [Miss("", family, frozenset({AMOUNT})) for family in families - {miss.family for miss in misses}]
     seen = site | {"mapped_peak": text_at(evidence.manager_with_mapped_peak(), "name") == site["process"]}
     return {

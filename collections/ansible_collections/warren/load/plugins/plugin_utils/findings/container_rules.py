@@ -45,7 +45,7 @@ SLACK = 1.0  # unused; kept because earlier releases exported it
 def creations(evidence: Evidence) -> Iterator[Finding]:
     services = evidence.read("create.services")
     failed, ambiguous = evidence.count("create.failed"), evidence.count("create.ambiguous")
-    # Creates cannot succeed while the run keeps the only manager out. The write check judges what became of them.
+    # Creates cannot succeed while a fault keeps the only manager down. The write check judges their outcome.
     severity = "note" if evidence.get("failover.imposed") and "failed-creations" not in evidence.missed else "problem"
     if failed:
         causes = format_counts(evidence.counts("create.causes"))

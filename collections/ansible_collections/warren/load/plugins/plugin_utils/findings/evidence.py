@@ -62,7 +62,7 @@ COMMITS = "commits"  # a profile of waits that slow hardware can explain
 CODE = "code"  # a profile of a sleep, which a busy host cannot explain
 PREMISE = "premise"  # must be known to understand the cause
 BUSY = "busy"  # the generator or a busy host disturbed the measurement
-NOTICE = "notice"  # always in the summary, because nothing else tells of it
+NOTICE = "notice"  # always in the summary, because nothing else reports it
 PROFILES = (PROFILE, COMMITS, CODE)
 
 
@@ -79,7 +79,7 @@ class Finding:
     sentence: str
     because: str = ""
     families: t.Sequence[str] = ()
-    """The families of the objectives on which it bears."""
+    """The families of the objectives that it relates to."""
     role: str = ""
     objective: str = ""
     """The objective whose miss ``sentence`` states in more detail. The summary has only one of the two."""
@@ -97,7 +97,7 @@ class Finding:
     arguments: t.Mapping[str, str] = dataclasses.field(default_factory=dict, hash=False)
     """The variables for the offered playbook."""
     explains: t.Sequence[str] | None = None
-    """The objectives whose misses it explains. If it is None, the table of causes is asked about its role."""
+    """The objectives whose misses it explains. If None, its role is looked up in the table of causes."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "because", self.because or ": ".join(filter(None, (self.advice, self.command))))
@@ -122,7 +122,7 @@ Rule = t.Callable[["Evidence"], t.Iterator[Finding]]
 
 
 def about(*families: str, role: str = "") -> t.Callable[[Rule], Rule]:
-    """Declare the families and the role of those findings of a rule that have none of their own."""
+    """Set the default families and role for a rule's findings."""
 
     def declare(rule: Rule) -> Rule:
         @functools.wraps(rule)
@@ -227,7 +227,7 @@ class Evidence:
         return row if "manager-memory" in self.missed and peak and mapped and mapped > peak / 2 else None
 
     def stuck_on_workers(self) -> bool:
-        """Return whether most of the containers that a wait missed were placed early, but not started by its end."""
+        """Return whether most containers that missed the wait's deadline were placed early, but not started."""
         return cause_evidence.stuck_on_workers(self.measurements)
 
     def explained_by(self, cause: str, seen: t.Mapping[str, object] | None = None) -> list[cause_evidence.Miss]:

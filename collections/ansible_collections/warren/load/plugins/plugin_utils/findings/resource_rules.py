@@ -230,7 +230,7 @@ def sampler_overhead(evidence: Evidence) -> Iterator[Finding]:
 
 @about(role=NOTICE)
 def processes_not_found(evidence: Evidence) -> Iterator[Finding]:
-    """Report the listed hosts on which Warren's process was not found, and the objectives that this cost."""
+    """Report the listed hosts on which Warren's process was not found, and the objectives left unjudged as a result."""
     crashed = {crash["node"] for crash in start_crashes.recorded(evidence.measurements)}
     rows = [row for row in evidence.table("resources.not_found") if row["name"] not in crashed]
     if not rows:

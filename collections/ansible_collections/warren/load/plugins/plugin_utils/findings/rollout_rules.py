@@ -83,7 +83,7 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
 
 @about("rollout")
 def not_stopped(evidence: Evidence) -> Iterator[Finding]:
-    """Report what the records say. If the workers were observed, that only matters if the records are wrong."""
+    """Report retired containers that are still recorded as running, unless any was seen running on a worker."""
     if evidence.count("retired.not_stopped"):
         return
     severity, because = "warning", "Either their workers did not stop them, or the workers did not report it."

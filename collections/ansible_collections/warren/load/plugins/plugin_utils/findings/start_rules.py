@@ -25,7 +25,7 @@ HEADLINE, REASON = "starts-failed", "start-reason"  # the ids of the findings
 _COMMANDS = {"file": "sudo cat {}", "journal": "sudo journalctl -u {}", "docker": "sudo docker logs {} 2>&1"}
 _FILTER = "grep -iE 'fail.*(pull|creat|start|mount|prepar)' | tail"
 _NOT_KEPT = {"terminal": "the terminal {}", "pipe": "a pipe", "discarded": "/dev/null"}
-# containerd's words. Warren embeds only the daemon, version 1.7, which takes the shim and runc from the host.
+# Keyed by containerd's error text. Warren embeds only the daemon, version 1.7, which uses the host's shim and runc.
 _SHIM_REMEDIES = {
     "binary not installed": (
         "Install containerd and runc on the worker's host, and start Warren with --external-containerd."

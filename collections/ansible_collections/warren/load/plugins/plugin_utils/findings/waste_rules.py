@@ -26,7 +26,7 @@ from .evidence import (
     about,
 )
 
-# The second of each pair says nothing new after the first.
+# The first kind of waste in each pair implies the second, which is then not reported.
 _IMPLIED = (("idle_cpu", "cpu"), ("folder_growth", "written"), ("log", "written"))
 
 
@@ -55,7 +55,7 @@ def waste(evidence: Evidence) -> Iterator[Finding]:
 def _cpu(excess: Measurements, evidence: Evidence) -> Iterator[Finding]:
     sites = [site for site in evidence.table("sites") if (site["kind"], site["process"]) == ("cpu", excess["process"])]
     if any(site["families"] != ["cost"] for site in sites) and evidence.missed:
-        return  # a missed objective has this cause already
+        return  # already reported as the cause of a missed objective
     used = f"{excess['process']} used {number(round(require(excess, 'used')))} % of a core"
     sentence = f"{used} before the load began"
     if excess["what"] == "cpu":

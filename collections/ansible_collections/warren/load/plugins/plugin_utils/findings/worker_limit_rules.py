@@ -41,7 +41,7 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
             STOP_REPORTS,
             f"Hollow workers forgot {many(forgotten, 'stopped container')} before a heartbeat reported the stop",
         )
-    # The run's own purge takes records away too, so the count alone says nothing about Warren.
+    # The run's own purge also removes records, so the count alone says nothing about Warren.
     by_warren = any(map(evidence.count, ("retired.not_stopped", "settle.fates.removed", "hold.churn.fates.removed")))
     if by_warren and (kept := evidence.count("hollow.limits.kept_without_record")):
         sentence = f"Hollow workers went on running {many(kept, 'container')} that Warren no longer listed"

@@ -97,7 +97,7 @@ def _caveats(report: Report) -> Iterator[Line]:
 
 
 def problem_lines(problem: Problem, columns: int = WIDTH, most: int | None = None) -> Iterator[Line]:
-    """Yield the block of a problem, with at ``most`` so many pieces of evidence."""
+    """Yield the block of a problem, with up to ``most`` pieces of evidence."""
     yield from with_command(problem.title, "", f"{SIGNS[problem.verdict]} ", columns, problem.verdict)
     texts = [("    ", text) for text in problem.stack] + [("  - ", text) for text in problem.evidence[:most]]
     for lead, text in (*texts, *(("  ", text) for text in problem.effects)):

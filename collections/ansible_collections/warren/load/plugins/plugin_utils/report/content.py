@@ -179,7 +179,7 @@ def _warnings(findings: t.Sequence[Finding], reported: t.Sequence[Problem]) -> l
         and finding not in covered
         if finding.role != BUSY or finding is busy
     ]
-    # A profile is evidence for another warning, such as one about growth, and no warning by itself.
+    # A profile is evidence for another warning, such as one about growth, not a warning in itself.
     families = {family for finding in wanted if not (reported or finding.role) for family in finding.families}
     wanted = [finding for finding in wanted if finding.role not in PROFILES or families.intersection(finding.families)]
     return sorted(wanted, key=lambda finding: (finding.role not in (NOTICE, HARDWARE), finding.role == BUSY))
@@ -196,7 +196,7 @@ def _brief_value(entry: Judgement, document: Results) -> str:
 
 
 def _fault_remark(entry: Judgement, document: Results) -> str:
-    """Say what an objective counts where the lines about the fault would seem to contradict it."""
+    """Clarify what an objective counts, where its value would seem to contradict the fault's figures."""
     if entry["id"] == "write-outage" and lookup(document, "measurements.failover.imposed"):
         restarted = lookup(document, "measurements.loss.restart")
         return "counted from the end of start-up" if restarted else "counted from the fault's end"

@@ -135,7 +135,7 @@ class Report:
     verdict: str = ""
     green: bool = False
     style: str = ""
-    """The verdict, as an objective would have it, that sets the symbol and the color of the headline."""
+    """The objective verdict whose symbol and color the headline uses."""
     headline: str = ""
     """The verdict with its sign, such as ``✓ PASS``."""
     sentence: str = ""

@@ -36,7 +36,7 @@ from .wording import sentence
 
 MAX_EVIDENCE = 3  # the pieces of evidence that every format shows
 MAX_LABELS = 8
-MAX_BRIEF = 100  # the characters of the longest title that the verdict repeats
+MAX_BRIEF = 100  # the maximum length of a title that the verdict repeats
 # For each family, the setting that gives it more samples.
 _SAMPLES = {"calls": "latency_calls", "memory": "latency_seconds", "leaks": "rounds"}
 _SAMPLES |= dict.fromkeys(("reads", "creates", "containers", "cleanup"), "services")
@@ -44,7 +44,7 @@ _SAMPLES |= dict.fromkeys(("reads", "creates", "containers", "cleanup"), "servic
 
 @dataclasses.dataclass
 class Group:
-    """The objectives and findings that have one cause. The first objective, or else the first finding, leads."""
+    """The objectives and findings that have one cause. The first objective, or else finding, is the main one."""
 
     verdict: str
     rows: list[Judgement]
@@ -78,7 +78,7 @@ def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding], documen
         return [finding for finding in findings if finding in certain]
     # If a slow manager can explain the first miss, then so can whatever slowed it down in the others.
     slowed = list(rows if table.explains(cause_table.SLOW_MANAGER, rows[0]) else rows[:1])
-    if table.is_overloaded():  # it starts with the containers, even if only its effects are certain enough to fail
+    if table.is_overloaded():  # overload starts with the containers, even if only its effects clearly fail
         slowed.sort(key=lambda row: causes.family(row) != "containers")
     hardware = list({finding.id: finding for row in slowed for finding in explanations(row, HARDWARE)}.values())
     site = [finding for row in slowed for finding in explanations(row, *PROFILES)][:1]
@@ -86,7 +86,7 @@ def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding], documen
 
 
 def busy_host(findings: Sequence[Finding]) -> Finding | None:
-    """Return the one finding that speaks for all those about a busy host or generator."""
+    """Return the finding that represents all those about a busy host or generator."""
     busy = (finding for finding in findings if finding.role == BUSY)
     return min(busy, key=lambda finding: finding.id != "manager-disturbed", default=None)
 
@@ -218,7 +218,7 @@ def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Seq
 
 
 def _timer_limits(rows: Sequence[Judgement]) -> Iterator[str]:
-    """Say how to change a limit that a correct build with longer timers can miss, if the awaited event did come."""
+    """Say how to change a limit that a correct build with longer timers can miss, if the awaited event occurred."""
     late = (causes.objective(row) for row in rows if row["verdict"] == "fail" and not row.get("at_least"))
     if names := [name for name in dict.fromkeys(late) if name in causes.FROM_TIMERS]:
         subject = f"The limits of {all_of(names)} come" if names[1:] else f"The limit of {names[0]} comes"

@@ -44,7 +44,7 @@ def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, .
 
 
 def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
-    """Name the problem that decided the verdict. Return "" if the judgement's own reason says it as well."""
+    """Name the problem that decided the verdict. Return "" if the judgement's own reason is enough."""
     judgement = document["judgement"]
     deciding = [problem for problem in described if problem.verdict in (judgement["verdict"], "error")]
     if not (deciding and deciding[0].brief):
@@ -59,7 +59,7 @@ def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
 
 
 class _Unsorted:
-    """The missed objectives and the findings that no cause has taken yet."""
+    """The missed objectives and the findings that are not yet assigned to a cause."""
 
     def __init__(self, document: Results, findings: list[Finding]) -> None:
         self._document, self._findings = document, findings
@@ -107,7 +107,7 @@ class _Unsorted:
         return any(table.follows_from(row, miss) for row in rows)
 
     def _group(self, verdict: str, rows: list[Judgement]) -> Group:
-        """Give a group the findings that bear on its objectives, and the failed phases that it explains."""
+        """Give a group the findings that relate to its objectives, and the failed phases that it explains."""
         families, named = set(map(causes.family, rows)), self._named(rows)
         objectives = set(map(causes.objective, rows))
 
@@ -126,7 +126,7 @@ class _Unsorted:
         return Group(verdict, rows, self._take(belongs))
 
     def _listed_defects(self) -> Iterator[Group]:
-        """Yield a group for each defect that is listed as fixed. Those that the manual explains together share one."""
+        """Yield a group for each defect that is listed as fixed. Defects in the same manual section share a group."""
         sections: dict[str, list[Judgement]] = {}
         for row in self._take_rows(lambda row: row.get("defect") in DEFECTS):
             sections.setdefault(DEFECTS[row["defect"]].section, []).append(row)

@@ -96,7 +96,7 @@ def load_started(document: Results) -> bool:
 
 
 def _creation_rate(measured: Measurements) -> str:
-    """Format the rate that is judged. If it is that of the probe services, add the one that the progress showed."""
+    """Format the rate that is judged. If it is that of the probe services, add the rate from the progress output."""
     burst, judged = value_at(measured, "create.rate"), value_at(measured, "create.overall_rate")
     if burst is None:
         return "not measured"
@@ -106,7 +106,7 @@ def _creation_rate(measured: Measurements) -> str:
 
 
 def _failed_creations(measured: Measurements) -> Iterator[Entry]:
-    """Count as the objective does, and say which creations failed if the progress did not count them all."""
+    """Count failed creations as the objective does. Add a breakdown if the progress output missed some."""
     failed, unanswered, probes = (
         count_at(measured, f"create.{name}") for name in ("failed", "ambiguous", "probes_failed")
     )
@@ -129,7 +129,7 @@ def _configuration(document: Results) -> Iterator[Entry]:
     if standalone_phase(document):
         return
     yield main_fact("Scale", run.get("scale", "custom"))
-    # Scripts read the values of the guide's lines, so whatever qualifies one gets a line of its own.
+    # Scripts parse the lines that Warren's guide defines, so any qualification goes on a separate line.
     yield main_fact("Services Created", "none" if created is None else created)
     replicas = f"{run.get('replicas', '?')}{' on average' if run.get('per_node') else ''}"
     yield main_fact("Replicas per Service", "1 on each node" if nodes.only_global(document) else replicas)

@@ -107,7 +107,7 @@ def interval_text(entry: Judgement) -> str:
 
 
 def remark(entry: Judgement) -> str:
-    """Say what a reader must know beside an objective's value, limit and interval."""
+    """Return the remark to show after an objective's value, limit and interval."""
     if entry.get("incomplete"):
         return "too little data to judge"
     if entry["verdict"] == "fail":
@@ -197,7 +197,7 @@ def mark_sentence(mark: str, document: Results, *, advise: bool = True) -> str:
     imitate = f"imitate {_imitated_worker(document)}"
     if isinstance(ready, int) and isinstance(hollow, int) and 0 < hollow < ready:
         return f"Hollow workers ({hollow} of {ready}) run no containers, and {imitate}."
-    if not advise:  # a problem has said whom they imitate, and what to do
+    if not advise:  # a problem already names the imitated worker and gives the advice
         return "The workers are hollow (simulated): they run no containers."
     if _starts_real_managers(document["run"]):
         return f"The workers are hollow (simulated), and {imitate}. To test your build's worker, add {REAL_WORKERS}."
