@@ -445,12 +445,12 @@ def modules_in(path: str, task: Task, loader: DataLoader) -> list[str]:
         try:
             play = AnsiblePlay.load(source, variable_manager=task.get_variable_manager(), loader=loader)
             tasks = list(_tasks(play.tasks))
-            for one in tasks:
-                if not (one.resolved_action or "{{" in one.action):
-                    raise AnsibleError(f"there is no module {one.action}", obj=one.get_ds())
+            for loaded_task in tasks:
+                if not (loaded_task.resolved_action or "{{" in loaded_task.action):
+                    raise AnsibleError(f"there is no module {loaded_task.action}", obj=loaded_task.get_ds())
         except AnsibleError as error:
             raise ValueError(f"{_place(error) or path}: {' '.join(error.message.split()).rstrip('.')}.") from error
-        return [one.resolved_action or one.action for one in tasks]
+        return [loaded_task.resolved_action or loaded_task.action for loaded_task in tasks]
 
 
 def _place(error: AnsibleError) -> str:

@@ -94,12 +94,12 @@ def typed() -> Command:
 
 def with_home(variables: Mapping[str, object]) -> dict[str, object]:
     """Spell out ~ in the paths of this machine's files, because it means another folder after sudo."""
-    found = {}
+    expanded = {}
     for name, value in variables.items():
         per_host = name == "warren_load_state_dir" or (name.startswith("ansible_") and not name.endswith("_file"))
         key = f"@{_expanded(name[1:])}" if name.startswith("@") else name
-        found[key] = _expanded(value) if isinstance(value, str) and not per_host else value
-    return found
+        expanded[key] = _expanded(value) if isinstance(value, str) and not per_host else value
+    return expanded
 
 
 def _expanded(path: str) -> str:

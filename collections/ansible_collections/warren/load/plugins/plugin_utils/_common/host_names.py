@@ -20,7 +20,7 @@ def folded(hosts: Iterable[str], most: int = MAX_ITEMS) -> str:
     """Return the names in order, with ranges as in an inventory: ``manager-1, worker-[1:99]``."""
     items: list[str] = []
     sizes: list[int] = []
-    for _key, group in itertools.groupby(enumerate(sorted(map(_split, set(hosts)))), lambda one: _run_key(*one)):
+    for _key, group in itertools.groupby(enumerate(sorted(map(_split, set(hosts)))), lambda pair: _run_key(*pair)):
         run = [host for _index, host in group]
         if len(run) >= MIN_RANGE:
             items.append(f"{run[0][0]}[{run[0][2]}:{run[-1][2]}]")
@@ -32,8 +32,8 @@ def folded(hosts: Iterable[str], most: int = MAX_ITEMS) -> str:
 
 
 def _split(name: str) -> tuple[str, int, str]:
-    found = NUMBERED.fullmatch(name)
-    return (found[1], int(found[2]), found[2]) if found else (name, -1, "")
+    match = NUMBERED.fullmatch(name)
+    return (match[1], int(match[2]), match[2]) if match else (name, -1, "")
 
 
 def _run_key(index: int, host: tuple[str, int, str]) -> tuple[str, int]:

@@ -42,10 +42,10 @@ def collection_version() -> str:
     except (OSError, ValueError, KeyError, TypeError):
         pass
     try:
-        found = re.search(r"^version: *(\S+)", (Path(COLLECTION) / "galaxy.yml").read_text("utf-8"), re.MULTILINE)
+        match = re.search(r"^version: *(\S+)", (Path(COLLECTION) / "galaxy.yml").read_text("utf-8"), re.MULTILINE)
     except OSError:
         return ""
-    return found[1] if found else ""
+    return match[1] if match else ""
 
 
 def make_private(file: Path) -> None:

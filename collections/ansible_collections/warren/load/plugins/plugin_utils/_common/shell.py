@@ -134,8 +134,8 @@ def program(*words: str, sudo: bool | None = None) -> str:
 
 def pip_install(*packages: str) -> str:
     """Return the command that installs packages for Ansible's Python, as the account that owns that Python."""
-    theirs = os.stat(sys.prefix).st_uid == 0 and sys.prefix != sys.base_prefix
-    return program(executable(sys.executable), "-m", "pip", "install", *packages, sudo=theirs)
+    needs_root = os.stat(sys.prefix).st_uid == 0 and sys.prefix != sys.base_prefix
+    return program(executable(sys.executable), "-m", "pip", "install", *packages, sudo=needs_root)
 
 
 def executable(path: str) -> str:
@@ -154,8 +154,8 @@ def split_error(message: str) -> tuple[str, str]:
 
     Ansible passes on the error of a task or of a child playbook only as a string.
     """
-    text, found, last = message.rpartition(":\n")
-    return (f"{text}.", last) if found and _PLAYBOOK_CALL.fullmatch(last) else (message, "")
+    text, separator, last = message.rpartition(":\n")
+    return (f"{text}.", last) if separator and _PLAYBOOK_CALL.fullmatch(last) else (message, "")
 
 
 def shortened(message: str, length: int) -> str:
@@ -192,10 +192,12 @@ def shell() -> Shell:
     sudo = root and os.environ.get("SUDO_USER", "root") != "root"
     sudo = sudo and not _INTERACTIVE.fullmatch(os.environ.get("SUDO_COMMAND", ""))
     # `make` adds .venv to PATH, and saves the original.
-    found = shutil.which("ansible-playbook", path=os.environ.get("CALLERS_PATH"))
-    folders = (os.path.dirname(os.path.abspath(one)) for one in (sys.argv[0], sys.executable, found) if one)
-    programs = next((one for one in folders if os.path.isfile(f"{one}/ansible-playbook")), "")
-    on_path = not sudo and _same_file(found or "", f"{programs}/ansible-playbook")
+    playbook_program = shutil.which("ansible-playbook", path=os.environ.get("CALLERS_PATH"))
+    folders = (
+        os.path.dirname(os.path.abspath(path)) for path in (sys.argv[0], sys.executable, playbook_program) if path
+    )
+    programs = next((folder for folder in folders if os.path.isfile(f"{folder}/ansible-playbook")), "")
+    on_path = not sudo and _same_file(playbook_program or "", f"{programs}/ansible-playbook")
     state_home = os.environ.get("XDG_STATE_HOME", "") if sudo else ""
     return Shell(root and not sudo, sudo, programs, on_path, _environment(), state_home)
 
@@ -209,16 +211,16 @@ def _sudo(caller: Shell, sudo: bool | None, user: str = "") -> list[str]:
 def _environment() -> dict[str, str]:
     """Return the variables to repeat, because sudo drops them, or because they were set for one command only."""
     names = ("ANSIBLE_CONFIG", _SEARCH_PATH, "ANSIBLE_VAULT_PASSWORD_FILE")
-    found = {name: os.environ[name] for name in names if os.environ.get(name)}
+    environment = {name: os.environ[name] for name in names if os.environ.get(name)}
     # Ansible finds the ansible.cfg of the current folder by itself, unless everybody can write there.
-    if _same_file(found.get(names[0], ""), "ansible.cfg") and not os.stat(caller_folder()).st_mode & stat.S_IWOTH:
-        del found[names[0]]
-    return found
+    if _same_file(environment.get(names[0], ""), "ansible.cfg") and not os.stat(caller_folder()).st_mode & stat.S_IWOTH:
+        del environment[names[0]]
+    return environment
 
 
-def _same_file(one: str, other: str) -> bool:
+def _same_file(path: str, other: str) -> bool:
     try:
-        return os.path.samefile(one, other)
+        return os.path.samefile(path, other)
     except OSError:
         return False
 

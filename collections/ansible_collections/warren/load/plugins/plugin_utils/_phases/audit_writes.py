@@ -34,18 +34,18 @@ class WriteCheck(Phase):
         if not (faults := list(_at_risk(run))):
             return {}
         last = next((step for step in reversed(run.steps) if step["phase"] == self.name), None)
-        found = write_check.combine(tree_at(run.records.get(last["key"]), "measurements") if last else None, faults)
+        check = write_check.combine(tree_at(run.records.get(last["key"]), "measurements") if last else None, faults)
         if last and last["separate"]:
-            return {self.name: found, "steps": tree_at(run.measurements, "steps") | {last["key"]: found}}
-        return {self.name: found}
+            return {self.name: check, "steps": tree_at(run.measurements, "steps") | {last["key"]: check}}
+        return {self.name: check}
 
 
 def _at_risk(run: FoldInput) -> Iterator[write_check.AtRisk]:
     """Yield each step that injected a fault into a manager."""
     faults, probes = ([step["key"] for step in run.steps if step["phase"] == name] for name in ("faults", "probe"))
     for fault, probe in zip(faults, probes, strict=False):
-        own, polls = tree_at(run.records.get(fault), "measurements"), tree_at(run.records.get(probe))
-        if rows_at(own, "rows") and (text_at(own, "role") or run.seen.fault_target) != "worker":
+        measured, polls = tree_at(run.records.get(fault), "measurements"), tree_at(run.records.get(probe))
+        if rows_at(measured, "rows") and (text_at(measured, "role") or run.seen.fault_target) != "worker":
             injected = rows_at(tree_at(run.measurements, f"steps.{fault}") or run.measurements, "faults.faults")
             times = t.cast("list[float]", polls.get("_acknowledged_at", []))
             starts = [require(row, "start") for row in injected]
@@ -70,9 +70,9 @@ def write_entries(check: Measurements) -> Iterator[Entry]:
     elif "lost" in check:
         sent = ", ".join(f"{total(name)} {name}" for name in ("acknowledged", "refused", "ambiguous"))
         unexpected = sum(count_at(check, name) or 0 for name in ("resurrected", "unasked"))
-        found = f"{check['lost']} lost, {check['doubled']} duplicated, {unexpected} unexpected"
+        outcome = f"{check['lost']} lost, {check['doubled']} duplicated, {unexpected} unexpected"
         if check.get("resent_doubled"):
-            found += f", {check['resent_doubled']} duplicated by a retry"
-        yield main_fact("Creates", f"{sent}: {found}")
+            outcome += f", {check['resent_doubled']} duplicated by a retry"
+        yield main_fact("Creates", f"{sent}: {outcome}")
     if "undeleted" in canaries:
         yield main_fact("Deletes", f"{canaries['deletes']} acknowledged: {canaries['undeleted']} lost")

@@ -45,8 +45,8 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
     It corresponds to "Test Scheduler Performance" in Warren's load testing guide.
     """
     measured = document["measurements"]
-    found = tree_at(measured, "await.scheduler")
-    if not is_scheduler_test(document["run"].get("phases") or []) or not found:
+    scheduler = tree_at(measured, "await.scheduler")
+    if not is_scheduler_test(document["run"].get("phases") or []) or not scheduler:
         return
     yield "Scheduler Burst"
     services, concurrency = count_at(measured, "create.services"), count_at(measured, "create.concurrency")
@@ -55,18 +55,18 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
         took = f", took {number(spent)}s" if spent else ""
         yield fact("Burst", f"{many(services, 'create')}, {concurrency} at a time{took}")
     expected, unscheduled = read(measured, "await.expected"), read(measured, "await.unscheduled")
-    ticks = int(require(found, "ticks"))
-    if after := read(found, "duration"):
+    ticks = int(require(scheduler, "ticks"))
+    if after := read(scheduler, "duration"):
         scheduled = number(expected.value - unscheduled.value) if expected and unscheduled else "?"
         text = f"{scheduled} of {expected} containers after {after}s"
         yield main_fact("Scheduled", f"{text}, in {many(ticks, 'scheduler tick')}")
-    if rate := read(found, "rate"):
+    if rate := read(scheduler, "rate"):
         yield main_fact("Scheduling Rate", f"{rate} containers/min")
     if placed := counts_at(measured, "await.placement"):
         ready = count_at(measured, "await.nodes_ready")
         of = f" (of {many(ready, 'ready node')})" if ready else ""
         yield fact("Placement", ("all on " if len(placed) == 1 else "") + _format_placement(placed) + of)
-    rows = rows_at(found, "rows")
+    rows = rows_at(scheduler, "rows")
     if not rows:
         return
     cells = tuple(
@@ -152,9 +152,13 @@ class Await(Phase):
         yield from probe_services.describe(options, spread=False)
 
     def fold(self, run: FoldInput) -> Measurements:
-        own, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
+        measured, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
         burst = [step["phase"] for step in run.steps] == [Create.name, self.name]
-        return {self.name: probe_figures.with_overall_latency(own, probes, with_burst=burst)} if own and probes else {}
+        return (
+            {self.name: probe_figures.with_overall_latency(measured, probes, with_burst=burst)}
+            if measured and probes
+            else {}
+        )
 
 
 def _describe_burst(options: Options) -> Lines:

@@ -99,7 +99,7 @@ class Calls(Phase):
         errors = collections.Counter(row["error"] for row in itertools.compress(rows, failed))
         answered = [call for call, error in zip(calls, failed, strict=True) if not error]
         slowest = heapq.nlargest(
-            SLOWEST_CALLS_LISTED, zip(calls, rows, strict=True), key=lambda one: one[0][3] - one[0][1]
+            SLOWEST_CALLS_LISTED, zip(calls, rows, strict=True), key=lambda pair: pair[0][3] - pair[0][1]
         )
         return {
             "method": "+".join(dict.fromkeys(row["method"] for row in rows)),

@@ -161,7 +161,7 @@ class Capacity(Phase):
     def arguments(self, options: Options) -> Arguments:
         hollow = [options["python"], options["simulator"], "hollow-workers", "start", *options["_flags"]["hollow"]]
         hollow += options["_flags"].get("client", [])
-        here = next(one for one in options["samplers"] if one["host"] == options["generator"])
+        here = next(sampler for sampler in options["samplers"] if sampler["host"] == options["generator"])
         return {
             "dimension": options["capacity_dimension"],
             "budget": options["capacity_budget"] or None,
@@ -182,7 +182,7 @@ class Capacity(Phase):
             "clock_factor": timing.clock_factor(options),
             "hollow_workers": options["hollow_pid_file"],
             "hollow_command": hollow + (["--ca-file", options["ca_file"]] if options["ca_file"] else []),
-            "processes": [one for one in here["processes"] if one["kind"] == "manager"],
+            "processes": [process for process in here["processes"] if process["kind"] == "manager"],
         }
 
     def deadline(self, options: Options) -> float:
@@ -294,14 +294,14 @@ def add_sampler_readings(
         window = require(row, "started"), require(row, "ended")
         seen = {
             "memory": [
-                max(value for _at, value in one) / MEGABYTE for one in _readings_within(resources, "rss", window)
+                max(value for _at, value in points) / MEGABYTE for points in _readings_within(resources, "rss", window)
             ],
             "cpu": [
-                100 * (one[-1][1] - one[0][1]) / (one[-1][0] - one[0][0])
-                for one in _readings_within(resources, "cpu", window)
-                if one[-1][0] > one[0][0]
+                100 * (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0])
+                for points in _readings_within(resources, "cpu", window)
+                if points[-1][0] > points[0][0]
             ],
-            "cpu_wait": [min(100.0, 100 * share) for one in waits if (share := one.mean(window)) is not None],
+            "cpu_wait": [min(100.0, 100 * share) for wait in waits if (share := wait.mean(window)) is not None],
         }
         added = {name: round(max(values), 2) for name, values in seen.items() if values and row[name] is None}
         added |= _commits_within(resources, window)
@@ -310,16 +310,16 @@ def add_sampler_readings(
         if limit and memory and memory >= limit:
             text = f"Manager memory was {quantity(memory, 'MB')} (limit < {quantity(limit, 'MB')})"
             beyond = [Failure(cause="memory", of=WARREN, evidence=text)]
-        starved = max((one.mean(window) or 0.0 for one in hollow), default=0.0)
-        failures = [_reattribute_failure(one, starved) for one in t.cast("list[Failure]", row["failures"])]
-        if not any(one["cause"] == "heartbeats" and one["of"] == WARREN for one in failures):
+        starved = max((wait.mean(window) or 0.0 for wait in hollow), default=0.0)
+        failures = [_reattribute_failure(failure, starved) for failure in t.cast("list[Failure]", row["failures"])]
+        if not any(failure["cause"] == "heartbeats" and failure["of"] == WARREN for failure in failures):
             beyond += _failed_heartbeats(resources, window)
         sizes.append(row | added | {"failures": failures + beyond})
-    found: Measurements = {"capacity": add_conclusions(search | {"sizes": sizes})}
-    if own := tree_at(measurements, "resources"):
+    changed: Measurements = {"capacity": add_conclusions(search | {"sizes": sizes})}
+    if usage := tree_at(measurements, "resources"):
         note = {"unjudged": "the peak includes sizes that failed; the capacity search judges each size separately"}
-        found["resources"] = own | {name: tree_at(own, name) | note for name in PEAKS if own.get(name)}
-    return found
+        changed["resources"] = usage | {name: tree_at(usage, name) | note for name in PEAKS if usage.get(name)}
+    return changed
 
 
 def _failed_heartbeats(resources: Measurements, window: tuple[float, float]) -> list[Failure]:
@@ -343,9 +343,9 @@ def _commits_within(resources: Measurements, window: tuple[float, float]) -> dic
     """Return the number of Raft commits per second in ``window``, and their mean duration in ms, if they were seen."""
     count, spent = (
         sum(
-            (one[-1][1] - one[0][1]) / (one[-1][0] - one[0][0])
-            for one in _readings_within(resources, name, window)
-            if one[-1][0] > one[0][0]
+            (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0])
+            for points in _readings_within(resources, name, window)
+            if points[-1][0] > points[0][0]
         )
         for name in ("commits", "commit_time")
     )

@@ -38,17 +38,17 @@ MAX_KINDS_SHOWN = 5  # the maximum number of service kinds that the run's plan l
 
 def _failing_section(document: Results) -> Iterator[Entry]:
     """Yield the report's section on the services that are expected to fail."""
-    found = tree_at(document["measurements"], "failing")
-    if not found:
+    failing = tree_at(document["measurements"], "failing")
+    if not failing:
         return
     yield "Failing Services"
-    yield fact("Watched", f"{many(int(require(found, 'services')), 'service')} for {read(found, 'seconds')}s")
-    if replacements := read(found, "replacements"):
+    yield fact("Watched", f"{many(int(require(failing, 'services')), 'service')} for {read(failing, 'seconds')}s")
+    if replacements := read(failing, "replacements"):
         yield main_fact("Replacements", f"{replacements}/min")
-    age, rate = read(found, "leak_age"), read(found, "leak_rate")
-    text = f"{rate}/min; {found['leaked']} of {found['records']} records ended over {age}s ago"
+    age, rate = read(failing, "leak_age"), read(failing, "leak_rate")
+    text = f"{rate}/min; {failing['leaked']} of {failing['records']} records ended over {age}s ago"
     yield main_fact("Leaked Records", text if rate else f"not known: no container ended over {age}s ago")
-    if limit := describe_reply_limit(found):
+    if limit := describe_reply_limit(failing):
         yield fact("Limit", limit)
 
 
@@ -134,8 +134,8 @@ class Create(Phase):
         return {"first_create": measurements.get("first_sent")}
 
     def fold(self, run: FoldInput) -> Measurements:
-        own, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
-        return {self.name: probe_figures.with_overall_rates(own, probes)} if own and probes else {}
+        measured, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
+        return {self.name: probe_figures.with_overall_rates(measured, probes)} if measured and probes else {}
 
     def salvage(self, step: InterruptedStep) -> Measurements:
         counts = collections.Counter(str(event.get("event")) for event in step.events)

@@ -49,18 +49,18 @@ def _section(document: Results) -> Iterator[Entry]:
     first = value_at(measured, "create.first_sent")
     episodes = list(fault_episodes.each(measured))
     for place, episode in enumerate(episodes, 1):
-        for one in rows_at(episode, "faults.faults"):
-            start, end = require(one, "start"), value_at(one, "end")
+        for fault in rows_at(episode, "faults.faults"):
+            start, end = require(fault, "start"), value_at(fault, "end")
             when = f"{start - first:.1f}s after the first create" if first is not None else "under load"
             if end is not None:
                 lasted = f"for {end - start:.1f}s"
             else:
-                lasted = "for good" if one["kind"] in FATAL or lookup(one, "evidence.final") else "duration unknown"
+                lasted = "for good" if fault["kind"] in FATAL or lookup(fault, "evidence.final") else "duration unknown"
             name = f"Fault {place}" if len(episodes) > 1 else "Fault"
             yield main_fact(
                 name,
-                f"{one['kind']} of {one['target']}, {when}, {lasted}",
-                "" if end is None else f"; {one['outcome']}",
+                f"{fault['kind']} of {fault['target']}, {when}, {lasted}",
+                "" if end is None else f"; {fault['outcome']}",
             )
         for restart in fault_restarts.recorded(episode):
             yield main_fact(
@@ -80,14 +80,14 @@ def _latency_entries(episode: Measurements) -> Iterator[Entry]:
     }
     if not periods:
         return
-    tail = "max" if any(tail_of(one["response_time"]) == "max" for one in periods.values()) else "p99"
+    tail = "max" if any(tail_of(period["response_time"]) == "max" for period in periods.values()) else "p99"
     for statistic, entry in (("p50", main_fact), (tail, fact)):
         yield entry(
-            f"Latency {statistic}", ", ".join(f"{_time(one, statistic)} {name}" for name, one in periods.items())
+            f"Latency {statistic}", ", ".join(f"{_time(period, statistic)} {name}" for name, period in periods.items())
         )
     counts = (
-        f"{one['calls']} {name}" + (f" ({one['failed']} failed)" if one["failed"] else "")
-        for name, one in periods.items()
+        f"{period['calls']} {name}" + (f" ({period['failed']} failed)" if period["failed"] else "")
+        for name, period in periods.items()
     )
     yield fact(f"Calls of {around['method']}", ", ".join(counts))
 
@@ -100,16 +100,16 @@ def _time(calls: Measurements, statistic: str) -> str:
 
 def _failover_entries(measured: Measurements) -> Iterator[Entry]:
     """Yield the report's lines on a failover: how long the election took, and how long writes and reads were down."""
-    found = tree_at(measured, "failover")
-    if not found:
+    failover = tree_at(measured, "failover")
+    if not failover:
         return
-    if election := read(found, "election"):
-        text, first = f"{found['leader']}, {election:.2f}s after the fault began", read(found, "first_write")
+    if election := read(failover, "election"):
+        text, first = f"{failover['leader']}, {election:.2f}s after the fault began", read(failover, "first_write")
         yield main_fact("New Leader", text, f"; its first write after {first:.2f}s" if first else "")
     since = "Start-up" if lookup(measured, "loss.restart") else "the Fault"
-    name = f"Write Outage After {since}" if found.get("imposed") else "Write Outage"
-    yield fact(name, _outage_text(read(found, "write_outage"), recovered=bool(found["recovered"])))
-    reads = {name: read(outage) for name, outage in tree_at(found, "reads").items()}
+    name = f"Write Outage After {since}" if failover.get("imposed") else "Write Outage"
+    yield fact(name, _outage_text(read(failover, "write_outage"), recovered=bool(failover["recovered"])))
+    reads = {name: read(outage) for name, outage in tree_at(failover, "reads").items()}
     texts = (f"{name} {outage:.2f}s" if outage else f"{name} not measured" for name, outage in reads.items())
     yield fact("Longest Read Outage", ", ".join(texts))
 
@@ -125,21 +125,21 @@ def _outage_text(outage: Measurement, *, recovered: bool) -> str:
 
 def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
     """Yield the report's lines on the workers that a fault took down, and on the replacement of their containers."""
-    found = tree_at(measured, "loss")
-    if not found:
+    loss = tree_at(measured, "loss")
+    if not loss:
         return
-    detection, every = value_at(found, "detection"), value_at(found, "all_down")
-    text = f"{found['down']} of {found['workers']} went down"
+    detection, all_down = value_at(loss, "detection"), value_at(loss, "all_down")
+    text = f"{loss['down']} of {loss['workers']} went down"
     # While the only manager is out, nobody sees when it marks a worker down.
     if detection is not None and not lookup(measured, "failover.imposed"):
-        last = f" to {every:.1f}s" if every is not None and round(every, 1) > round(detection, 1) else ""
+        last = f" to {all_down:.1f}s" if all_down is not None and round(all_down, 1) > round(detection, 1) else ""
         text += f" {detection:.1f}s{last} after the fault began"
-    returned = read(found, "returned")
+    returned = read(loss, "returned")
     back = f", {returned}s after the fault ended" if returned and not returned.at_least else ""
-    yield main_fact("Workers", f"{text}; {found['ready_end']} ready in the end{back}")
-    replacement, restored = value_at(found, "replacement"), value_at(found, "restored")
-    text = f"{found['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
-    text += f", all running again after {restored:.1f}s" if restored is not None else f", {found['missing']} missing"
+    yield main_fact("Workers", f"{text}; {loss['ready_end']} ready in the end{back}")
+    replacement, restored = value_at(loss, "replacement"), value_at(loss, "restored")
+    text = f"{loss['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
+    text += f", all running again after {restored:.1f}s" if restored is not None else f", {loss['missing']} missing"
     yield main_fact("Containers", text + " (counted from the fault's start)" * bool(replacement or restored))
 
 
@@ -202,12 +202,12 @@ class Faults(FaultPhase):
     def fold(self, run: FoldInput) -> Measurements:
         if not run.seen.fault_target:
             return {}
-        found = fault_episodes.measure(
+        measured = fault_episodes.measure(
             run.steps, run.records, run.seen.hosts, run.seen.generator, run.seen.fault_target
         )
         resources = tree_at(run.measurements, "resources")
         if ended := tree_at(resources, "ended"):
             processes = (row for kind in ("managers", "workers") for row in rows_at(resources, kind))
-            crashed = sum(any(fault_exits.own_exits(row, found)) for row in processes)
-            found["resources"] = resources | {"crashed": ended | {"value": crashed}}
-        return found
+            crashed = sum(any(fault_exits.own_exits(row, measured)) for row in processes)
+            measured["resources"] = resources | {"crashed": ended | {"value": crashed}}
+        return measured

@@ -46,26 +46,30 @@ _HELD_NAMES = {
 
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's section on leaks: for each resource, the amount leaked per deleted service and in total."""
-    found = tree_at(document["measurements"], "leaks")
-    if not found:
+    leaked = tree_at(document["measurements"], "leaks")
+    if not leaked:
         return
-    rounds = f"{found['rounds']} rounds" if require(found, "rounds") > 1 else "1 round"
-    yield f"Left by Each of {found['churned']} Deleted Services, in {rounds}"
-    services, records, still = read(found, "service_records"), read(found, "container_records"), found["still_running"]
+    rounds = f"{leaked['rounds']} rounds" if require(leaked, "rounds") > 1 else "1 round"
+    yield f"Left by Each of {leaked['churned']} Deleted Services, in {rounds}"
+    services, records, still = (
+        read(leaked, "service_records"),
+        read(leaked, "container_records"),
+        leaked["still_running"],
+    )
     yield fact("Services", f"{services}" if services else "not measured")
     text = f"{records}" if records else "not measured"
     yield fact("Container Records", text + (f"; {still} of them are still running" if still else ""))
-    width = max((len(clean(text_at(row, "process"))) for row in rows_at(found, "held")), default=0)
+    width = max((len(clean(text_at(row, "process"))) for row in rows_at(leaked, "held")), default=0)
 
     def process(row: Measurements) -> str:
         return pad(clean(text_at(row, "process")), width)
 
-    held = rows_at(found, "held")
+    held = rows_at(leaked, "held")
     growing_first = dict.fromkeys(text_at(row, "process") for row in sorted(held, key=lambda row: not row["grew"]))
     shown, hidden = list(growing_first)[:MAX_PROCESSES], list(growing_first)[MAX_PROCESSES:]
     if hidden:
         yield fact("Not Shown", f"{len(hidden)} of {len(growing_first)} processes, see results.json")
-    for row in (one for one in held if text_at(one, "process") in shown):
+    for row in (row for row in held if text_at(row, "process") in shown):
         text = f"{read(row, 'per_service')} {row['unit']}{_format_interval(row)}"
         lead = f"{process(row)}  {_HELD_NAMES[text_at(row, 'what')]:<24}"
         change = f"{read(row, 'before')} → {read(row, 'after')}"
@@ -73,7 +77,7 @@ def _section(document: Results) -> Iterator[Entry]:
     for row in rows_at(document["measurements"], "profiles.growth"):
         text = f"{read(row, 'per_service')} KB ({read(row, 'per_service.low')} to {read(row, 'per_service.high')})"
         yield Fact(process(row), f"heap of {clean(text_at(row, 'function'))}  {text}", "warning", aligned=True)
-    for row in rows_at(found, "goroutine_stacks"):
+    for row in rows_at(leaked, "goroutine_stacks"):
         if row["grew"]:
             text = f"goroutines in {clean(text_at(row, 'function'))} {read(row, 'per_service')}{_format_interval(row)}"
             yield Fact(process(row), text, "warning", aligned=True)
@@ -104,8 +108,8 @@ class Footprint(Phase):
             )
 
     def fold(self, run: FoldInput) -> Measurements:
-        footprints = [rows_at(one, "hosts") for one in run.of_phase(self.name) if "hosts" in one]
+        footprints = [rows_at(measured, "hosts") for measured in run.of_phase(self.name) if "hosts" in measured]
         # A side-by-side round times its deletes, but does not count what they leave.
-        settled = [one for one in run.of_phase(Settle.name) if "deleted" in one]
-        found = leaks(settled, footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
-        return {"leaks": found} if found else {}
+        settled = [measured for measured in run.of_phase(Settle.name) if "deleted" in measured]
+        leaked = leaks(settled, footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
+        return {"leaks": leaked} if leaked else {}

@@ -115,7 +115,7 @@ class Latency(calls.Calls):
         Measure("api-latency-p99", "API latency p99", "ms", tail=True, rpc=_LIST, paths=_result_paths("p99"), row=20),
         Measure("cpu-per-call", "CPU per call", "ms", part_of="manager-cpu", paths=_CPU_PER_CALL, row=30),
         Measure("background-cpu", "Background CPU", "%", part_of="manager-cpu", paths=_BACKGROUND_CPU, row=35),
-        *(one for at, method in enumerate(_OTHER_RPCS) for one in _rpc_measures(method, 42 + 2 * at)),
+        *(measure for at, method in enumerate(_OTHER_RPCS) for measure in _rpc_measures(method, 42 + 2 * at)),
         Measure("slowest-call", "Slowest call", "ms", tail=True, paths=("latency.turns.slowest_call",), row=75),
         Measure(
             "allocated-per-call", "Allocated per call", "KB", primary=True, paths=("cost.allocated_per_call",), row=40

@@ -55,13 +55,13 @@ class Load:
 
     @property
     def containers(self) -> int:
-        return sum(one.services * one.replicas for one in self.groups)
+        return sum(group.services * group.replicas for group in self.groups)
 
     def add(self, settings: Settings) -> None:
         """Add a batch of services."""
         self.batches.append(Batch(self.next_number, settings))
         self.next_number += settings["services"]
-        for kind in (one for one in settings.get("kinds_shown", ()) if not one.get("failing")):
+        for kind in (kind for kind in settings.get("kinds_shown", ()) if not kind.get("failing")):
             size = settings["nodes"] if kind.get("mode") == GLOBAL else kind["replicas"]
             roles = kind.get("bystander", False), kind.get("temporary", False)
             self.groups.append(Group(kind["services"], size, size, kind.get("mode") != GLOBAL, *roles))

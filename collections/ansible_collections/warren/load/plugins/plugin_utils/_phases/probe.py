@@ -29,15 +29,15 @@ class OutagePolls(FaultPhase):
     )
 
     def arguments(self, options: Options) -> Arguments:
-        found: Arguments = {
+        arguments: Arguments = {
             "seconds": super().deadline(options),
             "rate": options["fault"]["probe_rate"],
             "shares_host_with": options["shares_host_with"],
         }
         if puts_writes_at_risk(options):
             own_folder = f"/{options['step']['fault']['keys'][Recovery.name]}" if is_steady(options) else ""
-            found |= {"_fault_markers": options["run_dir"] + own_folder, "_fault_after": options["fault"]["after"]}
-        return found
+            arguments |= {"_fault_markers": options["run_dir"] + own_folder, "_fault_after": options["fault"]["after"]}
+        return arguments
 
     def deadline(self, options: Options) -> float:
         return super().deadline(options) + 60

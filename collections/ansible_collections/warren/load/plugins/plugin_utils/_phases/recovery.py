@@ -29,9 +29,9 @@ class Recovery(FaultPhase):
 
     def arguments(self, options: Options) -> Arguments:
         factor = options["clock_factor"]
-        found = {"interval": min(1.0, 2 / factor), "clock_factor": factor, "beside": options["run_dir"]}
+        arguments = {"interval": min(1.0, 2 / factor), "clock_factor": factor, "beside": options["run_dir"]}
         restarts = options["fault"].get("kind") in RESTARTING and not options["fault"].get("final")
-        return {**found, "steady": is_steady(options) or None, "_restarts": restarts or None}
+        return {**arguments, "steady": is_steady(options) or None, "_restarts": restarts or None}
 
     def steady_since(self, measurements: Measurements) -> float | None:
         return value_at(measurements, "ended") if measurements.get("settled") else None

@@ -21,8 +21,8 @@ from .rollout import STOP_TIMEOUT, Rollout, max_stop_seconds, rollout_options
 
 def _has_own_registry(options: Options) -> bool:
     """Return whether the run starts the registry of the image archive, or has found it beside every real worker."""
-    found = set(options.get("registry_hosts", ()))
-    return rollout_options(options)["own_registry"] or bool(found and found.issuperset(options["container_hosts"]))
+    hosts = set(options.get("registry_hosts", ()))
+    return rollout_options(options)["own_registry"] or bool(hosts and hosts.issuperset(options["container_hosts"]))
 
 
 class RollingUpdate(Rollout):
@@ -33,13 +33,13 @@ class RollingUpdate(Rollout):
     comparable = (Measure("update-time", "Time to update", "s", paths=("rolling_update.time",), row=140),)
 
     def arguments(self, options: Options) -> Arguments:
-        own = {"image": options["update_image"], "retag": rollout_options(options)["retag"]}
-        return super().arguments(options) | own | {"_own_registry": _has_own_registry(options)}
+        arguments = {"image": options["update_image"], "retag": rollout_options(options)["retag"]}
+        return super().arguments(options) | arguments | {"_own_registry": _has_own_registry(options)}
 
     def deadline(self, options: Options) -> float:
         """Return a deadline that is long enough even if Warren stops and replaces one replica at a time."""
-        each = (timing.MAX_START_SECONDS + STOP_TIMEOUT) / timing.speed_up(options)
-        return super().deadline(options) + rollout_options(options)["most_replicas"] * each
+        per_replica = (timing.MAX_START_SECONDS + STOP_TIMEOUT) / timing.speed_up(options)
+        return super().deadline(options) + rollout_options(options)["most_replicas"] * per_replica
 
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
         if settings.get("simulated") and settings.get("dialect") == Dialect.TASKS:
@@ -64,15 +64,18 @@ class RollingUpdate(Rollout):
         return 0.0, min(longest, self.deadline(options))
 
     def describe(self, options: Options) -> Lines:
-        own = rollout_options(options)
-        images = [] if own["retag"] else options["images"]
-        same = [one for one in images if not (_has_own_registry(options) and has_second_tag(one))]
+        rollout = rollout_options(options)
+        images = [] if rollout["retag"] else options["images"]
+        same = [image for image in images if not (_has_own_registry(options) and has_second_tag(image))]
         default = f"a new tag ({SUFFIX}) of their image{' where possible' if same else ''}"
         if same and same == images:
             default = "their current image"
         image = options["update_image"] or default
-        which = "all services but the bystanders" if own["bystanders"] else "all services"
-        yield "Updates", f"{which} at once, {many(options['containers'] - own['bystanders'], 'container')}, to {image}"
+        which = "all services but the bystanders" if rollout["bystanders"] else "all services"
+        yield (
+            "Updates",
+            f"{which} at once, {many(options['containers'] - rollout['bystanders'], 'container')}, to {image}",
+        )
         if same and not options["update_image"]:
             yield (
                 NOTE,

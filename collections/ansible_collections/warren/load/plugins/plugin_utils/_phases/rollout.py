@@ -80,7 +80,7 @@ class Rollout(Phase):
         step["settings"] |= self.change(load, settings) | {
             "containers": load.containers,
             "containers_before": before,
-            "containers_created": sum(one.services * one.initial_replicas for one in load.groups),
+            "containers_created": sum(group.services * group.initial_replicas for group in load.groups),
             "most_replicas": max(group.replicas for group in load.groups if not group.bystander),
             "bystanders": sum(group.services * group.replicas for group in load.groups if group.bystander),
         }
@@ -90,12 +90,12 @@ class Rollout(Phase):
 
     def deadline(self, options: Options) -> float:
         """Return the step's deadline in seconds: ``await_deadline``, scaled up if resizing has added containers."""
-        own = rollout_options(options)
-        most = max(own["containers"], own["containers_before"])
-        return own["await_deadline"] * max(1.0, most / own["containers_created"])
+        rollout = rollout_options(options)
+        most = max(rollout["containers"], rollout["containers_before"])
+        return rollout["await_deadline"] * max(1.0, most / rollout["containers_created"])
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
-        return ((read(one, "started"), key) for key, one in rollouts.rollouts(measurements).items())
+        return ((read(rollout, "started"), key) for key, rollout in rollouts.rollouts(measurements).items())
 
     def steady_since(self, measurements: Measurements) -> float | None:
         converged = measurements.get("unconverged") == 0

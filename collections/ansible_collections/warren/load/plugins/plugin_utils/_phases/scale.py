@@ -35,10 +35,10 @@ class Resize(Rollout):
                 "global services have no replicas to scale: add a kind without `mode: global` to the services file."
             )
         try:
-            counts = [target_replicas(to, one.replicas, one.initial_replicas) for one in groups]
+            counts = [target_replicas(to, group.replicas, group.initial_replicas) for group in groups]
         except ValueError as error:
             raise StepError(f"scale_to is {to!r}: {error}.", "scale_to") from None
-        if counts == [one.replicas for one in groups]:
+        if counts == [group.replicas for group in groups]:
             raise StepError(
                 f"scale_to is {to}, which is already the replica count at this step: give another number.", "scale_to"
             )

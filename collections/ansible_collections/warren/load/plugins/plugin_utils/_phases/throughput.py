@@ -44,12 +44,12 @@ def _section(document: Results) -> Iterator[Entry]:
     if "ab" not in measured:
         return
     yield "API Throughput"
-    for one in (tree_at(measured, "ab"), tree_at(measured, "parallel"), *rows_at(measured, "wider")):
-        connections = many(int(require(one, "connections")), "connection")
-        together = "clients" in one
-        how = f"{one['clients']} clients x {one['calls_each']}" if together else f"{one['concurrency']} at a time"
-        yield fact(f"{one['calls']} calls, {how}, {connections}", _format_rate(one, "rate"))
-        yield from percentiles("  Service Time", one["service_time"], "p50 p95 p99 max")
+    for loop in (tree_at(measured, "ab"), tree_at(measured, "parallel"), *rows_at(measured, "wider")):
+        connections = many(int(require(loop, "connections")), "connection")
+        together = "clients" in loop
+        how = f"{loop['clients']} clients x {loop['calls_each']}" if together else f"{loop['concurrency']} at a time"
+        yield fact(f"{loop['calls']} calls, {how}, {connections}", _format_rate(loop, "rate"))
+        yield from percentiles("  Service Time", loop["service_time"], "p50 p95 p99 max")
     highest = value_at(measured, "highest_rate")
     yield main_fact("Highest Rate", highest_rate_text(measured) if highest else "none")
     if planned := tree_at(measured, "planned"):

@@ -103,12 +103,12 @@ def estimate_from_history(options: RunOptions, phase: str, fixed: float) -> Span
     The first ``fixed`` seconds are not scaled, because they do not depend on the load.
     """
     containers = options["services"] * options["replicas"]
-    found = [
+    durations = [
         min(fixed, run[phase]) + max(0.0, run[phase] - fixed) * containers / run["containers"]
         for run in options["earlier"]
         if phase in run
     ]
-    return (min(found) / ESTIMATE_MARGIN, max(found) * ESTIMATE_MARGIN) if found else None
+    return (min(durations) / ESTIMATE_MARGIN, max(durations) * ESTIMATE_MARGIN) if durations else None
 
 
 def span_text(span: Sequence[float]) -> str:

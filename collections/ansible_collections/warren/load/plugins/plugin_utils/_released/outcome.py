@@ -28,15 +28,15 @@ def outcome(
     """Combine the module results, keyed by phase, into ``{measurements, audit, phases, problems}``. See outcome.yml."""
     steps = built_in_steps(scenario)
     records = t.cast(dict[str, Record], {name: dict(result) for name, result in results.items()})
-    found = fold(
+    folded = fold(
         steps,
         records,
         broken or {},
         Observations(resources=dict(resources or {}), hollow=dict(hollow or {})),
     )
     for name, result in records.items():  # add the phases that are not part of the scenario
-        if "measurements" in result and name not in found["measurements"]:
-            found["measurements"][name] = result["measurements"]
-            found["audit"] |= result.get("audit") or {}
-            found["problems"] += result.get("problems") or []
-    return found
+        if "measurements" in result and name not in folded["measurements"]:
+            folded["measurements"][name] = result["measurements"]
+            folded["audit"] |= result.get("audit") or {}
+            folded["problems"] += result.get("problems") or []
+    return folded

@@ -55,12 +55,16 @@ def _loop(results: list[Result]) -> Result:
 
 
 def _started(run: Run, key: t.Literal["pulls", "samplers", "profilers"]) -> Result:
-    return _loop([result for one in run.state.watched.values() if one["by"] == run.host for result in one[key]])
+    return _loop(
+        [result for watched in run.state.watched.values() if watched["by"] == run.host for result in watched[key]]
+    )
 
 
 def _collected(run: Run, key: t.Literal["removals", "samplers", "profilers"]) -> Result:
-    own = [one for name, one in run.state.collected.items() if run.state.watched[name]["by"] == run.host]
-    return _loop([result for one in own for result in one[key]])
+    collections = [
+        collected for name, collected in run.state.collected.items() if run.state.watched[name]["by"] == run.host
+    ]
+    return _loop([result for collected in collections for result in collected[key]])
 
 
 def _last_record(run: Run, phase: str) -> Result:

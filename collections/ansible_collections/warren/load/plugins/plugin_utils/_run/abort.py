@@ -127,8 +127,8 @@ def _cause(run: Run) -> AbortCause:
 
 
 def _local_folders(run: Run) -> list[str]:
-    own = [str(run.state.folder), run.settings["results_dir"]]
-    return [run.settings["dir"], *own] if run.settings["local"] else own
+    folders = [str(run.state.folder), run.settings["results_dir"]]
+    return [run.settings["dir"], *folders] if run.settings["local"] else folders
 
 
 def _full_state_disk(run: Run) -> AbortCause:

@@ -103,8 +103,8 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     for row in listed:
         row["id"] = unused_id(row["id"], taken)
     # An absent defect must not pass a run in which no objective passed.
-    proven = any(one["verdict"] == "pass" for one in judgements)
-    deciding = [*judgements, *(one for one in listed if proven or one["failing"])]
+    proven = any(row["verdict"] == "pass" for row in judgements)
+    deciding = [*judgements, *(row for row in listed if proven or row["failing"])]
     # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
     invalid = {causes.family(entry) for entry in judgements if entry["verdict"] == "invalid"}
     starved = cpu_shortage.shortages_by_phase(measurements)
@@ -135,7 +135,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     }
     secrets = _secrets_in(secrets, [raw, options["findings"]])
     document = t.cast("Results", plain(raw, secrets=secrets))
-    findings = [offered(found, document["run"]).row() for found in find(document)]
+    findings = [offered(finding, document["run"]).row() for finding in find(document)]
     if lasted is not None and lasted < 0:
         findings.insert(0, _clock_set_back(-lasted))
     known = {finding["sentence"] for finding in findings}

@@ -26,8 +26,8 @@ SIMULATOR = Wanted("", script=True)
 
 def wanted(files: Mapping[str, Mapping[str, str]], machine: str) -> Wanted | None:
     """Return the program for a host's architecture among the results of program_sources.find()."""
-    own = programs.NAMES.get(machine.lower(), machine)
-    key = own if own in files else programs.ANY
+    architecture = programs.NAMES.get(machine.lower(), machine)
+    key = architecture if architecture in files else programs.ANY
     return Wanted(files[key]["sha256"], script=key == programs.ANY) if key in files else None
 
 
@@ -50,7 +50,9 @@ def differences(process: Mapping[str, object], labels: Mapping[str, str], build:
 
 def coverage(reports: Sequence[Mapping[str, object]], nodes: int) -> dict[str, object]:
     """Return which builds the cluster's ``nodes`` managers and real workers were seen to run, for the results."""
-    seen = [one for report in reports for one in rows_at(report, "processes") if one["kind"] != "other"]
-    digests = [digest[:DIGITS] for one in seen if (digest := text_at(one, "program.sha256"))]
-    hybrids = sum(one["kind"] == "manager" and bool(one.get("containerd")) for one in seen)  # ``nodes`` has them twice
+    seen = [process for report in reports for process in rows_at(report, "processes") if process["kind"] != "other"]
+    digests = [digest[:DIGITS] for process in seen if (digest := text_at(process, "program.sha256"))]
+    hybrids = sum(
+        process["kind"] == "manager" and bool(process.get("containerd")) for process in seen
+    )  # ``nodes`` has them twice
     return {"builds": list(dict.fromkeys(digests)), "unchecked_nodes": max(0, nodes - hybrids - len(digests))}

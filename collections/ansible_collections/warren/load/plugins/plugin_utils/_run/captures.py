@@ -65,7 +65,7 @@ def profiling_thresholds(run: Run) -> dict[str, float]:
     settings = run.settings
     if settings["simulated"] or run.fault or any(phase_of(step).standalone for step in run.scenario["steps"]):
         return {}
-    found = {}
+    thresholds = {}
     for row in merge_objectives(run.objectives, run.objective_changes):
         applies = run.scenario["judge_as"] in (row.get("scenarios") or [run.scenario["judge_as"]])
         if (
@@ -76,8 +76,8 @@ def profiling_thresholds(run: Run) -> dict[str, float]:
             levels = row["limits"] | (row.get("scales") or {}).get(settings["scale"], {})
             limit = levels.get(DECIDING_LIMIT[failing_level(levels, settings["fail_at"])], levels.get("target"))
             if isinstance(limit, int | float):
-                found[row["id"]] = float(limit)
-    return found
+                thresholds[row["id"]] = float(limit)
+    return thresholds
 
 
 def memory_limits(run: Run) -> dict[str, float]:
@@ -112,7 +112,12 @@ def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result
     line = f"{capture.get('reason')} {capture.get('seconds')}\n"
     # Send the request to the leader first, so that an unresponsive host cannot delay the most useful profile.
     leader = run.state.preflight.get("leader")
-    leading = {one["host"] for one in run.settings["profilers"] for row in one["processes"] if row["name"] == leader}
+    leading = {
+        profiler["host"]
+        for profiler in run.settings["profilers"]
+        for row in profiler["processes"]
+        if row["name"] == leader
+    }
     hosts = sorted(_manager_hosts(run), key=lambda name: name not in leading)
     if CONTAINERS in str(capture.get("reason")).split("+"):
         hosts += [name for name in first_workers(run) if name in run.state.watched and name not in hosts]
@@ -122,7 +127,7 @@ def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result
 
 def request_capture(run: Run, host: Host, name: str) -> None:
     request = run.variables.get("load_step_started")
-    for sampler in (one for one in run.settings["samplers"] if one["host"] == name):
+    for sampler in (sampler for sampler in run.settings["samplers"] if sampler["host"] == name):
         if why := _deliver(host, f"{sampler['dir']}/{REQUESTS_FILE}", request["line"], float(request["since"])):
             run.state.capture_errors.append(f"The profiles on {name} could not be captured: {why}.")
 
@@ -144,19 +149,23 @@ def steady_load_request(run: Run, step: Step) -> Result | None:
     """
     if not run.settings["profile"] or run.errors or run.state.steady:
         return None
-    steps = [one for one in run.schedule.steps if not one["beside"]]
-    changing = [place for place, one in enumerate(steps) if phase_of(one).changes_load]
-    if not changing or [one["key"] for one in steps[changing[-1] + 1 :][:1]] != [step["key"]]:
+    steps = [main_step for main_step in run.schedule.steps if not main_step["beside"]]
+    changing = [place for place, main_step in enumerate(steps) if phase_of(main_step).changes_load]
+    if not changing or [following["key"] for following in steps[changing[-1] + 1 :][:1]] != [step["key"]]:
         return None
     run.state.steady = True
     return dict(ask("signal_steady_load", _manager_hosts(run)))
 
 
 def signal_steady_load(run: Run, host: Host, name: str) -> None:
-    for profiler in (one for one in run.state.watched[name]["profilers"] if "pid" in one):
+    for profiler in (profiler for profiler in run.state.watched[name]["profilers"] if "pid" in profiler):
         host.append(f"{profiler['item']['dir']}/{STEADY}", "")
 
 
 def _manager_hosts(run: Run) -> list[str]:
     """Return the hosts that run a sampler for a manager process."""
-    return [one["host"] for one in run.settings["profilers"] if one["managers"] and one["host"] in run.state.watched]
+    return [
+        profiler["host"]
+        for profiler in run.settings["profilers"]
+        if profiler["managers"] and profiler["host"] in run.state.watched
+    ]

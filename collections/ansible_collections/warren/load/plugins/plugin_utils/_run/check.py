@@ -36,13 +36,13 @@ def check(run: Run, host: Host) -> None:
             _check_task_files(scenario, host, side_by_side=any(step["beside"] for step in prepared["steps"]))
         except ScenarioError as error:
             raise StageError(str(error)) from error
-        found = recorded.settings_and_digests(*context, run.settings)
+        record = recorded.settings_and_digests(*context, run.settings)
         prepared["steps"] = [step | {"vars": dict.fromkeys(step["vars"])} for step in prepared["steps"]]
         run.state.checked = {
             "scenario": prepared,
-            "settings": found["settings"],
-            "digests": found["digests"],
-            "explicit_defaults": found["explicit_defaults"],
+            "settings": record["settings"],
+            "digests": record["digests"],
+            "explicit_defaults": record["explicit_defaults"],
         }
         for warning in _unused_warnings(run, scenario):
             host.warn(warning)
@@ -64,14 +64,16 @@ def _check_task_files(scenario: Scenario, host: Host, *, side_by_side: bool) -> 
 
     Without this check, a file that Ansible cannot load would end the playbook mid-run and skip the cleanup.
     """
-    for step in (one for one in scenario.each_step() if one.tasks):
+    for step in (step for step in scenario.each_step() if step.tasks):
         try:
             modules = host.modules_in(step.tasks)
         except ValueError as error:
             raise scenario.error(step.source, "tasks", f"Ansible cannot load {error}") from error
         if not modules:
             raise scenario.error(step.source, "tasks", f"{step.tasks} has no tasks: add some, or remove the step.")
-        if side_by_side and (names := [one for one in modules if one.rpartition(".")[2] in LINEAR_STRATEGY_MODULES]):
+        if side_by_side and (
+            names := [module for module in modules if module.rpartition(".")[2] in LINEAR_STRATEGY_MODULES]
+        ):
             problem = f"{step.tasks} uses {names[0]}, which Ansible refuses in a scenario with `beside`"
             raise scenario.error(step.source, "tasks", f"{problem}: to pause, use wait_for with a timeout.")
 
@@ -108,8 +110,8 @@ def _disk_arguments(run: Run) -> dict[str, object]:
         "hold": run.hold_seconds,
         "churn": settings["churn"],
         "churn_interval": settings["churn_interval"],
-        "processes": 1 + sum(len(one["processes"]) for one in (*settings["samplers"], *settings["_read_only"])),
-        "profiled": sum(len(one["processes"]) for one in settings["profilers"]) if settings["profile"] else 0,
+        "processes": 1 + sum(len(sampler["processes"]) for sampler in (*settings["samplers"], *settings["_read_only"])),
+        "profiled": sum(len(profiler["processes"]) for profiler in settings["profilers"]) if settings["profile"] else 0,
         "managers_here": len(settings["managers"]) if settings["_embedded"] and not settings["simulated"] else 0,
     }
 

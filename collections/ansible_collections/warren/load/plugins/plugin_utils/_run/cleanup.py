@@ -39,10 +39,10 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
     try:
         if state.plan and not settings["keep"]:
             with run.phase("cleanup"):
-                own: Result = {"hollow_workers": run.hollow_pid_file, "deadline": _deadline(run)}
+                options: Result = {"hollow_workers": run.hollow_pid_file, "deadline": _deadline(run)}
                 job, limits = state.jobs.pop(JOB, None), captures.profiling_thresholds(run) if may_capture else {}
-                own |= {"discard": run.discards_cluster, "limits": limits or None, **(job or {})}
-                result = host.call("cleanup", {**arguments, **own})
+                options |= {"discard": run.discards_cluster, "limits": limits or None, **(job or {})}
+                result = host.call("cleanup", {**arguments, **options})
                 if "job" in result:
                     state.jobs[JOB] = captures.job_of(result, job)
                     return captures.relay(run, result["capture"], then="run/cleanup.yml")
@@ -65,14 +65,14 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
 
 def _deadline(run: Run) -> float:
     """Return the cleanup's time limit. It is short if the only manager is still under a fault."""
-    managers = [one["name"] for one in run.settings["managers"]]
-    is_out = any([one["target"]] == managers for one in faults.still_active(run))
+    managers = [manager["name"] for manager in run.settings["managers"]]
+    is_out = any([fault["target"]] == managers for fault in faults.still_active(run))
     return min(RELEASE_DEADLINE, run.cleanup_deadline) if is_out else run.cleanup_deadline
 
 
 def _stop_timeout(run: Run) -> float | None:
     """Return the seconds that a worker gets to stop a container, or None if that cannot be judged."""
-    processes = (process for one in run.settings["samplers"] for process in one["processes"])
+    processes = (process for sampler in run.settings["samplers"] for process in sampler["processes"])
     observed = run.settings["container_hosts"] or any("stats_file" in process for process in processes)
     return stop_timeout(run.settings["clock_factor"]) if observed and not faults.still_active(run) else None
 

@@ -62,12 +62,12 @@ CONTROLLER_ONLY = ("ansible", "junit-xml", "plotly")
 
 def running_nodes(directory: str) -> list[RunningNode]:
     """Return the running nodes that the `process` module started under ``directory``, sorted by name."""
-    found: list[RunningNode] = []
+    nodes: list[RunningNode] = []
     for node in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
         record = identity.running_record(os.path.join(directory, node, "pid.json"))
         if record is not None:
-            found.append({"node": node, "name": record.name, "pid": record.pid, "labels": record.labels})
-    return found
+            nodes.append({"node": node, "name": record.name, "pid": record.pid, "labels": record.labels})
+    return nodes
 
 
 @functools.cache
@@ -121,8 +121,8 @@ class OneHost(Mapping[str, object]):
         if name not in CONSTANT_VARIABLES:
             return self._host_vars[self._host][name]
         if self._host not in _settled_cache:
-            own = self._host_vars[self._host]
-            _settled_cache[self._host] = {each: own[each] for each in CONSTANT_VARIABLES if each in own}
+            variables = self._host_vars[self._host]
+            _settled_cache[self._host] = {key: variables[key] for key in CONSTANT_VARIABLES if key in variables}
         return _settled_cache[self._host][name]
 
     def __iter__(self) -> t.Iterator[str]:
@@ -178,13 +178,17 @@ def derive(
         stays=former_state.keeps_former_folder,
         services_file=lambda path: services_file.read(path, loader.get_text_file_contents),
     )
-    public = public_variables(templar, loader, variables, {name: one[0] for name, one in defaults.items()}, changes)
+    public = public_variables(
+        templar, loader, variables, {name: default[0] for name, default in defaults.items()}, changes
+    )
     public.errors += errors
-    found = cluster_facts.derive(public, around)
+    settings = cluster_facts.derive(public, around)
     for name, (value, place) in defaults.items():
         wrong = f"warren_load_{name} is " if public.given(name) == value else None
-        found["errors"] = [f"{place}: {one}" if wrong and one.startswith(wrong) else one for one in found["errors"]]
-    return found
+        settings["errors"] = [
+            f"{place}: {error}" if wrong and error.startswith(wrong) else error for error in settings["errors"]
+        ]
+    return settings
 
 
 def extra_var_settings(variables: Variables, templar: Templar, loader: DataLoader) -> set[str]:
@@ -217,12 +221,12 @@ def _scenario_settings(
     if "load_scenario" not in variables:
         return {}, [], False
     try:
-        found = scenario(variables, templar, loader)
+        loaded = scenario(variables, templar, loader)
     except files.ScenarioError as error:
         return {}, [str(error)], False
     kinds = (
-        public_variables(templar, loader, variables, found.settings, fault.given).get("fault")
-        for fault in fault_steps.faults_of(found)
+        public_variables(templar, loader, variables, loaded.settings, fault.given).get("fault")
+        for fault in fault_steps.faults_of(loaded)
     )
-    defaults = {name: (value, found.place(found.settings, name)) for name, value in found.settings.items()}
+    defaults = {name: (value, loaded.place(loaded.settings, name)) for name, value in loaded.settings.items()}
     return defaults, [], POWER_LOSS in kinds

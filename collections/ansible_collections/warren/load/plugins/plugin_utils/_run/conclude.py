@@ -64,14 +64,20 @@ def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = Outcome(run), run.state
     measured = [(phase, outcome.of_phase(name)) for name, phase in PHASES.items()]
     # If the run keeps its services, report 0 as removed, which disables the leak check on the profiles.
-    removed = 0 if run.settings["keep"] else sum(phase.services_created(own) for phase, own in measured)
-    unstarted = [result for one in state.watched.values() for result in one["profilers"] if "pid" not in result]
+    removed = (
+        0 if run.settings["keep"] else sum(phase.services_created(measurements) for phase, measurements in measured)
+    )
+    unstarted = [result for watched in state.watched.values() for result in watched["profilers"] if "pid" not in result]
     return {
         "results": unstarted
-        + [run.clocks.convert(result) for one in state.collected.values() for result in one["profilers"]],
+        + [run.clocks.convert(result) for collected in state.collected.values() for result in collected["profilers"]],
         "folder": run.profiles_dir,
         "services": outcome.measurements.get("leaks", {}).get("churned", removed),
-        **{name: value for phase, own in measured for name, value in phase.profile_arguments(own).items()},
+        **{
+            name: value
+            for phase, measurements in measured
+            for name, value in phase.profile_arguments(measurements).items()
+        },
         "note": run.settings["profile_note"],
     }
 

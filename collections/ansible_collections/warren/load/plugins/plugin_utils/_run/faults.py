@@ -36,11 +36,11 @@ MIN_SETUP_SECONDS = 1.0  # the minimum seconds needed to choose a target and inj
 def _candidates(run: Run) -> dict[str, FaultTarget]:
     """Return the possible targets of all faults. A node's name is followed by the step's id from the second step on."""
     steps = [step for step in run.scenario["steps"] if phase_of(step).injects_fault and step["round"] == 1]
-    return {_support_key(run, step, one): one for step in steps for one in run.fault_of(step)["candidates"]}
+    return {_support_key(run, step, target): target for step in steps for target in run.fault_of(step)["candidates"]}
 
 
 def _support_key(run: Run, step: Step, target: FaultTarget) -> str:
-    first = next(one for one in run.scenario["steps"] if phase_of(one).injects_fault)
+    first = next(other for other in run.scenario["steps"] if phase_of(other).injects_fault)
     return target["name"] if step["id"] == first["id"] else f"{target['name']} {step['id']}"
 
 
@@ -49,16 +49,16 @@ def query_targets(run: Run, host: Host) -> None:
 
     Each result says whether the fault can be injected into the target, and whether another fault is active.
     """
-    targets = {key: one for key, one in _candidates(run).items() if one["host"] == run.host}
+    targets = {key: target for key, target in _candidates(run).items() if target["host"] == run.host}
     if targets and not run.check_mode:
         run.state.fault_support[run.host] = {
-            key: host.call("fault", {**one["ask"], "state": "queried", "dir": one["dir"]})
-            for key, one in targets.items()
+            key: host.call("fault", {**target["ask"], "state": "queried", "dir": target["dir"]})
+            for key, target in targets.items()
         }
 
 
 def refusals(run: Run) -> list[str]:
-    answers = (run.state.fault_support.get(one["host"], {}).get(key, {}) for key, one in _candidates(run).items())
+    answers = (run.state.fault_support.get(target["host"], {}).get(key, {}) for key, target in _candidates(run).items())
     return [answer["reason"] for answer in answers if answer.get("reason")]
 
 
@@ -69,7 +69,7 @@ def refusal_reason(run: Run) -> str:
 
 def injected_faults(run: Run, step: Step | None = None) -> list[Result]:
     """Return the faults that were injected: all of them, or those of one step."""
-    faults = (one for one in run.state.faults.values() if step is None or one["step"] == step["key"])
+    faults = (fault for fault in run.state.faults.values() if step is None or fault["step"] == step["key"])
     return [row for fault in faults for row in fault["rows"]]
 
 
@@ -88,7 +88,7 @@ def _current(run: Run) -> tuple[str, Fault]:
 
 def _target(run: Run, plan: FaultPlan) -> FaultTarget:
     name = _current(run)[1]["target"]
-    return next(one for one in plan["candidates"] if one["name"] == name)
+    return next(target for target in plan["candidates"] if target["name"] == name)
 
 
 def _seconds_left(run: Run, plan: FaultPlan) -> float:
@@ -102,7 +102,7 @@ def _markers(run: Run, step: Step) -> str:
 
 def choose_target(run: Run, host: Host, step: Step) -> None:
     """Wait until the next fault is due, and choose its target."""
-    plan, first = run.fault_of(step), all(one["step"] != step["key"] for one in run.state.faults.values())
+    plan, first = run.fault_of(step), all(fault["step"] != step["key"] for fault in run.state.faults.values())
     abort.sleep(run, host, 0.0 if first else _seconds_left(run, plan) - MIN_SETUP_SECONDS)
     arguments = {
         **run.settings["connection"],
@@ -120,7 +120,7 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
         chosen = host.call("fault_target", arguments)
         abort.require_running(run)
         name = require_success(chosen)["targets"][0]
-        where = next((one["host"] for one in plan["candidates"] if one["name"] == name), None)
+        where = next((target["host"] for target in plan["candidates"] if target["name"] == name), None)
         if where is None:
             raise StageError(f"The fault cannot hit {name}, whose process these playbooks did not start on its own.")
         if plan["kind"] in RESTARTING and run.settings["simulated"]:
@@ -143,7 +143,7 @@ def _require_first_leader(run: Run, leader: str) -> None:
 
 def _spared(run: Run, step: Step, plan: FaultPlan) -> list[str]:
     """Return the nodes that this step must not hit. Those of earlier steps are spared while there are others."""
-    names = [one["name"] for one in plan["candidates"]]
+    names = [target["name"] for target in plan["candidates"]]
     earlier = list(dict.fromkeys(row["target"] for row in injected_faults(run) if row["target"] in names))
     others = len(names) - len(earlier) - (plan["role"] == "follower")
     if others > 0 and plan["kind"] not in FATAL:
@@ -221,13 +221,13 @@ def still_active(run: Run) -> list[Result]:
 
 
 def _which(run: Run, target: FaultTarget) -> dict[str, str]:
-    again = sum(one["target"] == target["name"] for one in run.state.faults.values())
+    again = sum(fault["target"] == target["name"] for fault in run.state.faults.values())
     fault_id = f"{target['ask']['kind']}-{target['name']}" + (f"-{again}" if again > 1 else "")
     return {"dir": target["dir"], "id": fault_id, "run_id": run.id}
 
 
-def _located(found: list[Result], target: FaultTarget) -> list[Result]:
-    return [row | {"host": target["host"], "own_clock": not target["ask"]["shares_kernel"]} for row in found]
+def _located(rows: list[Result], target: FaultTarget) -> list[Result]:
+    return [row | {"host": target["host"], "own_clock": not target["ask"]["shares_kernel"]} for row in rows]
 
 
 def finish(run: Run, host: Host, step: Step) -> None:
@@ -262,6 +262,6 @@ def decide_on_restore(run: Run, _host: Host) -> None:
         for variable in ("manager_founded", "manager_joined")
     )
     stays = bool(run.settings["kept_nodes"]) or any(
-        one["labels"].get("run") != "yes" for one in started if one and "labels" in one
+        result["labels"].get("run") != "yes" for result in started if result and "labels" in result
     )
     run.state.restores = was_attempted(run) and run.settings["ours"] and stays

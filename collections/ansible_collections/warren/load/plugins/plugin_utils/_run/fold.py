@@ -111,7 +111,7 @@ def fold(
     # Faults and searches lose workers on purpose.
     required = () if observations.fault_target or "capacity" in results else observations.required_workers
     workers = invariants.lost_workers(records.values(), required)
-    found = {
+    sections = {
         "workers": workers,
         "cost": _cost(folding) | observations.cost,
         "hollow": {name: value for name, value in observations.hollow.items() if name != "rpcs"},
@@ -137,7 +137,7 @@ def fold(
         "steps": {key: result["measurements"] for key, result in separate.items() if "measurements" in result}
         | tree_at(measurements, "steps"),
     }
-    measurements |= {name: value for name, value in found.items() if value}
+    measurements |= {name: value for name, value in sections.items() if value}
     measurements = side_effects.with_side_effects(measurements, records.values())
     measurements = kills.with_exit_codes(measurements, observations.samplers)
     real_workers = observations.has_both_kinds or not (observations.has_hollow_workers or observations.simulated)
@@ -153,7 +153,12 @@ def fold(
     ):
         measurements["cost"] = tree_at(measurements, "cost") | {"waste": wasted}
     problems = [text for result in results.values() for text in result.get("problems") or []]
-    reported = {text for own in _reported(steps, records).values() for one in own for text in texts_at(one, "problems")}
+    reported = {
+        text
+        for phase_records in _reported(steps, records).values()
+        for record in phase_records
+        for text in texts_at(record, "problems")
+    }
     audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
     audits = {
         "managers": process_figures.disturbance(observations.resources),
@@ -185,7 +190,10 @@ def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dic
     If several steps ran the same phase, their results are merged if the phase sets ``merged``. Otherwise the last
     step's result is used.
     """
-    return {name: merge_rounds(own) or own[-1] for name, own in _reported(steps, records).items()}
+    return {
+        name: merge_rounds(phase_records) or phase_records[-1]
+        for name, phase_records in _reported(steps, records).items()
+    }
 
 
 def _reported(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dict[str, list[Record]]:
@@ -194,14 +202,14 @@ def _reported(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> di
     for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):
         merge = PHASES[name].merged
         keys = (step["key"] for step in steps if step["phase"] == name and (step["merged"] or not merge))
-        own = [records[key] for key in keys if key in records]
-        measured = [result for result in own if "measurements" in result]
-        results[name] = measured if merge and measured else (measured or own or [Record()])[-1:]
+        phase_records = [records[key] for key in keys if key in records]
+        measured = [result for result in phase_records if "measurements" in result]
+        results[name] = measured if merge and measured else (measured or phase_records or [Record()])[-1:]
     return results | {"cleanup": [records.get("cleanup", {})]}
 
 
 def _containers(seen: Observations, measurements: Measurements) -> Measurements:
-    found = container_lives.from_converted(
+    containers = container_lives.from_converted(
         seen.samplers,
         seen.containers,
         measurements,
@@ -212,11 +220,11 @@ def _containers(seen: Observations, measurements: Measurements) -> Measurements:
         seen.workers,
         mixed=seen.has_both_kinds,
     )
-    if seen.reported and ("hosts" in found or seen.hollow):
+    if seen.reported and ("hosts" in containers or seen.hollow):
         speed_up = value_at(seen.hollow, "clock_factor") or 1.0
         reported = t.cast("Reported", seen.reported)
-        found |= unnoticed.notice_metrics(seen.samplers, reported, seen.uncertainties, speed_up)
-    return found
+        containers |= unnoticed.notice_metrics(seen.samplers, reported, seen.uncertainties, speed_up)
+    return containers
 
 
 def _defect_signs(run: FoldInput) -> Measurements:
@@ -229,7 +237,12 @@ def _defect_signs(run: FoldInput) -> Measurements:
 
 def _cost(run: FoldInput) -> Measurements:
     seen = run.seen
-    calls = [found for name, phase in PHASES.items() for one in run.of_phase(name) if (found := phase.timed_calls(one))]
+    calls = [
+        timed
+        for name, phase in PHASES.items()
+        for measured in run.of_phase(name)
+        if (timed := phase.timed_calls(measured))
+    ]
     # Also count the managers that preflight found, because the inventory may list only one API address.
     expected = max(seen.managers, len(run.records.get("preflight", {}).get("managers") or []))
     per_call = cost.cost_per_call(
@@ -247,7 +260,7 @@ def _status_rows(
     Reports list failures in the order of the rows, so the rows of the errors in ``broken`` keep that order.
     """
     results: dict[str, list[Record]] = {"preflight": [records.get("preflight", {})], "lock": [], "plan": []}
-    for step in (one for one in steps if phase_of(one).reported):
+    for step in (step for step in steps if phase_of(step).reported):
         results.setdefault(step["id"], []).append(records.get(step["key"], {}))
     results["cleanup"] = [records.get("cleanup", {})]
     results["resources"] = [{"measurements": {}}] if "resources" in measurements else []
@@ -261,9 +274,9 @@ def _status_rows(
     passed = set(itertools.takewhile(lambda name: name not in broken, stages))
     rows = []
     for name in names:
-        rounds = [one for one in results.get(name, []) if "measurements" in one]
+        rounds = [record for record in results.get(name, []) if "measurements" in record]
         result = merge_rounds(
-            [{**one, "measurements": {"duration": one["measurements"].get("duration")}} for one in rounds]
+            [{**record, "measurements": {"duration": record["measurements"].get("duration")}} for record in rounds]
         )
         error = broken.get(name, result.get("stopped") or "")
         row: PhaseRow = {
@@ -272,7 +285,9 @@ def _status_rows(
             "duration": value_at(result, "measurements.duration"),
             "error": error,
         }
-        if error and (family := PHASE_FAMILIES.get(next((one["phase"] for one in steps if one["id"] == name), name))):
+        if error and (
+            family := PHASE_FAMILIES.get(next((step["phase"] for step in steps if step["id"] == name), name))
+        ):
             row["family"] = family
         if result.get("retries"):
             row["retries"] = result["retries"]

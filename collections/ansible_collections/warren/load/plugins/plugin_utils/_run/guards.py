@@ -51,7 +51,7 @@ def _unchecked_workers(run: Run, placed: dict[str, int]) -> Iterator[str]:
 def _unchecked_managers(run: Run) -> Iterator[str]:
     if run.settings["simulated"] or (run.check_mode and run.settings["ours"]):
         return
-    seen = {one["name"]: one for report in run.tested["reports"] for one in report.get("processes", ())}
+    seen = {process["name"]: process for report in run.tested["reports"] for process in report.get("processes", ())}
     labels = {"disk_free": "free disk space", "open_files_limit": "limit on open files"}
     unknown = collections.defaultdict(list)
     sampled = (row for sampler in run.settings["samplers"] for row in sampler["processes"] if row["kind"] == "manager")

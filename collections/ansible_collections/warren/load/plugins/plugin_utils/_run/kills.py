@@ -31,7 +31,7 @@ def places(run: Run) -> dict[str, Place]:
     """Return the workers on which the run can kill a container, by node id."""
     settings = run.settings
     real = () if settings["endpoint"] else run.nodes.hosts.items()
-    found = {node: Place(host) for node, host in real if host in settings["container_hosts"]}
+    real_places = {node: Place(host) for node, host in real if host in settings["container_hosts"]}
     hollow = {
         process["name"]: Place(sampler["host"], process["stats_file"])
         for sampler in settings["samplers"]
@@ -43,7 +43,7 @@ def places(run: Run) -> dict[str, Place]:
     for fleet in settings["fleets"].values():
         numbers = range(fleet["first"], fleet["first"] + fleet["count"])
         processes |= {f"{settings['hollow_prefix']}{number}": fleet["name"] for number in numbers}
-    return found | {node: hollow[process] for node, process in processes.items() if process in hollow}
+    return real_places | {node: hollow[process] for node, process in processes.items() if process in hollow}
 
 
 def choose(run: Run, host: Host, step: Step) -> Result:

@@ -34,12 +34,12 @@ class Lanes:
     def __init__(
         self,
         folder: Path,
-        own: str,
+        lane: str,
         pause: Callable[[float], None] = time.sleep,
         is_aborted: Callable[[], bool] = lambda: False,
     ) -> None:
         folder.mkdir(exist_ok=True)
-        self._folder, self._own, self._pause, self._is_aborted = folder, own, pause, is_aborted
+        self._folder, self._own, self._pause, self._is_aborted = folder, lane, pause, is_aborted
 
     def busy_for(self, seconds: float) -> None:
         self._set_limit(time.monotonic() + seconds + GRACE)

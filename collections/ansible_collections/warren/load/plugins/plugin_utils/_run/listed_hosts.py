@@ -52,8 +52,8 @@ class ListedHosts:
         self._settings, self._inspected, self._members = settings, inspected, members
         self._endpoint = settings["endpoint"]
         self._listed = {sampler["host"]: sampler for sampler in settings["_read_only"]}
-        own = self._nodes_on(settings["generator"], "manager") if is_host_only(self._endpoint) else ()
-        self._at_endpoint = next((node.place for node in own if node.facts["name"] == self._endpoint), None)
+        local_managers = self._nodes_on(settings["generator"], "manager") if is_host_only(self._endpoint) else ()
+        self._at_endpoint = next((node.place for node in local_managers if node.facts["name"] == self._endpoint), None)
         self._accepted: dict[tuple[str, int], _Node] = {}
         self._rejected: list[tuple[_Node, str]] = []
         self._member_hosts: set[str] = set()
@@ -79,27 +79,31 @@ class ListedHosts:
 
     def _serves(self, manager: _Node, address: str) -> bool:
         """Return whether an address that other hosts can reach is the manager's own."""
-        own, wanted = manager.facts["_membership"], addresses.parse(address)
+        membership, wanted = manager.facts["_membership"], addresses.parse(address)
         listed = self._listed[manager.host]["processes"][0]["api_addresses"][0]
         return (
             not is_host_only(address)
-            and wanted.port == addresses.parse(own["api_address"]).port
-            and any(on_one_host(address, other) for other in (listed, own["api_address"], own["raft_address"]))
+            and wanted.port == addresses.parse(membership["api_address"]).port
+            and any(
+                on_one_host(address, other) for other in (listed, membership["api_address"], membership["raft_address"])
+            )
         )
 
     def _manager_objection(self, node: _Node) -> str:
         """Return why a manager does not count, or "". The best evidence decides."""
-        own, name = node.facts["_membership"], node.facts["node_id"]
-        if own["fingerprint"] and (presented := self._members.get("fingerprints", {}).get(name)):
-            return "" if presented == own["fingerprint"] else _FOREIGN
+        membership, name = node.facts["_membership"], node.facts["node_id"]
+        if membership["fingerprint"] and (presented := self._members.get("fingerprints", {}).get(name)):
+            return "" if presented == membership["fingerprint"] else _FOREIGN
         if node.place == self._at_endpoint or self._serves(node, self._endpoint):
             return ""
         if not self._members:
             return _UNPROVEN
-        if not addresses.parse(self._members["voters"].get(name, "")).same_as(addresses.parse(own["raft_address"])):
+        if not addresses.parse(self._members["voters"].get(name, "")).same_as(
+            addresses.parse(membership["raft_address"])
+        ):
             return _FOREIGN
         # Any cluster may have a member with Warren's defaults.
-        is_default = (name, own["raft_address"]) == (_DEFAULT_MANAGER.node_id, _DEFAULT_MANAGER.raft_address)
+        is_default = (name, membership["raft_address"]) == (_DEFAULT_MANAGER.node_id, _DEFAULT_MANAGER.raft_address)
         return _UNPROVEN if is_default else ""
 
     def _worker_objection(self, node: _Node) -> str:
@@ -144,14 +148,14 @@ class ListedHosts:
     def reports(self) -> dict[str, HostReport]:
         """The same, with the generator's report."""
         generator, reports = self._settings["generator"], self.member_reports
-        if "host" not in (own := self._inspected.get(generator, {})):
+        if "host" not in (report := self._inspected.get(generator, {})):
             return reports
         kept = [
             process
-            for process in own["processes"]
+            for process in report["processes"]
             if process["kind"] == "other" or (process["name"] == self._endpoint and not self._replaces_endpoint)
         ]
-        return reports | {generator: {**own, "processes": kept + reports.get(generator, {}).get("processes", [])}}
+        return reports | {generator: {**report, "processes": kept + reports.get(generator, {}).get("processes", [])}}
 
     @property
     def samplers(self) -> list[Sampler]:
@@ -173,7 +177,7 @@ class ListedHosts:
             hosts[reason.format(node.facts["kind"])].append(node.facts["name"])
         explained = self._member_hosts | {node.host for node, _reason in self._rejected}
         reports = {host: self._inspected.get(host, {}) for host in self._listed if host not in explained}
-        failed = {host: one for host, one in reports.items() if "msg" in one and "host" not in one}
+        failed = {host: report for host, report in reports.items() if "msg" in report and "host" not in report}
         for trouble in by_reason(failed.items()):
             hosts[trouble.reason] += trouble.hosts
         for host in (host for host in reports if host not in failed):

@@ -57,31 +57,31 @@ def spread(run: Run) -> Spread | None:
     """Return how far to rely on a repaired placement, or None if it is not listed. Our nodes have labels."""
     if PLACEMENT.id not in run.settings["fixed"]:
         return None
-    nodes = (one for report in run.state.surveyed.values() for one in report.get("processes", ()))
-    ours = run.settings["_embedded"] or (run.settings["ours"] and all(one.get("labels") for one in nodes))
+    nodes = (process for report in run.state.surveyed.values() for process in report.get("processes", ()))
+    ours = run.settings["_embedded"] or (run.settings["ours"] and all(process.get("labels") for process in nodes))
     ours = ours and "_load_is_base" not in run.variables  # both sides of a comparison get a load that fits the base
     return Spread(trusted=ours, lost=run.fault["count"] if run.fault and run.fault["role"] == "worker" else 0)
 
 
 def forecast(run: Run) -> Forecast:
     """Return where the containers will run: on the ready workers, or on the expected ones before preflight."""
-    found, settings = run.state.preflight, run.settings
+    preflight, settings = run.state.preflight, run.settings
     fleet = [f"{settings['hollow_prefix']}{number + 1}" for number in range(settings["hollow_workers"])]
-    workers = found.get("workers_ready") or [*run.worker_names, *fleet]
-    return load(run).forecast(workers, foreign_services=bool(found.get("services_foreign")))
+    workers = preflight.get("workers_ready") or [*run.worker_names, *fleet]
+    return load(run).forecast(workers, foreign_services=bool(preflight.get("services_foreign")))
 
 
 def hosts_of_workers(run: Run) -> dict[str, HostFacts]:
     """Return the facts of each real worker's host, by node id. Before a start, they are those of the survey."""
-    found = {node: report["host"] for node, report in worker_nodes(run.tested["reports"]).items()}
+    hosts = {node: report["host"] for node, report in worker_nodes(run.tested["reports"]).items()}
     to_start = run.settings["worker_hosts"] if run.settings["ours"] else []
-    for name in set(to_start).difference(run.settings["hollow_hosts"], found):
+    for name in set(to_start).difference(run.settings["hollow_hosts"], hosts):
         report = run.state.surveyed.get(name if name in run.state.hosts_to_survey else run.settings["generator"], {})
         if "host" in report:
-            found[name], free = report["host"], report["host"].get("memory_available")
+            hosts[name], free = report["host"], report["host"].get("memory_available")
             if free is not None and not any(map(runs_containers, report["processes"])):
-                found[name]["memory_available"] = max(0, free - WORKER_MB)
-    return found
+                hosts[name]["memory_available"] = max(0, free - WORKER_MB)
+    return hosts
 
 
 def need(run: Run) -> MemoryNeed:
@@ -94,15 +94,15 @@ def need(run: Run) -> MemoryNeed:
 def refusal(run: Run) -> str:
     """Return why the load does not fit, with a command that works on these hosts, or "" if it fits."""
     settings, hosts = run.settings, hosts_of_workers(run)
-    each = settings["container_memory"]
-    there = MemoryNeed() if settings["resume"] else forecast(run).tightest_fit(hosts, each)
-    if not (problem := shortage(there, each)):
+    container_mb = settings["container_memory"]
+    fit = MemoryNeed() if settings["resume"] else forecast(run).tightest_fit(hosts, container_mb)
+    if not (problem := shortage(fit, container_mb)):
         return ""
     problem += f" warren_load_container_memory sets their size.{forecast(run).assumption(hosts)}"
     if settings["provider"] == "lima":
-        size = f"-e services={math.ceil(there['needed'] / each / there.get('share', 1))} -e replicas=1"
+        size = f"-e services={math.ceil(fit['needed'] / container_mb / fit.get('share', 1))} -e replicas=1"
         problem += f" hosts-up.yml with {size} tells how to resize its VM."
-    services = _services_that_fit(run, hosts, there)
+    services = _services_that_fit(run, hosts, fit)
     if not settings["ours"]:
         return f"{problem} Run a smaller load" + (f":\n{with_settings(services=services)}" if services else ".")
     hollow, replacing = {"warren_load_worker_kind": "hollow"}, ""
@@ -110,23 +110,23 @@ def refusal(run: Run) -> str:
         hollow |= run.program_to_repeat | {"wipe": "true"}
         replacing = " in a new sandbox, which deletes the running one's services and data"
     if services:
-        options = " ".join(f"-e {shell.quote(shell.assignment(*one))}" for one in hollow.items())
+        options = " ".join(f"-e {shell.quote(shell.assignment(*setting))}" for setting in hollow.items())
         other = f"use hollow workers{replacing} ({options}), or run a smaller load"
         return f"{problem} On these hosts, {other}:\n{with_settings(services=services)}"
     return f"{problem} On these hosts, use hollow workers{replacing}:\n{with_settings(**hollow)}"
 
 
-def _services_that_fit(run: Run, hosts: dict[str, HostFacts], there: MemoryNeed) -> int:
+def _services_that_fit(run: Run, hosts: dict[str, HostFacts], fit: MemoryNeed) -> int:
     """Return a value of -e services with which the load fits, or 0 if there is none.
 
     Each value is tried, because services may be unequal, and a scenario's steps may set their own sizes.
     """
-    services, each = run.settings["services"], run.settings["container_memory"]
-    while shortage(there, each):
-        fewer = max(1, math.floor(services * HEADROOM * there["available"] / there["needed"]))
+    services, container_mb = run.settings["services"], run.settings["container_memory"]
+    while shortage(fit, container_mb):
+        fewer = max(1, math.floor(services * HEADROOM * fit["available"] / fit["needed"]))
         if fewer == services or not (smaller := _with_services(run, fewer)):
             return 0
-        services, there = fewer, forecast(smaller).tightest_fit(hosts, each)
+        services, fit = fewer, forecast(smaller).tightest_fit(hosts, container_mb)
     return services
 
 

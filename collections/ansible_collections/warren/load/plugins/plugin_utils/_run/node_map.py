@@ -53,37 +53,50 @@ def build(
 
     ``registered`` has the ids of the cluster's nodes, if they are known.
     """
-    found = NodeMap()
+    node_map = NodeMap()
     machines = _machines(listed, _each_process_once(listed, reports), generator)
     _move_managers(machines)
-    for sampler, own in machines:
-        if sampler["processes"] or own or sampler["host"] == generator:
-            _add_machine(found, sampler, own, registered)
-    return found
+    for sampler, machine_reports in machines:
+        if sampler["processes"] or machine_reports or sampler["host"] == generator:
+            _add_machine(node_map, sampler, machine_reports, registered)
+    return node_map
 
 
 def _each_process_once(listed: Sequence[Sampler], reports: Mapping[str, HostReport]) -> dict[str, HostReport]:
     """Leave each process to one of the hosts that see it: one that expects it, or else one that can use containerd."""
-    expected = {one["name"] for sampler in listed for one in sampler["processes"]}
-    found: dict[str, HostReport] = {host: {**one, "processes": []} for host, one in reports.items() if "host" in one}
+    expected = {process["name"] for sampler in listed for process in sampler["processes"]}
+    deduplicated: dict[str, HostReport] = {
+        host: {**report, "processes": []} for host, report in reports.items() if "host" in report
+    }
 
     def rank(host: str, process: ProcessFacts) -> tuple[bool, bool]:
-        return process["name"] in expected, "_runtimes" in found[host] and found[host]["_runtimes"]["usable"]
+        return process["name"] in expected, "_runtimes" in deduplicated[host] and deduplicated[host]["_runtimes"][
+            "usable"
+        ]
 
     sightings = sorted(
-        ((host, one) for host in found for one in reports[host]["processes"]), key=lambda pair: rank(*pair)
+        ((host, process) for host in deduplicated for process in reports[host]["processes"]),
+        key=lambda pair: rank(*pair),
     )
-    best = {(found[host]["host"].get("process_space", host), one["pid"]): (host, one) for host, one in sightings}
+    best = {
+        (deduplicated[host]["host"].get("process_space", host), process["pid"]): (host, process)
+        for host, process in sightings
+    }
     for host, process in best.values():
-        found[host]["processes"].append(process)
-    return found
+        deduplicated[host]["processes"].append(process)
+    return deduplicated
 
 
 def _move_managers(machines: list[tuple[Sampler, list[HostReport]]]) -> None:
     """Watch each manager on the machine where it was found, which may not be the host that is listed for it."""
-    listed = [(sampler, one) for sampler, _own in machines for one in sampler["processes"] if one["kind"] == "manager"]
+    listed = [
+        (sampler, process)
+        for sampler, _reports in machines
+        for process in sampler["processes"]
+        if process["kind"] == "manager"
+    ]
     for sampler, reports in machines:
-        for seen in (one for report in reports for one in report["processes"] if one["kind"] == "manager"):
+        for seen in (process for report in reports for process in report["processes"] if process["kind"] == "manager"):
             for other, manager in listed:
                 if manager.get("api_addresses") == [seen["name"]] and manager in other["processes"]:
                     other["processes"].remove(manager)
@@ -93,10 +106,10 @@ def _move_managers(machines: list[tuple[Sampler, list[HostReport]]]) -> None:
 
 def _strangers(nodes: list[ProcessFacts], registered: Collection[str] | None) -> list[ProcessFacts]:
     """Return the workers of one machine that use the port of this cluster, but belong to another."""
-    doubtful = [one for one in nodes if one.get("only_port_fits")]
+    doubtful = [node for node in nodes if node.get("only_port_fits")]
     if registered is None:
         return doubtful if len(doubtful) < len(nodes) else []
-    return [one for one in doubtful if node_id(one) not in registered]
+    return [node for node in doubtful if node_id(node) not in registered]
 
 
 def _machines(
@@ -107,7 +120,7 @@ def _machines(
     by_process: dict[str, str] = {}
     for sampler in listed:
         space = _space(sampler["host"], reports)
-        merged, _own = machines.setdefault(space, ({**sampler, "processes": []}, []))
+        merged, _reports = machines.setdefault(space, ({**sampler, "processes": []}, []))
         merged["processes"] += sampler["processes"]
         if sampler["host"] == generator:  # its sampler also watches the load engine
             merged["host"] = generator
@@ -127,51 +140,55 @@ def _space(host: str, reports: Mapping[str, HostReport]) -> str:
 
 
 def _add_machine(
-    found: NodeMap, sampler: Sampler, reports: list[HostReport], registered: Collection[str] | None
+    node_map: NodeMap, sampler: Sampler, reports: list[HostReport], registered: Collection[str] | None
 ) -> None:
-    host, expected = sampler["host"], {one["name"] for one in sampler["processes"]}
-    listed_workers = [one["name"] for one in sampler["processes"] if one["kind"] == "worker"]
-    seen = [one for report in reports for one in report["processes"]]
+    host, expected = sampler["host"], {process["name"] for process in sampler["processes"]}
+    listed_workers = [process["name"] for process in sampler["processes"] if process["kind"] == "worker"]
+    seen = [process for report in reports for process in report["processes"]]
     nodes = list(filter(runs_containers, seen))
     strangers = _strangers(nodes, registered)
-    nodes = [one for one in nodes if one not in strangers]
+    nodes = [node for node in nodes if node not in strangers]
     # A hybrid manager, or a worker that was not expected, stands for a listed worker that was not found.
-    absent = [name for name in listed_workers if all(one["name"] != name for one in nodes)]
-    explained = absent[: sum(one["name"] not in listed_workers for one in nodes)]
-    dropped = [*explained, *(one["name"] for one in strangers)]
-    sampler["processes"] = [one for one in sampler["processes"] if one["name"] not in dropped]
-    sampler["processes"] += [_to_watch(one) for one in nodes if one["name"] not in expected]
+    absent = [name for name in listed_workers if all(node["name"] != name for node in nodes)]
+    explained = absent[: sum(node["name"] not in listed_workers for node in nodes)]
+    dropped = [*explained, *(node["name"] for node in strangers)]
+    sampler["processes"] = [process for process in sampler["processes"] if process["name"] not in dropped]
+    sampler["processes"] += [_to_watch(node) for node in nodes if node["name"] not in expected]
     # The listed worker of a manager's host is HOST-worker, and these playbooks would give it the node id HOST.
     node_ids = {f"{name}-worker": name for name in expected}
     unseen = [node_ids.get(name, name) for name in absent if name not in explained]
-    found.samplers.append(sampler)
+    node_map.samplers.append(sampler)
     for node in map(node_id, nodes):
-        found.places.setdefault(node, []).append(host)
-        found.hosts[node] = host
+        node_map.places.setdefault(node, []).append(host)
+        node_map.hosts[node] = host
     for name in unseen:
-        found.hosts.setdefault(name, host)
-    _add_runtime(found, host, reports, nodes, listed=bool(listed_workers))
+        node_map.hosts.setdefault(name, host)
+    _add_runtime(node_map, host, reports, nodes, listed=bool(listed_workers))
 
 
 def _add_runtime(
-    found: NodeMap, host: str, reports: list[HostReport], nodes: list[ProcessFacts], *, listed: bool
+    node_map: NodeMap, host: str, reports: list[HostReport], nodes: list[ProcessFacts], *, listed: bool
 ) -> None:
-    seen = [one for report in reports for one in report["processes"]]
+    seen = [process for report in reports for process in report["processes"]]
     surveys = [report["_runtimes"] for report in reports if "_runtimes" in report]
-    sockets = {one["name"]: one["containerd"] for one in nodes if one.get("containerd")}
+    sockets = {node["name"]: node["containerd"] for node in nodes if node.get("containerd")}
     if surveys and not sockets:
         sockets = {host: surveys[0]["default"]}
     shared = any(all(path in survey["foreign"] for survey in surveys) for path in sockets.values() if surveys)
-    shared = shared or any(one.get("only_port_fits") and one["containerd"] in sockets.values() for one in seen)
+    shared = shared or any(
+        process.get("only_port_fits") and process["containerd"] in sockets.values() for process in seen
+    )
     usable = any(survey["usable"] for survey in surveys)
     if nodes and surveys and not usable:
-        found.unwatched.append(host)
+        node_map.unwatched.append(host)
     if listed or (nodes and usable):
-        found.runtimes[host] = Runtime(sockets=sockets, exclusive=not shared)
+        node_map.runtimes[host] = Runtime(sockets=sockets, exclusive=not shared)
     elif (
-        usable and any(report.get("absent") for report in reports) and not any(one["kind"] == "manager" for one in seen)
+        usable
+        and any(report.get("absent") for report in reports)
+        and not any(process["kind"] == "manager" for process in seen)
     ):
-        found.abandoned[host] = Runtime(sockets=sockets, exclusive=False)
+        node_map.abandoned[host] = Runtime(sockets=sockets, exclusive=False)
 
 
 def _to_watch(worker: ProcessFacts) -> Process:

@@ -54,11 +54,11 @@ def record_failure(run: Run, host: Host) -> None:
 
 def find_unwatched_crashes(run: Run, host: Host, name: str) -> None:
     """Record the nodes on host ``name`` that seemed ready, but exited before the run began to measure them."""
-    unseen = {row["name"] for one in run.state.collected[name]["samplers"] for row in rows_at(one, "not_found")}
+    unseen = {row["name"] for sampler in run.state.collected[name]["samplers"] for row in rows_at(sampler, "not_found")}
     for crash in _exited(run, host, name, unseen if run.state.plan else None):
         run.state.start_crashes[crash["node"]] = crash
-    if found := [] if run.errors else crashes(run):
-        run.fail("bring-up", f"{start_crashes.title(found[0])}.")
+    if crashed := [] if run.errors else crashes(run):
+        run.fail("bring-up", f"{start_crashes.title(crashed[0])}.")
 
 
 def measurements(run: Run) -> Result:
@@ -91,7 +91,7 @@ def _fail_if_exited(run: Run, host: Host) -> None:
 
 
 def _record(run: Run, host: Host, crash: Crash) -> None:
-    is_new = all(one["stack"] != crash["stack"] for one in run.state.start_crashes.values())
+    is_new = all(earlier["stack"] != crash["stack"] for earlier in run.state.start_crashes.values())
     run.state.start_crashes[crash["node"]] = crash
     if run.state.restores:
         run.fail("bring-up", f"{start_crashes.title(crash)}.")
@@ -106,11 +106,11 @@ def _exited(run: Run, host: Host, name: str, only: Collection[object] | None = N
     for sampler in run.settings["samplers"]:
         for process in sampler["processes"]:
             hosts, variables = {sampler["host"], process["name"]}, _REGISTERED.get(process["kind"], ())
-            results = (run.variables.of_host(one, variable) for one in hosts for variable in variables)
+            results = (run.variables.of_host(host_name, variable) for host_name in hosts for variable in variables)
             if (
                 name in hosts
                 and (only is None or process["name"] in only)
-                and any(lookup(one, "started") for one in results)
+                and any(lookup(result, "started") for result in results)
             ):
                 files = {key: process.get(key) for key in ("name", "pid_file", "log_file")}
                 if crash := host.call("process", {**files, "state": "queried"}).get("_crash"):

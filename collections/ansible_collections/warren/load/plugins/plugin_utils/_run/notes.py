@@ -42,8 +42,10 @@ def foreign_service_notes(run: Run) -> list[str]:
 
 def slow_disk_notes(run: Run) -> list[str]:
     """Return a warning if a manager's disk is too slow for the heartbeats of the planned load."""
-    started = (one for watched in run.state.watched.values() for one in watched["samplers"])
-    sync, name = max(((ms, name) for one in started for name, ms in one.get("sync_times", {}).items()), default=(0, ""))
+    started = (sampler for watched in run.state.watched.values() for sampler in watched["samplers"])
+    sync, name = max(
+        ((ms, name) for sampler in started for name, ms in sampler.get("sync_times", {}).items()), default=(0, "")
+    )
     containers = run.settings["containers"]
     # A global service has a container on each worker.
     per_node, fixed = run.settings.get("per_node", 0), run.settings.get("fixed", ())
@@ -64,7 +66,7 @@ def restore_notes(killed: list[str], role: str, restored: bool, error: str, ours
 
     ``error`` is the error message if the restart failed.
     """
-    names, one = " and ".join(killed), len(killed) == 1
+    names, single = " and ".join(killed), len(killed) == 1
     if not killed:
         restarted = restored and role != "worker" and not error
         return ["The workers were restarted to connect them to the current leader."] if restarted else []
@@ -80,9 +82,9 @@ def restore_notes(killed: list[str], role: str, restored: bool, error: str, ours
     if restored:
         joined = "" if role == "worker" else " (rejoined under the old name, with an empty data directory)"
         return [
-            f"{names} {'runs' if one else 'run'} again{joined}, and all workers are connected to the current leader."
+            f"{names} {'runs' if single else 'run'} again{joined}, and all workers are connected to the current leader."
         ]
     why = "exists only for this run"
     if not ours:
         why = "was not started by these playbooks: restart the node yourself"
-    return [f"{names} {'was' if one else 'were'} not brought back, as the cluster {why}."]
+    return [f"{names} {'was' if single else 'were'} not brought back, as the cluster {why}."]

@@ -42,12 +42,12 @@ class Outcome:
     @cached
     def started_samplers(self) -> list[Result]:
         watched = filter(None, map(self._state.watched.get, self.reporting_hosts))
-        return [result for one in watched for result in one["samplers"]]
+        return [result for host in watched for result in host["samplers"]]
 
     @cached
     def stopped_samplers(self) -> list[Result]:
         collected = filter(None, map(self._state.collected.get, self.reporting_hosts))
-        return [result for one in collected for result in one["samplers"]]
+        return [result for host in collected for result in host["samplers"]]
 
     @cached
     def _samples(self) -> list[Result]:
@@ -57,7 +57,7 @@ class Outcome:
     @cached
     def removals(self) -> list[Result]:
         collected = filter(None, map(self._state.collected.get, self.reporting_hosts))
-        return [result for one in collected for result in one["removals"]]
+        return [result for host in collected for result in host["removals"]]
 
     @overridable("load_hollow_file")
     def hollow_file(self) -> str:
@@ -105,7 +105,9 @@ class Outcome:
     def span(self) -> list[float | None]:
         """The Unix times of the run's first service creation and first service deletion. Each is None if unknown."""
         creating = (self.of_phase(name) for name, phase in PHASES.items() if phase.creates_services)
-        sent = min((one["first_sent"] for one in creating if one.get("first_sent") is not None), default=None)
+        sent = min(
+            (measured["first_sent"] for measured in creating if measured.get("first_sent") is not None), default=None
+        )
         return [sent, self.of_phase("cleanup").get("first_delete")]
 
     @cached
@@ -129,7 +131,7 @@ class Outcome:
         settings = self._run.settings
         ready = self._state.preflight.get("workers_ready", [])
         results = (*self.started_samplers, *self.stopped_samplers)
-        silent = {one["item"]["host"] for one in results if one.get("unreachable")}
+        silent = {result["item"]["host"] for result in results if result.get("unreachable")}
         unreachable = {name for name in ready if self._run.nodes.hosts.get(name, name) in silent}
         missing = set(self._run.worker_names).difference(ready)
         excused = unreachable if len(unreachable | missing) <= settings["workers_to_spare"] else set()
@@ -200,7 +202,7 @@ class Outcome:
 
     @overridable("load_findings")
     def findings(self) -> list[str]:
-        found = [
+        candidates = [
             *notes.resume_notes(self._run),
             *(self._run.listed.notes if self._run.listed else ()),
             *self._state.preflight.get("findings", []),
@@ -210,4 +212,4 @@ class Outcome:
             self._state.profiles.get("msg"),
             *self.fault_notes,
         ]
-        return [note for note in found if note]
+        return [note for note in candidates if note]

@@ -22,19 +22,19 @@ PEAKS = ("rss", "cpu_share", "goroutines")  # the metrics whose peak time is rec
 def annotate_peaks(resources: Measurements, measurements: Measurements) -> Measurements:
     """Return a copy of ``resources`` in which each peak is annotated with the phase during which it occurred."""
     peaks: Measurements = {}
-    found: Measurements = {**resources, "peaks": peaks}
+    annotated: Measurements = {**resources, "peaks": peaks}
     for kind in ("manager", "worker"):
-        peak = dict(tree_at(found, f"{kind}_rss_max"))
+        peak = dict(tree_at(annotated, f"{kind}_rss_max"))
         place = _phase_at(value_at(peak.pop("at", None)), measurements)
         if place:
             peaks[kind] = place
             peak["coverage"] = f"{peak['coverage']}, most in {place['phase']} after {place['after']:.0f} s"
-        found[f"{kind}_rss_max"] = peak or None
-        if rows := rows_at(found, f"{kind}s"):
-            found[f"{kind}s"] = [{**_without_series(row), "peaks": _peaks(row, measurements)} for row in rows]
-    if rows := rows_at(found, "others"):
-        found["others"] = [_without_series(row) for row in rows]
-    return found
+        annotated[f"{kind}_rss_max"] = peak or None
+        if rows := rows_at(annotated, f"{kind}s"):
+            annotated[f"{kind}s"] = [{**_without_series(row), "peaks": _peaks(row, measurements)} for row in rows]
+    if rows := rows_at(annotated, "others"):
+        annotated["others"] = [_without_series(row) for row in rows]
+    return annotated
 
 
 def _without_series(row: Row) -> Row:
@@ -58,7 +58,7 @@ def _phase_at(moment: float | None, measurements: Measurements) -> Measurements 
     starts = [start for phase in PHASES.values() for start in phase.other_starts(measurements)]
     for phase, (key, name) in BEGINS.items():
         measured = tree_at(measurements, key)
-        starts += [(read(one, name), phase) for one in rows_at(measured, "round_times") or [measured]]
+        starts += [(read(times, name), phase) for times in rows_at(measured, "round_times") or [measured]]
     before = [(start.value, phase) for start, phase in starts if start and start.value <= moment]
     if not before:
         return None

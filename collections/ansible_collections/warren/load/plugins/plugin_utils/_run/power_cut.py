@@ -42,15 +42,15 @@ def check_files(run: Run, step: Step, cut: Fault) -> Result:
     since = math.inf if row["evidence"].get("miss") else row["began"] - write_check.WINDOW
     try:
         events = list(intact(journal.read(Path(run.work_dir, "journal.jsonl"), damaged.callback_for("journal.jsonl"))))
-        found = file_check.check(_node_dir(run, cut["target"]) / DISK, events, probe, since)
+        checked = file_check.check(_node_dir(run, cut["target"]) / DISK, events, probe, since)
     except OSError as error:
         raise StageError(f"The writes cannot be checked: {error.filename}: {error.strerror}.") from error
-    if damaged.rows() and not (found.load.get("lost") or found.canaries.get("lost")):
+    if damaged.rows() and not (checked.load.get("lost") or checked.canaries.get("lost")):
         raise StageError("The writes cannot be checked, because the run's journal has unreadable records: run again.")
     if "measurements" in (polls := run.state.records.get(probe, {})):
-        run.state.records[probe] = polls | {"measurements": polls["measurements"] | {"canaries": found.canaries}}
+        run.state.records[probe] = polls | {"measurements": polls["measurements"] | {"canaries": checked.canaries}}
     duration = round(time.monotonic() - run.state.began[step["key"]], 3)
-    return {"measurements": {"manager": cut["target"], "duration": duration, **found.load}}
+    return {"measurements": {"manager": cut["target"], "duration": duration, **checked.load}}
 
 
 def _node_dir(run: Run, manager: str) -> Path:

@@ -74,8 +74,8 @@ def _name_unread_hosts(run: Run, host: Host) -> None:
         for name, report in run.state.inspected.items()
         if "msg" in report and "_trouble" not in (run.variables.of_host(name, "cluster_login") or {})
     )
-    for one in by_reason(failed):
-        host.say(f"{folded(one.hosts)} {one.predicate}: {one.cause}.")
+    for trouble in by_reason(failed):
+        host.say(f"{folded(trouble.hosts)} {trouble.predicate}: {trouble.cause}.")
 
 
 def _shared_id_refusal(run: Run) -> str:
@@ -117,7 +117,7 @@ def _check_resumed_services(run: Run) -> None:
         return
     creating = (step["key"] for step in run.scenario["steps"] if phase_of(step).creates_services)
     counts = [run.state.resumed.get(key, {}).get("measurements", {}) for key in creating]
-    created = sum(one.get("created", 0) + one.get("found", 0) for one in counts)
+    created = sum(measured.get("created", 0) + measured.get("found", 0) for measured in counts)
     left = run.state.preflight["leftovers"].get(run.id, {}).get("services", 0)
     if left < created:
         raise StageError(
@@ -129,7 +129,7 @@ def check_pulls(run: Run, _host: Host) -> None:
     """Raise StageError if any host failed to pull an image in advance of the load."""
     hosts = collections.defaultdict(list)
     for name, watched in run.state.watched.items():
-        for pull in (one for one in watched["pulls"] if "msg" in one and not one.get("unreachable")):
+        for pull in (pull for pull in watched["pulls"] if "msg" in pull and not pull.get("unreachable")):
             hosts[split_error(pull["msg"])[0]].append(name)
     if hosts:
         reasons = "".join(f"{', '.join(names)}: {reason} " for reason, names in sorted(hosts.items()))
@@ -145,8 +145,8 @@ def identity_of(run: Run) -> Identity:
 
 def _plan(run: Run) -> None:
     settings, preflight, identity = run.settings, run.state.preflight, identity_of(run)
-    samplers = (one for watched in run.state.watched.values() for one in watched["samplers"])
-    pulled = [one["image_at_hand"] for one in samplers if one.get("image_at_hand") is not None]
+    samplers = (sampler for watched in run.state.watched.values() for sampler in watched["samplers"])
+    pulled = [sampler["image_at_hand"] for sampler in samplers if sampler.get("image_at_hand") is not None]
     objectives = run.state.objectives = merge_objectives(run.objectives, run.objective_changes)
     known = {
         "objectives": objectives,
@@ -188,7 +188,7 @@ def _program(run: Run) -> dict[str, object]:
 
 
 def _profiling(run: Run) -> Profiling:
-    kinds = [process["kind"] for one in run.settings["profilers"] for process in one["processes"]]
+    kinds = [process["kind"] for profiler in run.settings["profilers"] for process in profiler["processes"]]
     if not run.settings["profile"]:
         return {}
     return {
@@ -201,7 +201,7 @@ def _profiling(run: Run) -> Profiling:
 
 def _notes(run: Run) -> list[str]:
     settings, preflight = run.settings, run.state.preflight
-    found = [
+    plan_notes = [
         *settings.get("_notes", []),
         *notes.foreign_service_notes(run),
         *notes.resume_notes(run),
@@ -212,7 +212,7 @@ def _notes(run: Run) -> list[str]:
         *preflight.get("findings", []),
     ]
     if settings["profile"] and settings["profile_note"]:
-        found.append(settings["profile_note"])
+        plan_notes.append(settings["profile_note"])
     if "msg" in preflight:
-        found.append(f"A run would be refused now: {preflight['msg']}")
-    return found
+        plan_notes.append(f"A run would be refused now: {preflight['msg']}")
+    return plan_notes

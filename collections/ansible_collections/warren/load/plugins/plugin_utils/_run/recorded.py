@@ -53,24 +53,24 @@ def settings_and_digests(
     from_file = not templar.template(variables.get("load_scenario", files.DEFAULT))
     read = paths | ({"scenario_file": scenario.path} if from_file else {})
     built_in = public.get("scenario_file") in files.built_in_names()  # record a built-in scenario by name, not by path
-    found = changed_settings(public, _vaulted(variables), paths if built_in else read)
+    settings = changed_settings(public, _vaulted(variables), paths if built_in else read)
     digests = digests_of({name: read[name] for name in DIGESTED if name in read})
-    if "scenario_file" in digests and (tasks := digests_of({one.tasks: one.tasks for one in scenario.each_step()})):
+    if "scenario_file" in digests and (tasks := digests_of({step.tasks: step.tasks for step in scenario.each_step()})):
         joined = " ".join([digests["scenario_file"], *tasks.values()])
         digests["scenario_file"] = hashlib.sha256(joined.encode()).hexdigest()
 
-    def own(host: str) -> dict[str, object]:
+    def settings_of(host: str) -> dict[str, object]:
         raw, template = ansible_compat.raw_host_vars(magic_variables(variables)["hostvars"], host)
         values = {PREFIX + name: value for name, value in host_settings(raw, template).items()}
         return given_settings(Public(values), _vaulted(raw))
 
-    common = own(str(cluster["generator"]))
+    common = settings_of(str(cluster["generator"]))
     for host in dict.fromkeys(
         host for group in ("managers", "workers") for host in magic_variables(variables)["groups"].get(group, ())
     ):
-        found |= node_overrides(host, own(host), common)
-    explicit = [name for name in SETTINGS if public.is_from_user(name) and name not in found]
-    return {"settings": found, "digests": digests, "explicit_defaults": explicit}
+        settings |= node_overrides(host, settings_of(host), common)
+    explicit = [name for name in SETTINGS if public.is_from_user(name) and name not in settings]
+    return {"settings": settings, "digests": digests, "explicit_defaults": explicit}
 
 
 def given_values(run: Mapping[str, t.Any]) -> dict[str, object]:
@@ -92,20 +92,22 @@ def changed_settings(
     public: Public, vaulted: Collection[str] = (), paths: Mapping[str, str] | None = None
 ) -> dict[str, object]:
     """Return the settings that differ from their default. ``paths`` has the absolute paths of file settings."""
-    found = {name: value for name, value in given_settings(public, vaulted).items() if value != _default(name)}
-    return found | {
-        name: _without_credentials(path) for name, path in (paths or {}).items() if found.get(name, REMOVED) != REMOVED
+    changed = {name: value for name, value in given_settings(public, vaulted).items() if value != _default(name)}
+    return changed | {
+        name: _without_credentials(path)
+        for name, path in (paths or {}).items()
+        if changed.get(name, REMOVED) != REMOVED
     }
 
 
-def node_overrides(host: str, own: Variables, common: Variables) -> dict[str, object]:
+def node_overrides(host: str, settings: Variables, common: Variables) -> dict[str, object]:
     """Return the per-node settings in which ``host`` differs from the load generator, as ``{"name@host": value}``.
 
-    ``own`` holds the host's settings, and ``common`` holds the generator's.
+    ``settings`` holds the host's settings, and ``common`` holds the generator's.
     """
     return {
         f"{name}@{host}": value
-        for name, value in own.items()
+        for name, value in settings.items()
         if name in PER_NODE and value != common.get(name, _default(name))
     }
 
@@ -115,13 +117,13 @@ def digests_of(paths: Mapping[str, str]) -> dict[str, str]:
 
     Ansible Vault files are hashed in encrypted form, because a hash of the plain text would help to guess the secrets.
     """
-    found = {}
+    digests = {}
     for name, path in paths.items():
         with contextlib.suppress(OSError):  # skip an unreadable file; the code that uses it reports the error
             if Path(path).is_file():
                 with Path(path).open("rb") as stream:
-                    found[name] = hashlib.file_digest(stream, "sha256").hexdigest()
-    return found
+                    digests[name] = hashlib.file_digest(stream, "sha256").hexdigest()
+    return digests
 
 
 def _default(name: str) -> object:

@@ -83,15 +83,15 @@ class Clock(t.NamedTuple):
 
 def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = time.time) -> Clock:
     """Measure a host's clock offset. Each remote reading is bounded by the local times just before and after it."""
-    found: Clock | None = None
+    clock: Clock | None = None
     for _reading in range(CLOCK_READINGS):
         asked, theirs, answered = now(), read(), now()
         if theirs is None:
             return Clock(0.0, 0.0)
         new = Clock(theirs - answered, theirs - asked, answered - asked)
-        both = Clock(max(new.low, found.low), min(new.high, found.high), max(new.trip, found.trip)) if found else new
-        found = both if both.low <= both.high else new  # if the bounds conflict, a clock was reset: use the new ones
-    return t.cast("Clock", found)
+        both = Clock(max(new.low, clock.low), min(new.high, clock.high), max(new.trip, clock.trip)) if clock else new
+        clock = both if both.low <= both.high else new  # if the bounds conflict, a clock was reset: use the new ones
+    return t.cast("Clock", clock)
 
 
 def error_text(error: object) -> str:
@@ -220,16 +220,16 @@ class OtherGeneratorRelay(_Relay):
 
     def arguments(self, plan: Data, shares_host_with: Sequence[str]) -> Data:
         """Copy the certificates to the host, and return the module's arguments."""
-        found = plan | {"shares_host_with": list(shares_host_with)}
+        arguments = plan | {"shares_host_with": list(shares_host_with)}
         for name in TRUST:
             if (file := self._lanes.file(self._event(name))).exists():
-                found[name] = f"{self._work_dir}/{name}"
-                self._host.put(file, found[name])
+                arguments[name] = f"{self._work_dir}/{name}"
+                self._host.put(file, arguments[name])
         if is_issued_certificate(plan.get("client_cert_file")):
-            found["client_cert_file"] = found["client_key_file"] = f"{self._work_dir}/{ISSUED_CERTIFICATE}"
+            arguments["client_cert_file"] = arguments["client_key_file"] = f"{self._work_dir}/{ISSUED_CERTIFICATE}"
             if (file := self._lanes.file(self._event(ISSUED_CERTIFICATE))).exists():
-                self._host.put(file, found["client_cert_file"])
-        return found | {"work_dir": self._work_dir, "place": self._place}
+                self._host.put(file, arguments["client_cert_file"])
+        return arguments | {"work_dir": self._work_dir, "place": self._place}
 
     def polled(self, asks: Mapping[str, t.Any]) -> bool:
         """Give the engine the start time once it is known. Return False if the step goes on without this generator."""

@@ -76,7 +76,9 @@ class Run:
             settings["samplers"] = self.nodes.samplers
             settings["profilers"] = [] if settings["simulated"] else processes.profilers(self.nodes.samplers)
         hosts = [*settings["container_hosts"], *self.nodes.runtimes]
-        gone = {one["host"] for one in self._given_settings["samplers"]} - {one["host"] for one in self.nodes.samplers}
+        gone = {sampler["host"] for sampler in self._given_settings["samplers"]} - {
+            sampler["host"] for sampler in self.nodes.samplers
+        }
         settings["container_hosts"] = [name for name in dict.fromkeys(hosts) if name not in gone | self.absent_hosts]
         return settings
 
@@ -114,9 +116,11 @@ class Run:
             bare: dict[str, HostReport] = {
                 name: {"host": report["host"], "processes": []} for name, report in self.listed.reports.items()
             }
-            found = bare | self.listed.member_reports
-            return node_map.build(self.listed.samplers, found, self._given_settings["generator"], self.state.registered)
-        samplers = [one for one in self._given_settings["samplers"] if one["host"] not in self.absent_hosts]
+            member_reports = bare | self.listed.member_reports
+            return node_map.build(
+                self.listed.samplers, member_reports, self._given_settings["generator"], self.state.registered
+            )
+        samplers = [sampler for sampler in self._given_settings["samplers"] if sampler["host"] not in self.absent_hosts]
         reports = t.cast(dict[str, HostReport], dict(self.state.inspected)) if self.looks_for_nodes else {}
         return node_map.build(samplers, reports, self._given_settings["generator"], self.state.registered)
 
@@ -130,7 +134,7 @@ class Run:
     @cached
     def absent_hosts(self) -> set[str]:
         """The hosts that take no part in the run, because their worker did not start and they have no other job."""
-        missing = {name for name, one in self.state.missing_workers.items() if not one["after_fault"]}
+        missing = {name for name, worker in self.state.missing_workers.items() if not worker["after_fault"]}
         busy = (*self.variables.group("managers"), *self.variables.group("generators")) if missing else ()
         return missing.difference(busy, self.state.preflight.get("workers_ready", ()) if missing else ())
 
@@ -141,8 +145,8 @@ class Run:
         The variable load_run_id on the generator overrides it, unless an earlier run already used that id.
         """
         generator = next(iter(self.variables.group("generators")), self.host)
-        own = self.variables.get("load_run_id")
-        given = own if generator == self.host else self.variables.of_host(generator, "load_run_id") or own
+        local_id = self.variables.get("load_run_id")
+        given = local_id if generator == self.host else self.variables.of_host(generator, "load_run_id") or local_id
         return str(given) if given and given not in self.state.all_ids else self.state.id
 
     @property
@@ -468,7 +472,9 @@ class Run:
 
     @overridable("load_samplers_on")
     def sampler_hosts(self) -> list[str]:
-        return list(dict.fromkeys([*(one["host"] for one in self.settings["samplers"]), self.settings["generator"]]))
+        return list(
+            dict.fromkeys([*(sampler["host"] for sampler in self.settings["samplers"]), self.settings["generator"]])
+        )
 
     @overridable("load_kind")
     def host_kind(self) -> str:

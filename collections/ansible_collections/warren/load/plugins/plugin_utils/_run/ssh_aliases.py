@@ -44,9 +44,9 @@ def real_name(name: str, host_variables: Variables) -> str:
 @functools.cache
 def _ask_ssh(name: str, command: tuple[str, ...]) -> str:
     lines = _run(*command, "-G", "--", name).stdout.splitlines()
-    found = next((line.removeprefix("hostname ") for line in lines if line.startswith("hostname ")), name)
-    is_alias = found.lower() != name.lower() and _run(sys.executable, "-ISc", _RESOLVE, name).returncode
-    return found if is_alias else name
+    hostname = next((line.removeprefix("hostname ") for line in lines if line.startswith("hostname ")), name)
+    is_alias = hostname.lower() != name.lower() and _run(sys.executable, "-ISc", _RESOLVE, name).returncode
+    return hostname if is_alias else name
 
 
 def _run(*command: str) -> subprocess.CompletedProcess[str]:

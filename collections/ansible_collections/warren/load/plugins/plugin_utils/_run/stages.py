@@ -64,11 +64,13 @@ def _leftover_process_search(run: Run, step: Step, result: Result, task: Result)
 
     The result has the hosts to search, the maximum process age in seconds, and the task's ``become`` flag.
     """
-    items = [one for one in result.get("results") or [result] if isinstance(one, dict)]
-    if not (task["no_log"] or any("timedout" in one or "expected time frame" in str(one.get("msg")) for one in items)):
+    items = [item for item in result.get("results") or [result] if isinstance(item, dict)]
+    if not (
+        task["no_log"] or any("timedout" in item or "expected time frame" in str(item.get("msg")) for item in items)
+    ):
         return None
     # A looped task records only its last delegate_to host, so also try the loop items, which are often host names.
-    named = (run.host, task["delegate_to"], *(one.get(one.get("ansible_loop_var")) for one in items))
+    named = (run.host, task["delegate_to"], *(item.get(item.get("ansible_loop_var")) for item in items))
     known = {run.host, "localhost", *run.variables.group("all")}
     return {
         "timed_out_on": list(dict.fromkeys(host for host in named if isinstance(host, str) and host in known)),

@@ -59,10 +59,12 @@ def must_stop(run: Run, host: Host, *, is_silent: bool) -> bool:
 
 def steps_for_host(run: Run) -> list[Step]:
     """Return the steps that this host has to run, in order."""
-    own = run.host if run.host in run.variables.group(COMPANIONS) else ""
-    if run.check_mode or (not own and run.errors):
+    companion = run.host if run.host in run.variables.group(COMPANIONS) else ""
+    if run.check_mode or (not companion and run.errors):
         return []
-    steps = [step for step in run.scenario["steps"] if step["host"] == own and step["key"] not in run.state.resumed]
+    steps = [
+        step for step in run.scenario["steps"] if step["host"] == companion and step["key"] not in run.state.resumed
+    ]
     return run.restore_step_values(steps)
 
 
@@ -85,7 +87,7 @@ def helper_hosts(run: Run) -> list[dict[str, str]]:
 
 def arguments(run: Run, step: Step) -> dict[str, object]:
     """Return the arguments of the step's module."""
-    found = {
+    values = {
         **run.settings["connection"],
         "run_id": run.id,
         "work_dir": f"{run.work_dir}/{step['key' if 'fault' in step else 'id']}" if step["beside"] else run.work_dir,
@@ -96,7 +98,7 @@ def arguments(run: Run, step: Step) -> dict[str, object]:
         "generators": run.generators if run.is_shared(step) else None,
         **phase_of(step).arguments(run.schedule.options(step)),
     }
-    return {name: value for name, value in found.items() if value is not None}
+    return {name: value for name, value in values.items() if value is not None}
 
 
 def start(run: Run, host: Host, step: Step) -> Result:
@@ -200,10 +202,10 @@ def _show_worker_answers(run: Run, host: Host, step: Step) -> None:
     if not (answers := run.state.worker_answers.pop(step["key"], {})):
         return
     lines, total = [], len(run.settings["container_hosts"])
-    if counts := {name: one["_progress"] for name, one in answers.items() if "_progress" in one}:
+    if counts := {name: answer["_progress"] for name, answer in answers.items() if "_progress" in answer}:
         where = folded(counts) if len(counts) == total else f"a sample of {len(counts)} of {total} hosts"
         lines.append(f"containerd on {where}: {describe_progress(*itertools.chain(*counts.values()))}")
-    if silent := {name: one["silent"] for name, one in answers.items() if one.get("silent")}:
+    if silent := {name: answer["silent"] for name, answer in answers.items() if answer.get("silent")}:
         lines.append(f"containerd on {folded(silent)} does not answer ({next(iter(silent.values()))})")
     for line in lines:
         if line not in run.state.worker_lines.get(step["key"], []):
@@ -215,8 +217,8 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
     """Record the measurements that the step's task file set in load_step_measurements."""
     if run.host in run.state.dropped:
         raise StageError(f"A task of {step['tasks']} could not reach a host, see above.")
-    for found in run.playbook_errors:  # copy the errors to the shared state, where other hosts can see them
-        run.state.errors.append(found | {"phase": found["phase"] or step["id"]})
+    for reported in run.playbook_errors:  # copy the errors to the shared state, where other hosts can see them
+        run.state.errors.append(reported | {"phase": reported["phase"] or step["id"]})
     given = run.variables.get("load_step_measurements")
     if step["phase"] != TASKS:
         run.state.records.setdefault(step["key"], {"measurements": given})
@@ -238,14 +240,14 @@ def _look_for_edits(run: Run, host: Host, step: Step, *, ended: bool) -> None:
     If that fails, it excuses none.
     """
     steps = run.schedule.steps
-    if step["phase"] != TASKS or not any(phase_of(one).creates_services for one in steps[: steps.index(step)]):
+    if step["phase"] != TASKS or not any(phase_of(earlier).creates_services for earlier in steps[: steps.index(step)]):
         return
-    together = [one for one in steps if (one["beside"] or one["key"]) == (step["beside"] or step["key"])]
-    if any(phase_of(one).exclusive for one in together):  # the changes are those of that rollout
+    together = [other for other in steps if (other["beside"] or other["key"]) == (step["beside"] or step["key"])]
+    if any(phase_of(other).exclusive for other in together):  # the changes are those of that rollout
         return
-    rewritten = any(phase_of(one).rewrites_services(run.schedule.options(one)) for one in together)
-    own = {"run_id": run.id, "run_dir": run.work_dir, "step": step["key"], "ended": ended, "rewritten": rewritten}
-    if host.call("_edits", {**run.settings["connection"], **own}).get("failed") and ended:
+    rewritten = any(phase_of(other).rewrites_services(run.schedule.options(other)) for other in together)
+    options = {"run_id": run.id, "run_dir": run.work_dir, "step": step["key"], "ended": ended, "rewritten": rewritten}
+    if host.call("_edits", {**run.settings["connection"], **options}).get("failed") and ended:
         host.warn(f"The services could not be listed around step {step['id']}, so it excuses no change of containers.")
 
 
@@ -301,7 +303,7 @@ def _parse_measurements(given: object) -> dict[str, object]:
     """
     if not isinstance(given, dict) or len(given) > MOST_MEASUREMENTS:
         raise ValueError(f"must be a mapping of at most {MOST_MEASUREMENTS} numbers, such as {{size: 12.5}}.")
-    found: dict[str, object] = {}
+    measurements: dict[str, object] = {}
     for name, entry in given.items():
         if not NAME.fullmatch(str(name)):
             raise ValueError(f"has the name {reprlib.repr(name)}: use lower-case letters, digits and underscores.")
@@ -314,5 +316,5 @@ def _parse_measurements(given: object) -> dict[str, object]:
             amount = math.nan
         if not math.isfinite(amount):
             raise ValueError(f"has no number for {name}: give a number, or {{value: NUMBER, unit: UNIT}}.")
-        found[str(name)] = number(amount, str(unit), 1) if unit else amount
-    return found
+        measurements[str(name)] = number(amount, str(unit), 1) if unit else amount
+    return measurements

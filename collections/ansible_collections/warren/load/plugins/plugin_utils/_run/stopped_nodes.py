@@ -25,7 +25,7 @@ def removal_arguments(run: Run) -> Result:
     settings = run.settings
     if run.variables.get("take_down_run"):
         stopped = [*_stopped_workers(run, started_by_run=True), *_stopped_fleets(run)]
-        told = not run.state.plan or any("test_bed" in one.get("audit", {}) for one in _records(run))
+        told = not run.state.plan or any("test_bed" in record.get("audit", {}) for record in _records(run))
         return {"stopped": stopped, "fail_if_displaced": not told} if stopped else {}
     # Other playbooks may not have the settings with which the hollow workers were started, so they ask the cluster.
     listed = [node["name"] for node in run.variables.get("load_found", {}).get("node_list", ())]
@@ -55,7 +55,9 @@ def _cluster_stays(run: Run) -> bool:
 def _is_for_run(run: Run, host: str, *starts: str) -> bool:
     """Return whether the host's last start was for a run. If not, the result of its stop is that of an earlier run."""
     results = [run.variables.of_host(host, name) or {} for name in starts]
-    return any(lookup(one, "labels.run") == "yes" for result in results for one in result.get("results") or [result])
+    return any(
+        lookup(start, "labels.run") == "yes" for result in results for start in result.get("results") or [result]
+    )
 
 
 def _stopped_workers(run: Run, *, started_by_run: bool = False) -> Iterator[str]:

@@ -52,9 +52,9 @@ def survey(run: Run, host: Host) -> None:
     report = watch.host_info(run, host, worker_hosts.registry(run), everything=run.looks_for_nodes)
     worker_hosts.note_running_worker(run, report)
     if "processes" in report:
-        report["processes"] = [one for one in report["processes"] if one["name"] != worker_hosts.REGISTRY]
+        report["processes"] = [process for process in report["processes"] if process["name"] != worker_hosts.REGISTRY]
     run.state.surveyed[run.host] = report
-    found = []
+    differences = []
     for process in rows_at(report, "processes"):
         labels = {name: str(value) for name, value in tree_at(process, "labels").items()}
         # Another sandbox may have the ports of a node that is missing here. A hollow worker is simply restarted.
@@ -71,10 +71,12 @@ def survey(run: Run, host: Host) -> None:
         if process["kind"] != "other":
             clauses += builds.differences(process, labels, _wanted_build(run, text_at(report, "host.arch")))
         ours, kept = bool(labels), labels.get("run") != "yes"
-        found += [Difference(node=text_at(process, "name"), what=one, ours=ours, kept=kept) for one in clauses]
+        differences += [
+            Difference(node=text_at(process, "name"), what=clause, ours=ours, kept=kept) for clause in clauses
+        ]
         if count and len(clauses) == 1:
-            found[-1]["managers"] = int(labels["managers"])
-    run.state.differences[run.host] = found
+            differences[-1]["managers"] = int(labels["managers"])
+    run.state.differences[run.host] = differences
 
 
 def _other_size(run: Run, labels: dict[str, str]) -> int:
@@ -160,21 +162,23 @@ def _cluster_refusal(run: Run, resumed: str = "") -> str:
     """
     settings = run.settings
     kept = bool(settings["kept_nodes"] or settings["_network"]["kept"])
-    found = [Difference(node="the sandbox", what=one, ours=True, kept=kept) for one in settings["_other_shape"]]
-    found += [one for host in run.state.differences.values() for one in host]
-    if not found:
+    differences = [
+        Difference(node="the sandbox", what=clause, ours=True, kept=kept) for clause in settings["_other_shape"]
+    ]
+    differences += [difference for host in run.state.differences.values() for difference in host]
+    if not differences:
         return _join_refusal(run)
     nodes = collections.defaultdict(list)
-    for one in found:
-        nodes[one["what"]].append(one["node"])
+    for difference in differences:
+        nodes[difference["what"]].append(difference["node"])
     clauses = (f"{some(names, 3)} {'runs' if len(names) == 1 else 'run'} with {what}" for what, names in nodes.items())
     problem = f"The running cluster is not the one that was asked for: {some(list(clauses), 3, '; ')}."
-    if not all(one["ours"] for one in found):
+    if not all(difference["ours"] for difference in differences):
         return (
             f"{problem} These playbooks did not start it, so restart it with that build yourself, or leave out "
             "warren_load_binary to test it as it is."
         )
-    problem += _way_to_keep(run, found)
+    problem += _way_to_keep(run, differences)
     if resumed:
         problem += (
             f" To resume run {resumed}, give the build and settings that it began with. A new cluster needs a new run."
@@ -183,7 +187,7 @@ def _cluster_refusal(run: Run, resumed: str = "") -> str:
         return f"{problem} {replacement_advice(run)}"
     changes = run.program_to_repeat | ({"resume": ""} if resumed else {})
     if settings["wipe"] and not changes:
-        run.state.replaces, run.state.replaces_kept = True, any(one["kept"] for one in found)
+        run.state.replaces, run.state.replaces_kept = True, any(difference["kept"] for difference in differences)
         return ""
     return f"{problem} {_REPLACE}:\n{with_settings(**changes, wipe='true')}"
 
@@ -194,9 +198,9 @@ def replacement_advice(run: Run) -> str:
     return f"{_REPLACE}:\n{follow_up('cluster-up', asked).setting(wipe='true').text()}"
 
 
-def _way_to_keep(run: Run, found: list[Difference]) -> str:
+def _way_to_keep(run: Run, differences: list[Difference]) -> str:
     """Return a sentence with the settings that fit the running cluster, if only its number of managers differs."""
-    if not (count := min(one.get("managers", 0) for one in found)):
+    if not (count := min(difference.get("managers", 0) for difference in differences)):
         return ""
     options, fixed = f"-e warren_load_managers={count}", run.settings["fixed"]
     if count > 1 and MANAGER_JOIN.id not in fixed:
@@ -206,9 +210,9 @@ def _way_to_keep(run: Run, found: list[Difference]) -> str:
 
 def _join_refusal(run: Run) -> str:
     """Return a refusal if warren_load_fixed would let managers join a cluster that someone else started."""
-    rows = (one for report in run.state.surveyed.values() for one in rows_at(report, "processes"))
-    managers = [one for one in rows if one["kind"] == "manager"]
-    theirs = [text_at(one, "name") for one in managers if not one.get("labels")]
+    rows = (process for report in run.state.surveyed.values() for process in rows_at(report, "processes"))
+    managers = [process for process in rows if process["kind"] == "manager"]
+    theirs = [text_at(manager, "name") for manager in managers if not manager.get("labels")]
     joins = MANAGER_JOIN.id in run.settings["fixed"] and len(managers) < len(run.settings["manager_hosts"])
     if run.settings["_embedded"] or not (theirs and joins):
         return ""

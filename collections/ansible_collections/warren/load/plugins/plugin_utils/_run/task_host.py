@@ -42,11 +42,11 @@ class TaskHost:
     def clock(self) -> float | None:
         if self._action._connection.transport == "local":
             return None
-        while not (found := re.search(r"clock=(\d{1,12}\.\d{6})", self._run(self._clocks[0]))):
+        while not (match := re.search(r"clock=(\d{1,12}\.\d{6})", self._run(self._clocks[0]))):
             if len(self._clocks) == 1:
                 raise AnsibleError("neither date nor Python printed the time")
             del self._clocks[0]
-        return float(found[1])
+        return float(match[1])
 
     def write(self, path: str, text: str) -> None:
         part = shlex.quote(f"{path}.part")

@@ -43,20 +43,23 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
             intervals.append(_interval(zero, "phase", phase, None, row))
     for episode in fault_episodes.each(dict(measured)):
         intervals += _effects(zero, rows_at(episode, "faults.faults") or faults, episode)
-    return {"zero": round(zero, 4), "intervals": sorted(intervals, key=lambda one: (one["start"], one["kind"]))}
+    return {
+        "zero": round(zero, 4),
+        "intervals": sorted(intervals, key=lambda interval: (interval["start"], interval["kind"])),
+    }
 
 
 def _effects(zero: float, faults: Sequence[Row], measured: Row) -> list[Interval]:
     """Return the outages, leaders and lost nodes that the steps of one fault saw."""
     intervals = []
     if "writes" in (polls := t.cast(OutagePolls, tree_at(measured, "probe"))):
-        intervals += [_interval(zero, "outage", "writes", None, one) for one in polls["writes"]["outages"]]
+        intervals += [_interval(zero, "outage", "writes", None, outage) for outage in polls["writes"]["outages"]]
         intervals += [
-            _interval(zero, "outage", "reads", manager["name"], one)
+            _interval(zero, "outage", "reads", manager["name"], outage)
             for manager in polls["managers"]
-            for one in manager["outages"]
+            for outage in manager["outages"]
         ]
-        intervals += [_interval(zero, "leader", "acknowledges writes", one["leader"], one) for one in polls["terms"]]
+        intervals += [_interval(zero, "leader", "acknowledges writes", term["leader"], term) for term in polls["terms"]]
     if "changes" in (recovery := t.cast(Recovery, tree_at(measured, "recovery"))):
         intervals += [_interval(zero, "node", "down", name, row) for name, row in _down_periods(recovery["changes"])]
         if faults and recovery["touched"]:
@@ -83,7 +86,7 @@ def _down_periods(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]
 
 def _interval(zero: float, kind: str, what: str, target: str | None, row: Row) -> Interval:
     start, end = require(row, "start"), value_at(row, "end")
-    found: Interval = {
+    interval: Interval = {
         "kind": kind,
         "what": what,
         "target": target,
@@ -91,5 +94,5 @@ def _interval(zero: float, kind: str, what: str, target: str | None, row: Row) -
         "end": None if end is None else round(end - zero, 4),
     }
     if "uncertainty" in row:
-        found["uncertainty"] = value_at(row, "uncertainty")
-    return found
+        interval["uncertainty"] = value_at(row, "uncertainty")
+    return interval

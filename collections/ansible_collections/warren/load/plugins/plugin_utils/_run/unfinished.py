@@ -107,8 +107,8 @@ def read_begun(folder: Path) -> BegunFile:
     """Read a run's begun.json. Raises ResultsError."""
     path = folder / BEGUN
     try:
-        found = untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)))
-        return t.cast("BegunFile", {**found, "run": dict(found["run"]), "work_dir": str(found["work_dir"])})
+        content = untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)))
+        return t.cast("BegunFile", {**content, "run": dict(content["run"]), "work_dir": str(content["work_dir"])})
     except (OSError, ValueError, TypeError, KeyError) as error:
         raise ResultsError(f"{path} is damaged ({error}): no further data on this run is available.") from error
 
@@ -132,29 +132,35 @@ def options(folder: Path) -> ReportOptions:
     fault_over = _read_and_delete(folder / "samples" / FAULT_OVER)
     ended = {key for key, result in records.items() if not result.get("stopped")}
     if fault_over:  # the marker is that of a fault beside the first create, which precedes all other faults
-        ended.update([one["key"] for one in steps if phase_of(one).injects_fault][:1])
+        ended.update([step["key"] for step in steps if phase_of(step).injects_fault][:1])
     step = _interrupted_step(steps, began, ended)
-    for one in (one for one in steps if one["key"] in began and one["key"] not in records):
-        if phase_of(one).merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps
-            one["merged"] = not any(other["phase"] == one["phase"] and other["key"] in records for other in steps)
-        if part := phase_of(one).salvage(InterruptedStep(one["key"], events[began[one["key"]] :], folder / "samples")):
-            records[one["key"]] = {"measurements": part}
+    for unfinished in (step for step in steps if step["key"] in began and step["key"] not in records):
+        if phase_of(
+            unfinished
+        ).merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps
+            unfinished["merged"] = not any(
+                other["phase"] == unfinished["phase"] and other["key"] in records for other in steps
+            )
+        if part := phase_of(unfinished).salvage(
+            InterruptedStep(unfinished["key"], events[began[unfinished["key"]] :], folder / "samples")
+        ):
+            records[unfinished["key"]] = {"measurements": part}
     status = _read_and_delete(folder / "samples" / STATUS_FILE)
     last = max(filter(None, [value_at(status, "updated"), *(value_at(event, "t") for event in events)]), default=None)
     killed = f"the run was killed in phase {step['id']}"
     if status.get("phase") == step["phase"] and step["key"] in began:
         killed += f"; last progress: {status.get('text')}"
-    found = fold(steps, records, {step["id"]: killed})
+    folded = fold(steps, records, {step["id"]: killed})
     return {
         "run": {**run, "finished": last, "incomplete": killed},
-        "measurements": found["measurements"],
-        "audit": found["audit"],
-        "phases": found["phases"],
+        "measurements": folded["measurements"],
+        "audit": folded["audit"],
+        "phases": folded["phases"],
         "judgement": {"msg": "the run was killed, so its measurements are incomplete"},
         "environment": {},
         "marks": known.get("marks") or [],
         "plan": known.get("plan") or {},
-        "findings": found["problems"],
+        "findings": folded["problems"],
         "records": records,
     }
 
@@ -203,11 +209,11 @@ def _placeholder_step(name: str) -> StepOutline:
 def _read_and_delete(path: Path) -> Document:
     """Read a JSON object from a file and delete the file. Return {} if it is missing or damaged."""
     try:
-        found = untrusted.clean(untrusted.load_json(untrusted.read_file(path)))
+        content = untrusted.clean(untrusted.load_json(untrusted.read_file(path)))
         path.unlink()
     except (OSError, ValueError):
         return {}
-    return found if isinstance(found, dict) else {}
+    return content if isinstance(content, dict) else {}
 
 
 # Deprecated aliases

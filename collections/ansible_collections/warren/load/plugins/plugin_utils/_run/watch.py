@@ -59,8 +59,8 @@ def stop_watching(run: Run, host: Host) -> Result:
     if run.host not in run.read_only_hosts:  # such a host refuses nothing, and its sampler ends by itself
         for reply in (reply for reply in replies if not reply.get("unreachable")):
             require_success(reply)
-    result: Result = {"changed": any(one.get("changed") for one in replies)}
-    if failure := next((one for one in replies if one.get("failed") or one.get("unreachable")), None):
+    result: Result = {"changed": any(reply.get("changed") for reply in replies)}
+    if failure := next((reply for reply in replies if reply.get("failed") or reply.get("unreachable")), None):
         result["_trouble"] = {"unreached": bool(failure.get("unreachable")), "msg": failure.get("msg", "")}
     return result
 
@@ -82,15 +82,15 @@ def hosts_to_inspect(run: Run) -> list[str]:
 
 def host_info(run: Run, host: Host, others: Sequence[Process] = (), *, everything: bool = False) -> Result:
     """Inspect the expected processes and ``others``. With ``everything``, also the cluster's unexpected workers."""
-    cluster = [one["api_address"] for one in run.settings["managers"]] if everything else None
+    cluster = [manager["api_address"] for manager in run.settings["managers"]] if everything else None
     arguments = {"_cluster": cluster, "name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
-    for sampler in (one for one in run.settings["_read_only"] if one["host"] == run.host):
+    for sampler in (sampler for sampler in run.settings["_read_only"] if sampler["host"] == run.host):
         rows = [{key: row.get(key) for key in ("name", "kind", "api_addresses")} for row in sampler["processes"]]
-        own = run.settings["node_processes"] if run.host == run.settings["generator"] else []
+        own_processes = run.settings["node_processes"] if run.host == run.settings["generator"] else []
         listed = (row for other in run.settings["_read_only"] for row in other["processes"] if row["kind"] == "manager")
         cluster = [run.settings["endpoint"], *(row["api_addresses"][0] for row in listed)]
         return host.call(
-            "host_info", {**arguments, "_cluster": cluster, "_membership": True, "processes": [*own, *rows]}
+            "host_info", {**arguments, "_cluster": cluster, "_membership": True, "processes": [*own_processes, *rows]}
         )
     return host.call("host_info", {**arguments, "processes": [*run.settings["node_processes"], *others]})
 
@@ -100,30 +100,32 @@ def watch(run: Run, host: Host, name: str) -> None:
     settings = run.settings
     images = settings["images"] if name in settings["container_hosts"] else []
     pulls = images if settings["pull_before"] and not settings["endpoint"] else []
-    samplers = [one for one in settings["samplers"] if one["host"] == name]
-    profilers = [one for one in settings["profilers"] if one["host"] == name and settings["profile"]]
+    samplers = [sampler for sampler in settings["samplers"] if sampler["host"] == name]
+    profilers = [profiler for profiler in settings["profilers"] if profiler["host"] == name and settings["profile"]]
     patience = run.variables.get("load_pull_patience")
     calls = [
         *(
             Call("containers", {"pull": image, "patience": patience, "_sockets": sockets_on(run, name)})
             for image in pulls
         ),
-        *(Call("sampler", _sampler_arguments(run, one, images)) for one in samplers),
-        *(Call("profile", _profiler_arguments(run, one)) for one in profilers),
+        *(Call("sampler", _sampler_arguments(run, sampler, images)) for sampler in samplers),
+        *(Call("profile", _profiler_arguments(run, profiler)) for profiler in profilers),
     ]
     with run.phase("resources"):
         replies = iter(host.call_all(calls))
-    found = MonitoringResults(
+    watched = MonitoringResults(
         by=run.host,
         pulls=[next(replies) | {"item": [name, image]} for image in pulls],
-        samplers=[next(replies) | {"item": one} for one in samplers],
-        profilers=[next(replies) | {"item": one} for one in profilers],
+        samplers=[next(replies) | {"item": sampler} for sampler in samplers],
+        profilers=[next(replies) | {"item": profiler} for profiler in profilers],
     )
     report = run.state.inspected.get(name) if name in run.hosts_to_inspect else None
-    folders = [reply["item"]["dir"] for reply in found["samplers"] if "pid" in reply]
+    folders = [reply["item"]["dir"] for reply in watched["samplers"] if "pid" in reply]
     if folders and (report is None or "msg" in report):  # no inspection measured this clock
-        found["clock_offset"] = tree_at(host.call("host_info", {"name": name, "path": folders[0]}), "host.clock_offset")
-    run.state.watched[name] = found
+        watched["clock_offset"] = tree_at(
+            host.call("host_info", {"name": name, "path": folders[0]}), "host.clock_offset"
+        )
+    run.state.watched[name] = watched
     run.state.collected.pop(name, None)
 
 
@@ -131,11 +133,13 @@ def _sampler_arguments(run: Run, sampler: Sampler, images: list[str]) -> dict[st
     processes = list(sampler["processes"])
     if sampler["host"] == run.settings["generator"]:
         processes.append(Process(name="engine", kind="other", pid_file=f"{run.work_dir}/status.json", transient=True))
-    own = {process["name"] for process in processes if process["kind"] == "manager"}
-    peers = (one for one in run.settings["managers"] if own and one["name"] not in own)
+    local_managers = {process["name"] for process in processes if process["kind"] == "manager"}
+    peers = (
+        manager for manager in run.settings["managers"] if local_managers and manager["name"] not in local_managers
+    )
     return {
         "memory_limits": captures.memory_limits(run) if run.state.memory_limits is None else run.state.memory_limits,
-        "peers": {one["name"]: one["raft_address"] for one in peers if one["raft_address"]},
+        "peers": {peer["name"]: peer["raft_address"] for peer in peers if peer["raft_address"]},
         "dir": sampler["dir"],
         "run_id": run.id,
         "seconds": run.lock_expiry,
@@ -168,8 +172,8 @@ def profilers_to_signal(run: Run) -> list[Profiler]:
     """
     if run.check_mode or run.errors or not run.settings["profile"]:
         return []
-    profilers = sorted(run.settings["profilers"], key=lambda one: one["managers"])
-    return [one for one in profilers if one["managers"] or len(profilers) <= MAX_SIGNALLED_HOSTS]
+    profilers = sorted(run.settings["profilers"], key=lambda profiler: profiler["managers"])
+    return [profiler for profiler in profilers if profiler["managers"] or len(profilers) <= MAX_SIGNALLED_HOSTS]
 
 
 def uncollected_hosts(run: Run) -> dict[str, str]:
@@ -180,8 +184,8 @@ def uncollected_hosts(run: Run) -> dict[str, str]:
 def collect(run: Run, host: Host, name: str) -> None:
     """Remove the containers that Warren left on host ``name``, then stop the host's sampler and profiler."""
     watched = run.state.watched[name]
-    samplers = [one["item"] for one in watched["samplers"] if "pid" in one]
-    profilers = [one["item"] for one in watched["profilers"] if "pid" in one]
+    samplers = [reply["item"] for reply in watched["samplers"] if "pid" in reply]
+    profilers = [reply["item"] for reply in watched["profilers"] if "pid" in reply]
     removal = _container_removal(run, name)
     planned = run.state.plan is not None  # a rejected run has no plan, and no data is fetched for it
     stop_sampler = {
@@ -192,20 +196,20 @@ def collect(run: Run, host: Host, name: str) -> None:
         "shortest": run.variables.get("load_shortest_trend"),
         **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if planned else {}),
     }
-    if any("stats_file" in process for one in samplers for process in one["processes"]):
+    if any("stats_file" in process for sampler in samplers for process in sampler["processes"]):
         stop_sampler["_retired"] = list(retired_containers(run))
     stop_profiler = {"state": "stopped", **({"run_id": run.id, "fetch_to": str(run.profiles_dir)} if planned else {})}
     calls = [
         *([removal] * len(samplers) if removal else []),
-        *(Call("sampler", {**stop_sampler, "dir": one["dir"]}) for one in samplers),
-        *(Call("profile", {**stop_profiler, "dir": one["dir"]}) for one in profilers),
+        *(Call("sampler", {**stop_sampler, "dir": sampler["dir"]}) for sampler in samplers),
+        *(Call("profile", {**stop_profiler, "dir": profiler["dir"]}) for profiler in profilers),
     ]
     with run.phase("resources"):
         replies = iter(host.call_all(calls))
     run.state.collected[name] = CollectionResults(
-        removals=[(next(replies) if removal else {"skipped": True}) | {"item": one} for one in samplers],
-        samplers=[next(replies) | {"item": one} for one in samplers],
-        profilers=[next(replies) | {"item": one} for one in profilers],
+        removals=[(next(replies) if removal else {"skipped": True}) | {"item": sampler} for sampler in samplers],
+        samplers=[next(replies) | {"item": sampler} for sampler in samplers],
+        profilers=[next(replies) | {"item": profiler} for profiler in profilers],
     )
 
 
@@ -219,7 +223,7 @@ def _container_removal(run: Run, name: str) -> Call | None:
         or cleanup["measurements"]["services_left"]
     ):
         return None
-    ids = [one for service in cleanup["containers"]["services"] for one in service["ids"]]
+    ids = [container_id for service in cleanup["containers"]["services"] for container_id in service["ids"]]
     arguments = {"ids": ids, "patience": run.variables.get("load_stop_time"), "_sockets": sockets_on(run, name)}
     # With keep_left enabled, run the module in check mode, which counts the containers but removes none.
     return Call("containers", {**arguments, "_strays": _strays(run, name)}, check_mode=run.settings["keep_left"])
@@ -230,7 +234,7 @@ def _strays(run: Run, name: str) -> dict[str, list[str]] | None:
 
     They are new on the host and have the run's image, which proves nothing if anyone else may use that image there.
     """
-    before = [one["_containers"] for one in run.state.watched[name]["samplers"] if "_containers" in one]
+    before = [reply["_containers"] for reply in run.state.watched[name]["samplers"] if "_containers" in reply]
     theirs = run.state.preflight.get("_foreign_images", ())
     images = [image for image in run.settings["images"] if image not in theirs]
     return (

@@ -60,14 +60,16 @@ def find_registry(run: Run, host: Host) -> None:
         return
     if any(step["phase"] == "rolling_update" for step in run.scenario["steps"]):
         rows = rows_at(watch.host_info(run, host, [_registry_process(run)]), "processes")
-        if any(text_at(one, "labels.archive").endswith(f"-{_registry_checksum()}") for one in rows):
+        if any(text_at(process, "labels.archive").endswith(f"-{_registry_checksum()}") for process in rows):
             run.state.registries[run.host] = True
 
 
 def note_running_worker(run: Run, report: Result) -> None:
     """Record this host's worker if a start would change nothing on the host. ``report`` is from module host_info."""
-    labels = {one["name"]: tree_at(one, "labels") for one in rows_at(report, "processes")}
-    worker = next((one for one in labels.values() if one.get("role") in ("worker", "hollow-worker")), {})
+    labels = {process["name"]: tree_at(process, "labels") for process in rows_at(report, "processes")}
+    worker = next(
+        (candidate for candidate in labels.values() if candidate.get("role") in ("worker", "hollow-worker")), {}
+    )
     settings = run.settings
     if settings["worker_kind"] == "real":
         given = {name: run.variables.get(f"worker_{name}") for name in ("cpu", "memory")}
@@ -104,10 +106,12 @@ def choose(run: Run, host: Host) -> None:
     if not running or state.replaces or not run.has_libraries:
         return
     cluster = host.call("cluster_info", settings["connection"])
-    leader = next((one["api_address"] for one in settings["managers"] if one["name"] == cluster.get("leader")), "")
+    leader = next(
+        (manager["api_address"] for manager in settings["managers"] if manager["name"] == cluster.get("leader")), ""
+    )
     simulator = simulator_checksum(run) if settings["hollow_hosts"] else None
-    ready = (one for one in cluster.get("node_list", ()) if one["status"] == "ready")
-    alive = {one["name"] for one in ready if (one["heartbeat_age"] or 0) < MAX_HEARTBEAT_AGE}
+    ready = (node for node in cluster.get("node_list", ()) if node["status"] == "ready")
+    alive = {node["name"] for node in ready if (node["heartbeat_age"] or 0) < MAX_HEARTBEAT_AGE}
     state.kept_workers = [
         name
         for name, labels in running.items()
@@ -146,7 +150,7 @@ def count(run: Run, host: Host) -> None:
     total = len(run.settings["worker_hosts"])
     joins = Joins().take_summary()
     # Once the load has started, only an unreachable host is excused.
-    unexcused = [name for name, one in missing.items() if one["after_fault"] and not one["unreachable"]]
+    unexcused = [name for name, worker in missing.items() if worker["after_fault"] and not worker["unreachable"]]
     unexcused = unexcused or [name for name in missing if name in run.state.start_crashes]  # nor is a crash, ever
     if unexcused or len(missing) == total > 0:
         names = unexcused or list(missing)
@@ -164,5 +168,7 @@ def count(run: Run, host: Host) -> None:
 
 def _logs(run: Run, missing: Mapping[str, MissingWorker]) -> str:
     folder = Path(run.settings["controller_dir"], "logs")
-    fetched = [name for name, one in missing.items() if not one["unreachable"] and (folder / f"{name}.tar.gz").exists()]
+    fetched = [
+        name for name, worker in missing.items() if not worker["unreachable"] and (folder / f"{name}.tar.gz").exists()
+    ]
     return f" Logs: {folder / f'{fetched[0]}.tar.gz' if len(fetched) == 1 else folder}" if fetched else ""

@@ -71,7 +71,7 @@ def longest_pause(age: float, *, here: bool) -> float:
 
 def _parse_json_object(text: str) -> dict[str, object]:
     try:
-        found = json.loads(text)
+        parsed = json.loads(text)
     except ValueError:
         return {}
-    return found if isinstance(found, dict) else {}
+    return parsed if isinstance(parsed, dict) else {}

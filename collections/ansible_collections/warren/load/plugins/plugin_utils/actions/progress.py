@@ -286,14 +286,14 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
 
     def _result(self, poll: Poll) -> dict[str, object]:
         """Return the module's result as if it had run synchronously, or a failed result if the module was killed."""
-        found = poll.result or {}
-        if found.get("failed") and "data" in found and "Traceback" in str(found.get("msg")):
+        result = poll.result or {}
+        if result.get("failed") and "data" in result and "Traceback" in str(result.get("msg")):
             # The async wrapper could not parse the output: the module was killed, or crashed without a result.
-            stderr = str(found.get("stderr") or "").strip().splitlines()
+            stderr = str(result.get("stderr") or "").strip().splitlines()
             return self._failure(f"its process ended ({stderr[-1][:200] if stderr else 'apparently killed'})")
-        if found.get("failed") and found.get("msg") == "Timeout exceeded":
+        if result.get("failed") and result.get("msg") == "Timeout exceeded":
             return self._failure(f"it was killed {GRACE:.0f} s after its deadline")
-        return ansible_compat.module_result(self, poll.raw, found)
+        return ansible_compat.module_result(self, poll.raw, result)
 
     def _failure(self, reason: str, *consequences: str) -> dict[str, object]:
         """Return a failed result whose message gives the reason, the journal's path and the remedy."""

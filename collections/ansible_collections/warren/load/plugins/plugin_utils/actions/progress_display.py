@@ -27,7 +27,7 @@ MAX_SILENCE = 240.0  # seconds; some CI systems end a job after 10 minutes witho
 
 def next_sign_of_life(age: float) -> float:
     """Return when to mention a standstill of ``age`` seconds next: after 1, 2 and 4 minutes, and then every 4."""
-    early = (one for one in (MAX_SILENCE / 4, MAX_SILENCE / 2) if one > age)
+    early = (seconds for seconds in (MAX_SILENCE / 4, MAX_SILENCE / 2) if seconds > age)
     return next(early, MAX_SILENCE * (age // MAX_SILENCE + 1))
 
 

@@ -38,8 +38,10 @@ class Reply(t.NamedTuple):
 
 def fetch_files(action: ActionBase, host: str, replies: Sequence[Reply]) -> None:
     """Fetch the files that the results name to the folders in ``fetch_to``, and update the results."""
-    named = (one.result for one in replies if one.arguments.get("fetch_to"))
-    sources = [path for one in named for path in (*one.get("files", ()), one.get("captures"), one.get("archive"))]
+    named = (reply.result for reply in replies if reply.arguments.get("fetch_to"))
+    sources = [
+        path for result in named for path in (*result.get("files", ()), result.get("captures"), result.get("archive"))
+    ]
     fetch = Fetcher(action, list(filter(None, sources)))
     for module, arguments, result in replies:
         target = arguments.get("fetch_to")

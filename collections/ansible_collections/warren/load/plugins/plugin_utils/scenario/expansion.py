@@ -56,9 +56,9 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
                 entry.source, None, f"the scenario expands to more than {MOST_STEPS} steps: repeat less often."
             )
     order = power_steps.with_write_check(scenario, order, plan_of)
-    rounds, seen = Counter(one.entry.id for one in order), Counter[str]()
+    rounds, seen = Counter(planned.entry.id for planned in order), Counter[str]()
     steps: dict[str, Step] = {}
-    own: dict[str, Settings] = {}
+    step_settings: dict[str, Settings] = {}
     for entry, anchor, fault in order:
         seen[entry.id] += 1
         step = _step(scenario, entry, seen[entry.id], rounds[entry.id])
@@ -66,12 +66,16 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
             step["fault"] = expander.fault_steps(fault)
         if anchor:
             _attach(step, steps[_key(anchor.id, seen[anchor.id])])
-        own[step["key"]] = expander.apply(entry, step, fault)
+        step_settings[step["key"]] = expander.apply(entry, step, fault)
         measured = _phase(anchor) if anchor else None
-        if measured and measured.exclusive and (reason := _phase(entry).interference(measured, own[step["key"]])):
+        if (
+            measured
+            and measured.exclusive
+            and (reason := _phase(entry).interference(measured, step_settings[step["key"]]))
+        ):
             raise scenario.error(entry.source, "beside", reason)
         steps[step["key"]] = step
-    _link_faults(scenario, list(zip(order, steps.values(), strict=True)), own)
+    _link_faults(scenario, list(zip(order, steps.values(), strict=True)), step_settings)
     _set_cross_step_fields(list(steps.values()))
     for step in _steps_with_probes(list(steps.values())):
         step["probes"] = True
@@ -80,15 +84,15 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
 
 def _with_companions(scenario: Scenario, main: Entry, expander: _StepSettings) -> Iterator[Planned]:
     """Yield one execution of a main step, followed by the steps that run beside it."""
-    companions = (one for one in scenario.each_step() if one.beside == main.id)
-    for entry, anchor in ((main, None), *((one, main) for one in companions)):
+    companions = (entry for entry in scenario.each_step() if entry.beside == main.id)
+    for entry, anchor in ((main, None), *((companion, main) for companion in companions)):
         if _phase(entry).injects_fault:
             yield from fault_steps.planned(scenario, entry, anchor, min(expander.fault_count(entry), MOST_STEPS))
         elif not _phase(entry).part_of_fault:
             yield Planned(entry, anchor)
 
 
-def _link_faults(scenario: Scenario, steps: list[tuple[Planned, Step]], own: Mapping[str, Settings]) -> None:
+def _link_faults(scenario: Scenario, steps: list[tuple[Planned, Step]], step_settings: Mapping[str, Settings]) -> None:
     """Tell the steps of each fault about each other, and the steps that run at the same time about the fault."""
     parts = [(planned, step) for planned, step in steps if planned.fault]
     previous: list[str] = []
@@ -98,13 +102,13 @@ def _link_faults(scenario: Scenario, steps: list[tuple[Planned, Step]], own: Map
             problem = "a fault beside the first create can run only once: take that step out of the repeat."
             raise scenario.error((parts[start][0].fault or Entry({})).source, None, problem)
         for step in three:
-            step["fault"] |= {"keys": {one["phase"]: one["key"] for one in three}, "after": previous}
+            step["fault"] |= {"keys": {part["phase"]: part["key"] for part in three}, "after": previous}
         previous = [step["key"] for step in three]
     groups = {step["beside"] or step["key"] for _planned, step in parts}
     for planned, step in steps:
         if not planned.fault and (step["beside"] or step["key"]) in groups:
             step["beside_fault"] = True
-            if reason := phase_of(step).fault_conflict(own[step["key"]]):
+            if reason := phase_of(step).fault_conflict(step_settings[step["key"]]):
                 raise scenario.error(planned.entry.source, None, reason)
 
 
@@ -125,7 +129,7 @@ def _phase(entry: Entry) -> Phase:
 
 
 def _unrolled(scenario: Scenario, entries: list[Entry], rounds: int) -> Iterator[Entry]:
-    for entry in (one for one in entries if not all(step.beside for step in scenario.each_step([one]))):
+    for entry in (entry for entry in entries if not all(step.beside for step in scenario.each_step([entry]))):
         repeat = entry.source.get("repeat", 1)
         for _round in range(min(rounds if repeat == ROUNDS else repeat, MOST_STEPS + 1)):
             yield from _unrolled(scenario, entry.steps, rounds) if entry.steps else [entry]
@@ -190,7 +194,7 @@ def _set_cross_step_fields(steps: list[Step]) -> None:
         step["separate"] = phase.reported and (own_numbers or step["phase"] not in PHASES)
         if phase.until:
             other, file = phase.until
-            next(one for one in steps if one["key"] == step["fault"]["keys"][other])["touches"].append(
+            next(peer for peer in steps if peer["key"] == step["fault"]["keys"][other])["touches"].append(
                 f"{step['key']}/{file}"
             )
 
@@ -205,14 +209,14 @@ def _steps_with_probes(steps: list[Step]) -> list[Step]:
     loaded = list(itertools.dropwhile(lambda step: not phase_of(step).creates_services, steps))
     # Choose only one step from each group of concurrent steps, because their probe services' names would collide.
     chosen: dict[str, Step] = {}
-    for step in (one for one in loaded if phase_of(one).probes == "always"):
+    for step in (step for step in loaded if phase_of(step).probes == "always"):
         chosen.setdefault(step["beside"] or step["key"], step)
     return list(chosen.values()) or [step for step in loaded if phase_of(step).probes == "last resort"][-1:]
 
 
 def _check_beside(scenario: Scenario) -> None:
     entries = list(scenario.each_step())
-    anchors = [one.id for one in entries if not one.beside and not _phase(one).after_failure]
+    anchors = [entry.id for entry in entries if not entry.beside and not _phase(entry).after_failure]
     for entry in entries:
         may, item = _phase(entry).beside, entry.source
         if entry.beside and may == "never":
@@ -273,24 +277,24 @@ class _StepSettings:
         try:
             self._check_place(entry, step)
             if fault:
-                own = self._derived(fault, self._paced_services(fault) | step["fault"]["settings"])
+                settings = self._derived(fault, self._paced_services(fault) | step["fault"]["settings"])
             else:
-                own = self._settings if entry.tasks else self._own(entry)
-            step["settings"] = {name: value for name, value in own.items() if value != self._settings.get(name)}
-            phase.apply(self._load, step, own)
+                settings = self._settings if entry.tasks else self._own(entry)
+            step["settings"] = {name: value for name, value in settings.items() if value != self._settings.get(name)}
+            phase.apply(self._load, step, settings)
         except SettingsError as error:
             raise ScenarioError(str(error)) from None
         except StepError as error:
             if error.setting in entry.given:
                 raise self._scenario.error(entry.given, error.setting, str(error)) from None
             raise self._scenario.error(entry.source, None, f"{PREFIX if error.setting else ''}{error}") from None
-        return own
+        return settings
 
     def _check_place(self, entry: Entry, step: Step) -> None:
         phase = _phase(entry)
         if phase.needs_services and not self._load.batches:
             raise StepError(f"`{phase.name}` needs services: add a `create` step before it.")
-        others = (one for one in self._scenario.each_step() if one is not entry and not one.tasks)
+        others = (other for other in self._scenario.each_step() if other is not entry and not other.tasks)
         if phase.standalone and (step["rounds"] > 1 or any(others)):
             raise StepError(f"phase {phase.name} makes its own load: run it once, with no other phase in the scenario.")
 
@@ -302,31 +306,33 @@ class _StepSettings:
         covered = [batch.settings for batch in _phase(entry).covers(self._load)]
         changes = dict(entry.given)
         if covered and covered != [self._settings]:
-            changes |= {"services": sum(one["services"] for one in covered)}
+            changes |= {"services": sum(batch_settings["services"] for batch_settings in covered)}
             changes |= {} if self._settings["kinds"] else {"replicas": covered[-1]["replicas"]}
         # Creates are slowed down only if they have to outlast a fault.
-        fault = next((one for one in fault_steps.faults_of(self._scenario) if one.beside == entry.id), None)
+        fault = next((fault for fault in fault_steps.faults_of(self._scenario) if fault.beside == entry.id), None)
         if _phase(entry).creates_services and self._settings["fault"]:
             changes |= fault.given if fault else {"fault_target": ""}
         if not changes and not fault:
             return self._settings
-        own = self._derived(entry, changes).copy()
-        paced = fault and _phase(entry).creates_services and own["fault"]
+        settings = self._derived(entry, changes).copy()
+        paced = fault and _phase(entry).creates_services and settings["fault"]
         if paced and (
             problem := fault_plans.count_error(paced)
-            or fault_plans.pacing_error(paced, own["services"])
-            or fault_plans.deadline_error(paced, own["services"], own["create_deadline"])
+            or fault_plans.pacing_error(paced, settings["services"])
+            or fault_plans.deadline_error(paced, settings["services"], settings["create_deadline"])
         ):
             raise SettingsError(problem)
         if covered:
-            own["containers"] = sum(one["containers"] for one in covered)
-            own["per_node"] = sum(one["per_node"] for one in covered)
-        return own
+            settings["containers"] = sum(batch_settings["containers"] for batch_settings in covered)
+            settings["per_node"] = sum(batch_settings["per_node"] for batch_settings in covered)
+        return settings
 
     def _paced_services(self, fault: Entry) -> dict[str, object]:
         """Return the settings of the create step beside which a fault runs, since they decide how long it lasts."""
-        paced = (one for one in self._scenario.each_step() if one.id == fault.beside and _phase(one).creates_services)
-        return dict(next((one.given for one in paced), {}))
+        paced = (
+            entry for entry in self._scenario.each_step() if entry.id == fault.beside and _phase(entry).creates_services
+        )
+        return dict(next((entry.given for entry in paced), {}))
 
     def _derived(self, entry: Entry, changes: Mapping[str, object]) -> Settings:
         """Return the run's settings with ``changes``. Raises ScenarioError if the entry's `with` makes them invalid."""
@@ -334,11 +340,11 @@ class _StepSettings:
             return self._settings
         if repr(changes) not in self._cache:
             self._cache[repr(changes)] = self._derive(changes)
-        own = self._cache[repr(changes)].copy()
-        for error in (one for one in own["errors"] if one not in self._settings["errors"]):
-            for name in (one for one in entry.given if re.search(rf"{PREFIX}{one}\b", error)):
+        settings = self._cache[repr(changes)].copy()
+        for error in (error for error in settings["errors"] if error not in self._settings["errors"]):
+            for name in (name for name in entry.given if re.search(rf"{PREFIX}{name}\b", error)):
                 raise self._scenario.error(entry.given, name, error.replace(PREFIX, ""))
             if _phase(entry).injects_fault:
                 raise self._scenario.error(entry.source, None, error)
-        own["errors"] = self._settings["errors"]
-        return own
+        settings["errors"] = self._settings["errors"]
+        return settings

@@ -35,12 +35,12 @@ class Planned(t.NamedTuple):
 
 
 def faults_of(scenario: Scenario) -> list[Entry]:
-    return [one for one in scenario.each_step() if one.phase == Faults.name]
+    return [entry for entry in scenario.each_step() if entry.phase == Faults.name]
 
 
 def is_steady(scenario: Scenario, fault: Entry) -> bool:
     """Return whether a fault meets a complete load, rather than the first create."""
-    return not any(one.id == fault.beside and one.phase == Create.name for one in scenario.each_step())
+    return not any(entry.id == fault.beside and entry.phase == Create.name for entry in scenario.each_step())
 
 
 def beside_create(scenario: Scenario) -> Entry | None:
@@ -68,19 +68,23 @@ def moved_after_create(scenario: Scenario, fault: Entry) -> Scenario:
 
 def check(scenario: Scenario) -> None:
     """Raise ScenarioError if a step of a fault stands where it cannot work."""
-    entries, faults = {one.id: one for one in scenario.each_step()}, faults_of(scenario)
-    first_create = next((one for one in entries.values() if one.phase == Create.name), None)
+    entries, faults = {entry.id: entry for entry in scenario.each_step()}, faults_of(scenario)
+    first_create = next((entry for entry in entries.values() if entry.phase == Create.name), None)
     for fault in faults:
         anchor = entries.get(fault.beside)
         if anchor and anchor is not first_create and anchor.phase not in (Latency.name, Hold.name):
             problem = f"a fault cannot run beside {anchor.id}: name the first `create`, or a `latency` or `hold` step."
             raise scenario.error(fault.source, "beside", problem)
-        if anchor and anchor is first_create and fault is not next(one for one in faults if one.beside == anchor.id):
+        if (
+            anchor
+            and anchor is first_create
+            and fault is not next(other for other in faults if other.beside == anchor.id)
+        ):
             problem = (
                 f"only one fault step can run beside {anchor.id}: set fault_count, or move this one after `await`."
             )
             raise scenario.error(fault.source, "beside", problem)
-    for entry in (one for one in entries.values() if one.phase in WATCHERS):
+    for entry in (entry for entry in entries.values() if entry.phase in WATCHERS):
         if not any(_explicit(scenario, fault, entry.phase) is entry for fault in faults):
             problem = f"phase {entry.phase} has no `faults` step of its own: remove it, since each fault brings one."
             raise scenario.error(entry.source, None, problem)
@@ -88,7 +92,7 @@ def check(scenario: Scenario) -> None:
 
 def _explicit(scenario: Scenario, fault: Entry, phase: str) -> Entry | None:
     beside = fault.beside or fault.id
-    return next((one for one in scenario.each_step() if one.phase == phase and one.beside == beside), None)
+    return next((entry for entry in scenario.each_step() if entry.phase == phase and entry.beside == beside), None)
 
 
 def planned(scenario: Scenario, fault: Entry, anchor: Entry | None, count: int) -> Iterator[Planned]:
@@ -97,7 +101,7 @@ def planned(scenario: Scenario, fault: Entry, anchor: Entry | None, count: int) 
     probe, recovery = (_explicit(scenario, fault, name) or Entry({}, prefix + name, name) for name in WATCHERS)
     for _turn in range(count):
         order = (probe, fault, recovery) if anchor else (fault, probe, recovery)
-        yield from (Planned(one, anchor or (None if one is fault else fault), fault) for one in order)
+        yield from (Planned(entry, anchor or (None if entry is fault else fault), fault) for entry in order)
 
 
 def settings_of(scenario: Scenario, fault: Entry, settings: Settings) -> dict[str, object]:
@@ -110,10 +114,12 @@ def settings_of(scenario: Scenario, fault: Entry, settings: Settings) -> dict[st
 
 def objectives(rows: list[t.Any], judge_as: str, roles: set[str], phases: set[str]) -> Iterator[Mapping[str, object]]:
     """Yield the changes that make the objectives of these faults, and of the other steps' calls, apply together."""
-    own = {JUDGE_AS[role] for role in roles}
+    fault_scenarios = {JUDGE_AS[role] for role in roles}
     steady = tuple(f"{name}." for name in (Latency.name, Hold.name) if name in phases)
     for row in rows:
         scenarios = row.get("scenarios") or [judge_as]
-        wanted = own.intersection(scenarios) or (Hold.judge_as in scenarios and row["path"].startswith(steady))
+        wanted = fault_scenarios.intersection(scenarios) or (
+            Hold.judge_as in scenarios and row["path"].startswith(steady)
+        )
         if wanted and judge_as not in scenarios:
             yield {"id": row["id"], "scenarios": [*scenarios, judge_as]}

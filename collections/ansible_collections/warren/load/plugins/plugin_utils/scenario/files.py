@@ -154,7 +154,9 @@ def parse(text: str, path: str) -> Scenario:
     _set_up_for_faults(scenario)
     rows = _list(scenario, top, "objectives", "- {id: ..., path: ..., unit: ..., limits: {target: ...}}")
     scenario.objectives = [objectives_file.normalize_row(row, path) for row in rows]
-    implied = next(filter(None, (PHASES[one.phase].judge_as for one in scenario.each_step() if not one.tasks)), DEFAULT)
+    implied = next(
+        filter(None, (PHASES[step.phase].judge_as for step in scenario.each_step() if not step.tasks)), DEFAULT
+    )
     scenario.judge_as = _text(scenario, top, "judge_as").lower() or implied
     if scenario.judge_as not in SCENARIOS:
         raise scenario.error(
@@ -168,10 +170,10 @@ def _set_up_for_faults(scenario: Scenario) -> None:
 
     A sandbox for faults on workers suits faults on managers too.
     """
-    faults = [one for one in scenario.each_step() if not one.tasks and PHASES[one.phase].injects_fault]
+    faults = [step for step in scenario.each_step() if not step.tasks and PHASES[step.phase].injects_fault]
     default = scenario.settings.get("fault_target")
-    targets = [one.given.get("fault_target", default) for one in faults]
-    target = next((one for one in ("worker", "leader", "follower") if one in targets), default)
+    targets = [fault.given.get("fault_target", default) for fault in faults]
+    target = next((role for role in ("worker", "leader", "follower") if role in targets), default)
     if target != default:
         scenario.settings["fault_target"] = target
         for fault in faults if default else ():
@@ -182,7 +184,7 @@ def _set_up_for_faults(scenario: Scenario) -> None:
 def suggest(word: object, known: Collection[str]) -> str:
     """Return a hint for an unknown word: the closest known word, or else the list of all of them."""
     text = str(word).lower().removeprefix("warren_load_")
-    near = next((one for one in known if one.endswith(f"_{text}")), "") or correction(text, known)
+    near = next((candidate for candidate in known if candidate.endswith(f"_{text}")), "") or correction(text, known)
     return f"did you mean {near}?" if near else f"use one of {', '.join(known)}."
 
 
@@ -244,7 +246,7 @@ def _assign_ids(scenario: Scenario) -> None:
         raise scenario.error(
             steps[MOST_STEPS].source, None, f"the scenario has more than {MOST_STEPS} steps: split it into several."
         )
-    for step in (one for one in steps if one.id):
+    for step in (step for step in steps if step.id):
         if not STEP_ID.fullmatch(step.id):
             problem = "use at most 24 lower-case letters, digits and underscores, starting with a letter."
         elif step.id in taken or step.id in RESERVED or (step.id in PHASES and step.id != step.phase):
@@ -254,7 +256,7 @@ def _assign_ids(scenario: Scenario) -> None:
             continue
         raise scenario.error(step.source, "id", f"the id is {step.id!r}: {problem}")
     uses = Counter[str]()
-    for step in (one for one in steps if not one.id):
+    for step in (step for step in steps if not step.id):
         stem = re.sub(r"[^a-z0-9]+", "_", Path(step.tasks).stem.lower())[:20]
         base = stem if STEP_ID.fullmatch(stem) and stem not in (*RESERVED, *PHASES) else step.phase
         while not step.id or step.id in taken:
@@ -287,20 +289,20 @@ def _text(scenario: Scenario, mapping: dict[str, object], key: str) -> str:
 
 
 def _mapping(scenario: Scenario, parent: dict[str, object], key: str) -> dict[str, object]:
-    found = {} if parent.get(key) is None else parent[key]
-    if not isinstance(found, dict):
+    mapping = {} if parent.get(key) is None else parent[key]
+    if not isinstance(mapping, dict):
         raise scenario.error(parent, key, f"{key} is not a mapping: write `{key}: {{name: value}}`.")
-    for name, value in found.items():
+    for name, value in mapping.items():
         if value is None or "{{" in str(value):
-            raise scenario.error(found, name, f"{name} needs a plain value: scenario files are not templated.")
-    return found
+            raise scenario.error(mapping, name, f"{name} needs a plain value: scenario files are not templated.")
+    return mapping
 
 
 def _list(scenario: Scenario, parent: dict[str, object], key: str, example: str) -> list[dict[str, object]]:
-    found = [] if parent.get(key) is None else parent[key]
-    if not isinstance(found, list):
+    items = [] if parent.get(key) is None else parent[key]
+    if not isinstance(items, list):
         raise scenario.error(parent, key, f"{key} is not a list: write each item as `{example}`.")
-    for position, item in enumerate(found):
+    for position, item in enumerate(items):
         if not isinstance(item, dict):
-            raise scenario.error(found, position, f"{item!r} is not a mapping: write it as `{example}`.")
-    return found
+            raise scenario.error(items, position, f"{item!r} is not a mapping: write it as `{example}`.")
+    return items

@@ -61,7 +61,7 @@ class Readable(t.NamedTuple):
 
 def owed_verdicts(rows: Sequence[Row], built_in: Collection[str], schedule: Schedule, hosts: Readable) -> list[Owed]:
     """Return the verdicts that the run owes on ``rows``. One that is not in ``built_in`` is owed if it is required."""
-    found = []
+    verdicts = []
     for case in per_step.cases(rows, _planned_calls(schedule), {}, schedule.separately_judged_steps):
         row, name = case.row, case.row.objective or case.row.id
         if row.disabled or row.advisory or row.not_judged_with.keys() & set(schedule.run["marks"]):
@@ -72,20 +72,20 @@ def owed_verdicts(rows: Sequence[Row], built_in: Collection[str], schedule: Sche
             terms = not _follows_final_cut(plan, name) and (_RULES[name](plan) if name in _RULES else True)
         if terms is not False:
             fields = {"id": row.id, "label": row.label, "step": case.step, **({} if terms is True else terms)}
-            found.append(t.cast(Owed, {key: value for key, value in fields.items() if value}))
-    return found
+            verdicts.append(t.cast(Owed, {key: value for key, value in fields.items() if value}))
+    return verdicts
 
 
 def _planned_calls(schedule: Schedule) -> Measurements:
     """Return the RPCs that the steps will time, where the measurements will have them."""
     steps: Measurements = {}
-    found: Measurements = {"steps": steps}
+    measurements: Measurements = {"steps": steps}
     for step in (step for step in schedule.steps if step["phase"] in CALLING):
         mix = parse_mix(schedule.options(step)["latency_methods"])
         steps[step["key"]] = timed = {"methods": [{"method": name, "write": name in WRITES} for name in mix]}
         if step["phase"] == "latency" or "latency" not in schedule.phases:
-            found["latency"] = timed
-    return found
+            measurements["latency"] = timed
+    return measurements
 
 
 @dataclasses.dataclass(frozen=True)

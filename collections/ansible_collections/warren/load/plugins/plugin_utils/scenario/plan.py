@@ -120,7 +120,7 @@ class Plan:
         A repeated step's estimate covers all its rounds. A step that runs in parallel with another step counts only for
         the time by which it outlasts the other step.
         """
-        own: dict[str, Span] = {}
+        estimates: dict[str, Span] = {}
         spans: dict[str, Span] = {}
         left: dict[tuple[str, str], Span] = {}
         for step in self.schedule.steps:
@@ -129,8 +129,8 @@ class Plan:
                 low, high = estimate
                 if options["shared"] and len(options["generators"]) > 1:
                     low, high = low + COORDINATION_SECONDS[0], high + COORDINATION_SECONDS[1]
-                own[step["key"]] = low, high
-                covered, before = own.get(step["beside"], (0.0, 0.0)), spans.get(step["id"], (0.0, 0.0))
+                estimates[step["key"]] = low, high
+                covered, before = estimates.get(step["beside"], (0.0, 0.0)), spans.get(step["id"], (0.0, 0.0))
                 # The steps of one companion run one after another, so the later ones have less of the main step left.
                 lane = step["beside"], step["host"]
                 covered = left.get(lane, covered)
@@ -162,7 +162,9 @@ class Plan:
         needed = samples_needed(statistic, str(row.get("direction")))
         steps = (step for step in self.schedule.steps if path.startswith((f"{step['phase']}.", f"steps.{step['id']}.")))
         counts = [
-            (count, one) for one in map(self.schedule.options, steps) if (count := phase_of(one["step"]).samples(one))
+            (count, options)
+            for options in map(self.schedule.options, steps)
+            if (count := phase_of(options["step"]).samples(options))
         ]
         if needed == 1 or not counts:
             return
@@ -199,16 +201,16 @@ class Plan:
     @functools.cached_property
     def notes(self) -> list[str]:
         """The warnings and remarks to show the user before the run."""
-        run, containers, found = self._run, self.schedule.demand.records, list(self.given_notes)
+        run, containers, notes = self._run, self.schedule.demand.records, list(self.given_notes)
         per_node = self.schedule.demand.per_node
         purges = not (run.get("discards_cluster") or self.schedule.ends_without_manager)
         if run["keep"]:
-            found.append(
+            notes.append(
                 "The services stay because warren_load_keep is set. To remove them later, run:\n"
                 + follow_up("cleanup").text()
             )
         elif containers and purges and self._assumes(RECORDS):
-            found.append(
+            notes.append(
                 Remark(
                     f"At the end, the run purges the records that it created (about {containers}) and counts any that "
                     f"remain. {RECORDS.assumption}"
@@ -216,16 +218,16 @@ class Plan:
             )
         users_kinds = () if "warren_load_services_file" in run.get("from_parent", ()) else run["kinds_shown"]
         if any(kind["own"] for kind in users_kinds) and self._assumes(COMMANDS):
-            found.append(f"The containers will run the image's default command. {COMMANDS.assumption}")
-        found += dict.fromkeys(one.text for one in self._step_lines if one.kind == NOTE)
+            notes.append(f"The containers will run the image's default command. {COMMANDS.assumption}")
+        notes += dict.fromkeys(fact.text for fact in self._step_lines if fact.kind == NOTE)
         if not self.workers:
-            found.append("No worker is ready: no container will be created, and none will run.")
+            notes.append("No worker is ready: no container will be created, and none will run.")
         elif self._may_overload and containers - per_node * (self.workers - 1) > HEAVY_NODE:
-            found.append(
+            notes.append(
                 f"With {containers} containers, the run may time out: above about {HEAVY_NODE}, heartbeats may miss "
                 f"their deadline. {HEARTBEATS.assumption}"
             )
-        return found + [
+        return notes + [
             f"{entry['label']} will have {entry['n']} {entry['of']} and needs {entry['needed']} for an upper bound: "
             + ("it can fail but not pass." if entry["statistic"] == "p50" else "the slowest is judged instead.")
             for entry in self.samples
@@ -234,7 +236,7 @@ class Plan:
 
     def facts(self, data: PlanData) -> list[tuple[str, str]]:
         """Return the lines of the plan as (label, text), in the order in which they are shown."""
-        return [(one.label, ": ".join(filter(None, (one.text, one.details)))) for one in self.lines(data)]
+        return [(fact.label, ": ".join(filter(None, (fact.text, fact.details)))) for fact in self.lines(data)]
 
     def lines(self, data: PlanData) -> list[Fact]:
         run, seconds = self._run, data["seconds"]
@@ -267,18 +269,18 @@ class Plan:
             *(Fact(entry["label"], _sample_text(entry)) for entry in data["samples"]),
             Fact("Results", self.results_path),
         ]
-        return [one for one in facts if one.text and one.kind != NOTE]
+        return [fact for fact in facts if fact.text and fact.kind != NOTE]
 
 
-def _rpc_shares(options: Options, each: str) -> dict[str, float]:
+def _rpc_shares(options: Options, rpc_kind: str) -> dict[str, float]:
     """Map each RPC's name to its fraction of the step's calls.
 
-    Only write RPCs are included if ``each`` is "write", and only read RPCs otherwise.
+    Only write RPCs are included if ``rpc_kind`` is "write", and only read RPCs otherwise.
     If just one RPC is included, its key is the empty string.
     """
     mix = parse_mix(options["latency_methods"])
     total = sum(mix.values())
-    wanted = {name: parts / total for name, parts in mix.items() if (name in WRITES) == (each == "write")}
+    wanted = {name: parts / total for name, parts in mix.items() if (name in WRITES) == (rpc_kind == "write")}
     return wanted if len(wanted) != 1 else {"": sum(wanted.values())}
 
 
@@ -311,8 +313,8 @@ def _describe_assumptions(options: RunOptions) -> str:
         return f"that containers start and stop as fast as in {runs} of this cluster"
     low, high = timing.estimate_container_start(options)
     known = {True: "already pulled", False: "not yet pulled", None: "possibly not yet pulled"}[options["image_at_hand"]]
-    each = f"{number(low)} to {number(high)} s for each container"
-    return f"that a worker takes {each}, with the image {known}; the next plan uses the times of this run"
+    per_container = f"{number(low)} to {number(high)} s for each container"
+    return f"that a worker takes {per_container}, with the image {known}; the next plan uses the times of this run"
 
 
 def _profiles(profiles: Profiling) -> str:

@@ -34,17 +34,25 @@ class Schedule:
 
     def _options(self, step: Step, *, shared: bool = False) -> Options:
         context = {"step": step, "phases": self.phases, "followed_by": self._next_phases.get(step["key"], "")}
-        own = t.cast("Options", {**self.run, **step["settings"], **context, "shared": shared})
-        own["containers"] = own["containers"] or own["services"] * own["replicas"]
+        options = t.cast("Options", {**self.run, **step["settings"], **context, "shared": shared})
+        options["containers"] = options["containers"] or options["services"] * options["replicas"]
         # The settings know only the inventory's workers, but global services follow those that are ready.
-        more = own.get("per_node", 0) * (own["ready_workers"] - own["nodes"]) if own.get("ready_workers") else 0
-        sizes = {name: count + more for name in CONTAINER_COUNTS if isinstance(count := own.get(name), int)}
-        return t.cast("Options", {**own, **sizes})
+        more = (
+            options.get("per_node", 0) * (options["ready_workers"] - options["nodes"])
+            if options.get("ready_workers")
+            else 0
+        )
+        sizes = {name: count + more for name in CONTAINER_COUNTS if isinstance(count := options.get(name), int)}
+        return t.cast("Options", {**options, **sizes})
 
     @functools.cached_property
     def _next_phases(self) -> dict[str, str]:
         pairs = itertools.pairwise(self.steps)
-        return {one["key"]: then["phase"] for one, then in pairs if not (one["companions"] or then["companions"])}
+        return {
+            step["key"]: following["phase"]
+            for step, following in pairs
+            if not (step["companions"] or following["companions"])
+        }
 
     def step(self, key: str) -> Step:
         return next(step for step in self.steps if step["key"] == key)
@@ -61,7 +69,7 @@ class Schedule:
         filled = {key for name in self.phases for key in keys.get(name, ())}
         if self.has_writes_at_risk:
             filled.add("audit_writes")
-        return sorted({key for own in keys.values() for key in own} - filled)
+        return sorted({key for phase_keys in keys.values() for key in phase_keys} - filled)
 
     @property
     def has_writes_at_risk(self) -> bool:
@@ -124,7 +132,7 @@ class Schedule:
         lanes: dict[str, dict[str, float]] = defaultdict(lambda: defaultdict(float))
         for step in self.steps:
             lanes[step["beside"] or step["key"]][step["host"]] += self.deadline(step)
-        return sum(max(one.values()) for one in lanes.values())
+        return sum(max(by_host.values()) for by_host in lanes.values())
 
     @property
     def separately_judged_steps(self) -> list[dict[str, object]]:

@@ -52,14 +52,17 @@ def prepare(
             judge_as = fault_steps.JUDGE_AS[role]
     scenario = dataclasses.replace(scenario, judge_as=judge_as)
     phases = {step["phase"] for step in steps}
-    own = _objectives(scenario, built_in_objectives)
+    changes = _objectives(scenario, built_in_objectives)
     enabled = fault_steps.objectives(built_in_objectives, judge_as, roles, phases) if roles else ()
     prepared = {
         "name": scenario.name,
         "judge_as": scenario.judge_as,
         "file": scenario.path,
         "steps": steps,
-        "objectives": [*(row for row in enabled if row["id"] not in {one.get("id") for one in own}), *own],
+        "objectives": [
+            *(row for row in enabled if row["id"] not in {change.get("id") for change in changes}),
+            *changes,
+        ],
     }
     return json.loads(json.dumps(prepared, default=str))  # the round trip strips Ansible's data tags
 
@@ -70,10 +73,12 @@ def unused_setting_warnings(scenario: Scenario, typed: t.Collection[str], *, fro
     ``typed`` holds the unprefixed names of the settings that were given with -e.
     """
     yield from _ignored_repeats(scenario, scenario.steps)
-    steps = [one for one in scenario.each_step() if one.phase != TASKS]
+    steps = [step for step in scenario.each_step() if step.phase != TASKS]
     for name in sorted(typed):
-        phases = [phase for phase, one in PHASES.items() if name in (*one.settings, *one.run_settings)]
-        readers = [one for one in steps if one.phase in phases]
+        phases = [
+            phase for phase, definition in PHASES.items() if name in (*definition.settings, *definition.run_settings)
+        ]
+        readers = [step for step in steps if step.phase in phases]
         group = LATENCY_PLAN if name in LATENCY_PLAN else {name}
         if name == "scenario_file" and not from_file:
             yield f"warren_load_{name} has no effect: this playbook runs scenario {scenario.name}. Use scenario.yml."
@@ -81,7 +86,7 @@ def unused_setting_warnings(scenario: Scenario, typed: t.Collection[str], *, fro
             yield f"warren_load_{name} has no effect: no step of scenario {scenario.name} has `repeat: {name}`."
         elif phases and not readers:
             yield f"warren_load_{name} has no effect: scenario {scenario.name} has no {' or '.join(phases)} step."
-        elif readers and all(group & set(one.given) for one in readers):
+        elif readers and all(group & set(step.given) for step in readers):
             yield f"warren_load_{name} has no effect: {scenario.place(readers[0].source)} sets it in `with`."
 
 
@@ -90,7 +95,7 @@ def _ignored_repeats(scenario: Scenario, entries: list[files.Entry]) -> Iterator
 
     A step with a `beside` key runs in parallel with another step, and repeats only when that other step does.
     """
-    for group in (one for one in entries if one.steps):
+    for group in (entry for entry in entries if entry.steps):
         steps = {step.id: step for step in scenario.each_step(group.steps)}
         for step in steps.values() if group.source.get("repeat", 1) != 1 else ():
             if step.beside and step.beside not in steps:
@@ -102,7 +107,7 @@ def _ignored_repeats(scenario: Scenario, entries: list[files.Entry]) -> Iterator
 
 
 def _repeats(entries: list[files.Entry]) -> bool:
-    return any(one.source.get("repeat") == files.ROUNDS or _repeats(one.steps) for one in entries)
+    return any(entry.source.get("repeat") == files.ROUNDS or _repeats(entry.steps) for entry in entries)
 
 
 def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.Any]]:
@@ -115,7 +120,7 @@ def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.A
         row = dict(given)
         if str(given.get("id")) not in known and "path" in given:
             path = str(given["path"])
-            step = next((one for one in scenario.each_step() if path.startswith(f"steps.{one.id}.")), None)
+            step = next((step for step in scenario.each_step() if path.startswith(f"steps.{step.id}.")), None)
             last = path.rpartition(".")[2]
             defaults = {
                 "label": str(given.get("id")).replace("-", " ").capitalize()[:22],

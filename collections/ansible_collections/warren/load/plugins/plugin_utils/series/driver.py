@@ -243,10 +243,10 @@ def _outcome(folder: Path, run: str, code: int, log: Path) -> tuple[str, str]:
         reason = f"The run ended with exit code {code} and no results{f' ({last})' if last else ''}."
         return "", _junit_error(folder / "junit.xml") or reason
     try:
-        found = read_set([folder / run / "results.json"])
+        run_set = read_set([folder / run / "results.json"])
     except ResultsError as error:
         return "", str(error)
-    return ("", found.errors[0]) if found.errors else (found.documents[0]["judgement"]["verdict"], "")
+    return ("", run_set.errors[0]) if run_set.errors else (run_set.documents[0]["judgement"]["verdict"], "")
 
 
 def _junit_error(junit: Path) -> str:

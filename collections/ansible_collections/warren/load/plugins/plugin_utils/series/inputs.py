@@ -41,14 +41,14 @@ def inputs(
 
     ``playbook`` is a path, or the fully qualified name of one of the collection's playbooks.
     """
-    own = not playbook.startswith("warren.load.")
+    is_users_playbook = not playbook.startswith("warren.load.")
     cluster = cluster_lookup.derive(variables, templar, loader)
-    if cluster["scenario_file"] and (own or playbook == "warren.load.scenario"):
+    if cluster["scenario_file"] and (is_users_playbook or playbook == "warren.load.scenario"):
         variables = {**variables, "load_scenario": ""}
         cluster = cluster_lookup.derive(variables, templar, loader)
     run = recorded.settings_and_digests(variables, templar, loader, cluster)
     digests = {PREFIX + name: digest for name, digest in run["digests"].items()}
-    if own:
+    if is_users_playbook:
         digests |= recorded.digests_of({"playbook": playbook})
     if kind != "ab" and cluster["ours"] and cluster["binary"]:
         program = Program(f"{PREFIX}binary", cluster["binary"], cluster["binary_sha256"])

@@ -54,7 +54,9 @@ def inherited_arguments(options: Mapping[str, object]) -> list[str]:
     Raises ResultsError if an option would prompt the user, for example for a password.
     """
     prompts = [instead for key, instead in _PROMPTS.items() if options.get(key)]
-    prompts += ["--vault-id NAME@FILE" for one in texts_at(options, "vault_ids") if one.rpartition("@")[2] == "prompt"]
+    prompts += [
+        "--vault-id NAME@FILE" for vault in texts_at(options, "vault_ids") if vault.rpartition("@")[2] == "prompt"
+    ]
     if prompts:
         raise ResultsError(f"Each run is a new ansible-playbook, which cannot ask for a password: use {prompts[0]}.")
     for key in _PASSWORD_FILES:

@@ -62,4 +62,4 @@ def given_sizes(public: Public) -> list[str]:
 
 def remedy(obstacles: Sequence[Obstacle]) -> str:
     """Return all that the user must change to get rounds."""
-    return all_of(list(dict.fromkeys(one.remedy for one in obstacles)))
+    return all_of(list(dict.fromkeys(obstacle.remedy for obstacle in obstacles)))

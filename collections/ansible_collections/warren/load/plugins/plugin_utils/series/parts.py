@@ -118,8 +118,8 @@ class Planner:
         obstacles = {name: reason for name, reason in self._obstacles() if reason}
         if only in obstacles:
             raise ResultsError(f"part is {only}, which cannot run, because {obstacles[only]}: choose another part.")
-        chosen = {name: own for name, own in self._settings(obstacles).items() if only in ("", name)}
-        parts = [self._part(name, own, obstacles) for name, own in chosen.items() if name not in obstacles]
+        chosen = {name: overrides for name, overrides in self._settings(obstacles).items() if only in ("", name)}
+        parts = [self._part(name, overrides, obstacles) for name, overrides in chosen.items() if name not in obstacles]
         return Qualification(parts, obstacles, self._cluster["fixed"], only)
 
     def _settings(self, obstacles: Mapping[str, str]) -> dict[str, dict[str, object]]:
@@ -144,7 +144,7 @@ class Planner:
         }
         if not self._real and self._managers > 1:
             self._unset["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], known.FAILOVER.id]))
-        return {name: self._unset | {"scenario_file": _file(name)} | own for name, own in settings.items()}
+        return {name: self._unset | {"scenario_file": _file(name)} | overrides for name, overrides in settings.items()}
 
     def _obstacles(self) -> Iterator[tuple[str, str]]:
         cluster = self._cluster

@@ -93,8 +93,8 @@ class Series:
         places = [series_folder(home, f"latest-{kind}")] if name == "latest" else [home / name, Path(name).expanduser()]
         path = next((place / FILE for place in places if (place / FILE).is_file()), None)
         if path is None:
-            there = ", ".join(sorted((one.parent.name for one in home.glob(f"{kind}-*/{FILE}")), reverse=True)[:3])
-            remedy = f"name one of {there}" if there else "leave it out"
+            recent = ", ".join(sorted((file.parent.name for file in home.glob(f"{kind}-*/{FILE}")), reverse=True)[:3])
+            remedy = f"name one of {recent}" if recent else "leave it out"
             raise ResultsError(f"resume is {name!r}, but {home} has no such series of {kind}.yml: {remedy}.")
         try:
             content = untrusted.read_file(path)
@@ -107,7 +107,7 @@ class Series:
                     f"{path} is from another playbook or a later release: resume it with the playbook and release "
                     "that started it."
                 )
-            attempts = [Attempt(**one) for one in saved["attempts"]]
+            attempts = [Attempt(**fields) for fields in saved["attempts"]]
             numbers = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
             method = str(saved.get("method", "")), str(saved.get("reason", ""))
             sizes = list(map(str, saved.get("sizes", ())))
@@ -155,14 +155,19 @@ class Series:
     def counted(self) -> list[Attempt]:
         """Return the runs that need no repeat. A comparison repeats each run or round that broke off."""
         starts = (self.attempts[at : at + self.at_once] for at in range(0, len(self.attempts), self.at_once))
-        return [one for own in starts if self.kind != "ab" or not any(one.error for one in own) for one in own]
+        return [
+            attempt
+            for batch in starts
+            if self.kind != "ab" or not any(attempt.error for attempt in batch)
+            for attempt in batch
+        ]
 
     def pending(self) -> list[str]:
         """Return the sides that the remaining runs test, in execution order."""
         order = self.order()
-        for one in self.counted():
-            if one.side in order:
-                order.remove(one.side)
+        for attempt in self.counted():
+            if attempt.side in order:
+                order.remove(attempt.side)
         return order
 
     @property
@@ -173,7 +178,7 @@ class Series:
     @property
     def mean_run_seconds(self) -> float | None:
         """The mean seconds per run, or None until a run has ended with a verdict."""
-        times = [one.seconds for one in self.counted() if not one.error]
+        times = [attempt.seconds for attempt in self.counted() if not attempt.error]
         return statistics.fmean(times) if times else None
 
     @property
@@ -186,7 +191,7 @@ class Series:
         if self.given_runs or self.kind != "ab" or not self.mean_run_seconds:
             return self.given_runs or least
         made = len(self.counted())
-        fit = made + max(0, int((budget - sum(one.seconds for one in self.attempts)) / self.mean_run_seconds))
+        fit = made + max(0, int((budget - sum(attempt.seconds for attempt in self.attempts)) / self.mean_run_seconds))
         return max(least, min(most, fit // 2), (made + 1) // 2)
 
     def order(self) -> list[str]:
@@ -221,17 +226,17 @@ class Series:
 
     def results(self, side: str) -> RunSet:
         """Load the runs of one side. A run whose files are missing or damaged counts as an error."""
-        found = RunSet()
+        runs = RunSet()
         for index, attempt in enumerate(self.attempts):
             if attempt.side != side or not (attempt.run or attempt.error):
                 continue
             try:
-                one = read_set([self.folder / side / attempt.run / "results.json"] if attempt.run else [])
+                loaded = read_set([self.folder / side / attempt.run / "results.json"] if attempt.run else [])
             except ResultsError as error:
-                one = RunSet(errors=[attempt.error or error.problem])
-            if attempt.error and not one.errors:
-                one = RunSet(errors=[attempt.error])
-            found += dataclasses.replace(one, logs=dict.fromkeys(one.errors, self.log(index, side)))
+                loaded = RunSet(errors=[attempt.error or error.problem])
+            if attempt.error and not loaded.errors:
+                loaded = RunSet(errors=[attempt.error])
+            runs += dataclasses.replace(loaded, logs=dict.fromkeys(loaded.errors, self.log(index, side)))
         if program := str(self.identity.get(f"{side}_binary") or ""):
-            found.program = program if program.isalpha() else f"sha256 {program[:12]}"  # the simulator has no checksum
-        return found
+            runs.program = program if program.isalpha() else f"sha256 {program[:12]}"  # the simulator has no checksum
+        return runs

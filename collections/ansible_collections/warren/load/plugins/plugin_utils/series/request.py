@@ -74,7 +74,9 @@ def manager_count_override(
     ``fixed`` says nothing about the base, and several managers would prevent rounds, so it never adds any. Return {}
     if the user chose the number of managers, that is, if ``user_managers`` is not None.
     """
-    limited = [program_sources.dialect_of(one.source, one.sha256, downloads) == "containers" for one in programs]
+    limited = [
+        program_sources.dialect_of(program.source, program.sha256, downloads) == "containers" for program in programs
+    ]
     unfit = any(limited) if MANAGER_JOIN.id in fixed else len(set(limited)) > 1
     return {"warren_load_managers": 1} if user_managers is None and unfit else {}
 
@@ -100,9 +102,9 @@ def resolve_playbook(playbook: str, cluster: Settings) -> tuple[str, dict[str, o
     if path.is_file():
         return str(path.resolve()), {}
     known = sorted(
-        one.stem.replace("_", "-")
-        for one in Path(COLLECTION, "playbooks").glob("*.yml")
-        if one.stem.replace("_", "-") in (*built_in_names(), "scenario") or one.stem.startswith("load_")
+        file.stem.replace("_", "-")
+        for file in Path(COLLECTION, "playbooks").glob("*.yml")
+        if file.stem.replace("_", "-") in (*built_in_names(), "scenario") or file.stem.startswith("load_")
     )
     name = playbook.removeprefix("warren.load.").removesuffix(".yml").replace("_", "-")
     if name not in known:

@@ -87,7 +87,7 @@ class RoundHost:
         simulator = f"{self.work_dir}/warren-simulator.pyz"
         self._require("simulator_archive", {"dest": simulator, "own_folder": True})
         facts = self._require("host_info", {"name": self._name, "path": cluster["state_dir"]})["host"]
-        facts = {key: one for key, one in facts.items() if key not in INTERNAL}
+        facts = {key: fact for key, fact in facts.items() if key not in INTERNAL}
         return Installed(self._install_libraries(), simulator, programs, facts)
 
     def _install(self, program: Program) -> Result:
@@ -95,12 +95,12 @@ class RoundHost:
             return {}
         cluster = self._cluster
         files, dest = program.files(Path(cluster["programs_dir"])), f"{cluster['state_dir']}/programs"
-        found = self._call("program", {"files": files, "dest": dest, "in_place": cluster["local"]})
-        if found.get("failed"):
-            message = str(found.get("msg")).replace("warren_load_binary", program.option)
+        result = self._call("program", {"files": files, "dest": dest, "in_place": cluster["local"]})
+        if result.get("failed"):
+            message = str(result.get("msg")).replace("warren_load_binary", program.option)
             raise ResultsError(message if program.option in message else f"{program.option}: {message}")
-        return {key: found[key] for key in ("path", "sha256", "dialect", "flags")} | {
-            "version": parse_version(found["version"])
+        return {key: result[key] for key in ("path", "sha256", "dialect", "flags")} | {
+            "version": parse_version(result["version"])
         }
 
     def _install_libraries(self) -> str:
@@ -113,7 +113,7 @@ class RoundHost:
             "requirements": default("generator_requirements"),
             "dest": cluster["libraries_dir"],
             "cache": cluster["packed_dir"],
-            **{name: one for name, one in given.items() if one},
+            **{name: value for name, value in given.items() if value},
         }
         return str(self._require("python_libraries", arguments)["python"])
 

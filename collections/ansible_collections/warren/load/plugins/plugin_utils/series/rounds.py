@@ -73,10 +73,12 @@ class Rounds:
         self._cluster = cluster_lookup.derive(*context)
         public = public_variables(templar, loader, variables)
         self._settings: Measurements = {
-            name: one if public.given(name) is None else public.get(name) for name, one in DEFAULTS.items()
+            name: default if public.given(name) is None else public.get(name) for name, default in DEFAULTS.items()
         }
         self.load = RoundLoad.of(self._cluster, public)
-        self.profiles = bool(self._settings["profile"]) and all(one.source != SIMULATOR for one in programs.values())
+        self.profiles = bool(self._settings["profile"]) and all(
+            program.source != SIMULATOR for program in programs.values()
+        )
 
     def prepare(self) -> Installed:
         """Lock the host and install the programs, unless that is done."""
@@ -90,10 +92,10 @@ class Rounds:
         # The rows are only read, and `unsafe` skips their deep copy.
         objectives = self._context[2].load_from_file(f"{COLLECTION}/roles/load/files/objectives.yml", unsafe=True)
         documents = {}
-        for one in (one for one in spec["sides"] if one["name"] in sides):
-            known = self._known(batch, one, reads_back=bool(spec["read_back"]))
+        for side in (side for side in spec["sides"] if side["name"] in sides):
+            known = self._known(batch, side, reads_back=bool(spec["read_back"]))
             known.run.update(started=started, finished=_now().isoformat(), seed=spec["seed"])
-            documents[one["name"]] = round_results.judge(sides[one["name"]], known, objectives, self._secrets)
+            documents[side["name"]] = round_results.judge(sides[side["name"]], known, objectives, self._secrets)
         _check_test_bed(list(documents.values()))
         for name, document in documents.items():
             folder = batch.series.folder / name / document["run"]["id"]
@@ -125,7 +127,12 @@ class Rounds:
 
         sides = self._host.run(spec, on_status)
         show(
-            *(line for name, one in sides.items() if one["error"] for line in (*one["log"], f"{name}: {one['error']}"))
+            *(
+                line
+                for name, side in sides.items()
+                if side["error"]
+                for line in (*side["log"], f"{name}: {side['error']}")
+            )
         )
         return sides
 
@@ -174,7 +181,8 @@ class Rounds:
             "fixed": cluster["fixed"] if which == "new" else [],
             "profiling": bool(self._settings["profile"] and program),
             # A round always has one manager, whether or not ab.yml had to set that.
-            "settings": {name: one for name, one in given["settings"].items() if name != "managers"} | self._settings,
+            "settings": {name: value for name, value in given["settings"].items() if name != "managers"}
+            | self._settings,
             "digests": given["digests"],
         }
         name = os.path.basename(displayable_url(self._programs[which].source))
@@ -203,9 +211,9 @@ class Rounds:
 
 def _check_test_bed(documents: Sequence[Results]) -> None:
     """Raise StoppedError if the test bed broke, unless a side failed by itself, for example by filling the disk."""
-    failed = [one for one in documents if one["judgement"]["verdict"] == "fail"]
-    if not any(entry["verdict"] == "fail" for one in failed for entry in compared_objectives(one)):
-        for bed in filter(None, (tree_at(one["audit"], "test_bed") for one in documents)):
+    failed = [document for document in documents if document["judgement"]["verdict"] == "fail"]
+    if not any(entry["verdict"] == "fail" for document in failed for entry in compared_objectives(document)):
+        for bed in filter(None, (tree_at(document["audit"], "test_bed") for document in documents)):
             remedy = f" {bed['remedy']}" if bed["kind"] == "disk" else ""  # the other remedies name a round's files
             raise StoppedError(f"A round is invalid, because {bed['failure']}.{remedy}")
 

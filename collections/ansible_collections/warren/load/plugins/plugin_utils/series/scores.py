@@ -141,8 +141,8 @@ def scores(plan: Qualification, parts: Sequence[PartResult]) -> list[Score]:
     for part in parts:
         for check, miss in _failures(part):
             failures.setdefault(check, (part, miss))
-    found = [_score(check, plan, parts, failures.get(check)) for check in (*GUIDE, *CHECKS)]
-    return [score for score in found if not plan.only or plan.only in score.check.parts or score.state == FAILED]
+    rows = [_score(check, plan, parts, failures.get(check)) for check in (*GUIDE, *CHECKS)]
+    return [score for score in rows if not plan.only or plan.only in score.check.parts or score.state == FAILED]
 
 
 def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
@@ -176,8 +176,8 @@ def _owner(part: str, miss: Judgement) -> Check:
     if "defect" in miss:
         return _check_of(miss["defect"])
     name, family = causes.objective(miss), causes.family(miss)
-    own = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check is not OTHERS]
-    for check in own:
+    checks = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check is not OTHERS]
+    for check in checks:
         if _proves(miss, check) or name in check.also or family in check.also:
             return check
     if part != POWER_CUT and family in ("writes", "replies"):
@@ -199,13 +199,15 @@ def _check_of(defect: str) -> Check:
 def _score(
     check: Check, plan: Qualification, parts: Sequence[PartResult], failure: tuple[PartResult, Judgement] | None
 ) -> Score:
-    own = [part for part in parts if part.name in check.parts]
-    target = next((row for part in own for row in part.judgements if row["id"] == check.id and check in GUIDE), None)
+    check_parts = [part for part in parts if part.name in check.parts]
+    target = next(
+        (row for part in check_parts for row in part.judgements if row["id"] == check.id and check in GUIDE), None
+    )
     if failure:
         return Score(check, FAILED, miss_text(failure[1]), failure[0], judgement=target)
     if obstacle := _obstacle(check, plan):
         return Score(check, NOT_TESTED, obstacle)
-    gaps = [(part, _gap(check, part)) for part in own]
+    gaps = [(part, _gap(check, part)) for part in check_parts]
     proving = next((part for part, gap in gaps if gap is None), None)
     if proving is None:
         part, (reason, owed) = next(((part, gap) for part, gap in gaps if gap), (None, ("its part did not run", True)))

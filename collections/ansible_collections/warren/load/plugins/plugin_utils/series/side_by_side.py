@@ -50,9 +50,9 @@ class SideBySide:
         if stopped := self._drive(small):
             return stopped
         with reporting_damaged_results(series.folder):
-            found = gate.decide(series.results("base"), series.results("new"), self.threshold)
-        self._trace(small, [one for one in found.changes if with_gains or one.verdict == SLOWER])
-        for size in LargeRounds.of(series) if found.green else ():
+            decision = gate.decide(series.results("base"), series.results("new"), self.threshold)
+        self._trace(small, [change for change in decision.changes if with_gains or change.verdict == SLOWER])
+        for size in LargeRounds.of(series) if decision.green else ():
             for batch, label, is_decided in size.pending(self.threshold):
                 if stopped := self._drive(batch, label, is_decided):
                     return stopped
@@ -73,7 +73,7 @@ class SideBySide:
         return Driver(batch.series, self.programs, InProcess(play), self.display.say, label, is_decided).run()
 
     def _trace(self, batch: Batch, changes: Sequence[Change]) -> None:
-        methods = sorted({one.measure.rpc for one in worth_tracing(changes)})
+        methods = sorted({change.measure.rpc for change in worth_tracing(changes)})
         if methods and self.rounds.profiles:
             self.display.say(f"profiling {all_of(methods)}")
             self.rounds.trace(batch, methods)
