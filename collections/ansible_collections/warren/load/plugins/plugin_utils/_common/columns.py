@@ -75,9 +75,8 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
 
 def with_command(text: str, command: str, lead: str, columns: int = WIDTH, style: str = "") -> list[Line]:
     """Wrap a text that may introduce a shell command. The command stays on one line, so that it can be copied."""
-    lines = [
-        [(part, style)] for part in wrap(text + ":" * bool(command), columns, lead, " " * min(width(lead) or 2, 4))
-    ]
+    sentence = f"{text}:" if command else text
+    lines = [[(part, style)] for part in wrap(sentence, columns, lead, " " * min(width(lead) or 2, 4))]
     return [*lines, [(f"    {clean(command)}", "")]] if command else lines
 
 

@@ -148,7 +148,8 @@ def for_child() -> dict[str, str]:
 def repeated() -> Command:
     """Return the user's command, to be run once more. A dry run stays a dry run."""
     command = parent() or typed()
-    return dataclasses.replace(command, options=[*command.options, *["--check"] * bool(context.CLIARGS.get("check"))])
+    dry_run = ["--check"] if context.CLIARGS.get("check") else []
+    return dataclasses.replace(command, options=[*command.options, *dry_run])
 
 
 def with_settings(**settings: object) -> str:

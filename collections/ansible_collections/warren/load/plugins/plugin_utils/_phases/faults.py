@@ -140,7 +140,9 @@ def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
     replacement, restored = value_at(loss, "replacement"), value_at(loss, "restored")
     text = f"{loss['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
     text += f", all running again after {restored:.1f}s" if restored is not None else f", {loss['missing']} missing"
-    yield main_fact("Containers", text + " (counted from the fault's start)" * bool(replacement or restored))
+    if replacement or restored:
+        text += " (counted from the fault's start)"
+    yield main_fact("Containers", text)
 
 
 def is_steady(options: Options) -> bool:

@@ -93,7 +93,7 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
 def outcome_text(part: PartResult) -> str:
     """Return a part's verdict, with the known defects that it saw."""
     defects = part.run.defects if part.run else []
-    return part.verdict + f", with {many(len(defects), 'known defect')}" * bool(defects and part.green)
+    return f"{part.verdict}, with {many(len(defects), 'known defect')}" if defects and part.green else part.verdict
 
 
 def of_part(problem: Problem, part: str) -> Problem:
@@ -130,7 +130,7 @@ def _reason(
     if failed := labels(FAILED):
         yield f"{many(len(failed), 'row')} failed: {', '.join(failed)}."
     elif verdict == "invalid":
-        yield f"Something other than Warren disturbed the part{'s' * (len(names) > 1)} {all_of(names)}."
+        yield f"Something other than Warren disturbed the {'parts' if len(names) > 1 else 'part'} {all_of(names)}."
     elif problems and verdict != "inconclusive":
         yield problems[0].title
     else:

@@ -227,7 +227,8 @@ def _cut_obstacle() -> str:
 
 
 def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> str:
-    steps = ["resizes", "deletes", *["updates"] * (UPDATE not in obstacles), "kills containers"]
+    updates = [] if UPDATE in obstacles else ["updates"]
+    steps = ["resizes", "deletes", *updates, "kills containers"]
     return {
         LOAD: f"the guide's test, with {settings['services']} services",
         SERVICES: all_of(steps),

@@ -197,7 +197,7 @@ class Rounds:
             "clock_factor": cluster["clock_factor"],
             "controller": describe_controller(),
         }
-        marks = [*["simulator"] * (not program), "hollow", "shared-host"]
+        marks = ["hollow", "shared-host"] if program else ["simulator", "hollow", "shared-host"]
         return round_results.Known(run, environment, marks, reads_back)
 
     @functools.cached_property

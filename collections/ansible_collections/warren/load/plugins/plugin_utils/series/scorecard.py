@@ -59,7 +59,9 @@ class Scorecard(Report):
 
 def report(series: Series, plan: Qualification) -> Scorecard:
     parts, rows, problems, verdict, green, defects, reason = judge(series, plan)
-    headline = verdict.upper() + f", with {many(len(defects), 'known defect')}" * bool(defects and green)
+    headline = verdict.upper()
+    if defects and green:
+        headline += f", with {many(len(defects), 'known defect')}"
     caveats = list(_caveats(parts, defects))
     warnings = [
         dataclasses.replace(warning, sentence=f"{part.name}: {warning.sentence}")
@@ -162,9 +164,9 @@ def _sections(
         ),
         ("checks", "Checks"): Table(("", "Result", "Reason"), checks, labeled=True),
     }
-    footnote = "A part's own page does not excuse known defects, so it can say FAIL." * bool(excused)
+    footnote = "A part's own page does not excuse known defects, so it can say FAIL." if excused else ""
     return [
-        *[Section("caveats", "", paragraphs=list(map(Note, caveats)))] * bool(caveats),
+        *([Section("caveats", "", paragraphs=list(map(Note, caveats)))] if caveats else []),
         *(Section(*names, tables=[table]) for names, table in tables.items() if table.rows),
         *([Section("warnings", "Warnings", items=list(map(Note, warnings)))] if warnings else []),
         Section(
@@ -194,7 +196,7 @@ def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
 
 
 def _target_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
-    cells = [("The guide's targets:", "value", "target")] * bool(rows)
+    cells = [("The guide's targets:", "value", "target")] if rows else []
     cells += [(f"{_SIGNS[row.state]} {row.check.label}", *_target_cells(row)) for row in rows]
     sizes = [max(map(width, column)) for column in zip(*cells, strict=True)]
     for (name, value, target), row in zip(cells, (None, *rows), strict=False):
