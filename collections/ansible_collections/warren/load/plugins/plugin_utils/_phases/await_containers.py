@@ -154,11 +154,9 @@ class Await(Phase):
     def fold(self, run: FoldInput) -> Measurements:
         measured, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
         burst = [step["phase"] for step in run.steps] == [Create.name, self.name]
-        return (
-            {self.name: probe_figures.with_overall_latency(measured, probes, with_burst=burst)}
-            if measured and probes
-            else {}
-        )
+        if not (measured and probes):
+            return {}
+        return {self.name: probe_figures.with_overall_latency(measured, probes, with_burst=burst)}
 
 
 def _describe_burst(options: Options) -> Lines:

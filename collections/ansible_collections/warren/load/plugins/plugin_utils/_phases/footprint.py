@@ -51,14 +51,11 @@ def _section(document: Results) -> Iterator[Entry]:
         return
     rounds = f"{leaked['rounds']} rounds" if require(leaked, "rounds") > 1 else "1 round"
     yield f"Left by Each of {leaked['churned']} Deleted Services, in {rounds}"
-    services, records, still = (
-        read(leaked, "service_records"),
-        read(leaked, "container_records"),
-        leaked["still_running"],
-    )
+    services, records = read(leaked, "service_records"), read(leaked, "container_records")
+    running = leaked["still_running"]
     yield fact("Services", f"{services}" if services else "not measured")
     text = f"{records}" if records else "not measured"
-    yield fact("Container Records", text + (f"; {still} of them are still running" if still else ""))
+    yield fact("Container Records", text + (f"; {running} of them are still running" if running else ""))
     width = max((len(clean(text_at(row, "process"))) for row in rows_at(leaked, "held")), default=0)
 
     def process(row: Measurements) -> str:

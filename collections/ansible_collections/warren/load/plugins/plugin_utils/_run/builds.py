@@ -52,7 +52,6 @@ def coverage(reports: Sequence[Mapping[str, object]], nodes: int) -> dict[str, o
     """Return which builds the cluster's ``nodes`` managers and real workers were seen to run, for the results."""
     seen = [process for report in reports for process in rows_at(report, "processes") if process["kind"] != "other"]
     digests = [digest[:DIGITS] for process in seen if (digest := text_at(process, "program.sha256"))]
-    hybrids = sum(
-        process["kind"] == "manager" and bool(process.get("containerd")) for process in seen
-    )  # ``nodes`` has them twice
+    # ``nodes`` counts a hybrid manager twice.
+    hybrids = sum(process["kind"] == "manager" and bool(process.get("containerd")) for process in seen)
     return {"builds": list(dict.fromkeys(digests)), "unchecked_nodes": max(0, nodes - hybrids - len(digests))}

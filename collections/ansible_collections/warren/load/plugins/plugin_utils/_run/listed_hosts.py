@@ -98,9 +98,8 @@ class ListedHosts:
             return ""
         if not self._members:
             return _UNPROVEN
-        if not addresses.parse(self._members["voters"].get(name, "")).same_as(
-            addresses.parse(membership["raft_address"])
-        ):
+        voter = addresses.parse(self._members["voters"].get(name, ""))
+        if not voter.same_as(addresses.parse(membership["raft_address"])):
             return _FOREIGN
         # Any cluster may have a member with Warren's defaults.
         is_default = (name, membership["raft_address"]) == (_DEFAULT_MANAGER.node_id, _DEFAULT_MANAGER.raft_address)

@@ -70,9 +70,8 @@ def _each_process_once(listed: Sequence[Sampler], reports: Mapping[str, HostRepo
     }
 
     def rank(host: str, process: ProcessFacts) -> tuple[bool, bool]:
-        return process["name"] in expected, "_runtimes" in deduplicated[host] and deduplicated[host]["_runtimes"][
-            "usable"
-        ]
+        report = deduplicated[host]
+        return process["name"] in expected, "_runtimes" in report and report["_runtimes"]["usable"]
 
     sightings = sorted(
         ((host, process) for host in deduplicated for process in reports[host]["processes"]),

@@ -76,9 +76,8 @@ class Run:
             settings["samplers"] = self.nodes.samplers
             settings["profilers"] = [] if settings["simulated"] else processes.profilers(self.nodes.samplers)
         hosts = [*settings["container_hosts"], *self.nodes.runtimes]
-        gone = {sampler["host"] for sampler in self._given_settings["samplers"]} - {
-            sampler["host"] for sampler in self.nodes.samplers
-        }
+        given = {sampler["host"] for sampler in self._given_settings["samplers"]}
+        gone = given - {sampler["host"] for sampler in self.nodes.samplers}
         settings["container_hosts"] = [name for name in dict.fromkeys(hosts) if name not in gone | self.absent_hosts]
         return settings
 
@@ -472,9 +471,8 @@ class Run:
 
     @overridable("load_samplers_on")
     def sampler_hosts(self) -> list[str]:
-        return list(
-            dict.fromkeys([*(sampler["host"] for sampler in self.settings["samplers"]), self.settings["generator"]])
-        )
+        hosts = [sampler["host"] for sampler in self.settings["samplers"]]
+        return list(dict.fromkeys([*hosts, self.settings["generator"]]))
 
     @overridable("load_kind")
     def host_kind(self) -> str:

@@ -65,9 +65,8 @@ def _leftover_process_search(run: Run, step: Step, result: Result, task: Result)
     The result has the hosts to search, the maximum process age in seconds, and the task's ``become`` flag.
     """
     items = [item for item in result.get("results") or [result] if isinstance(item, dict)]
-    if not (
-        task["no_log"] or any("timedout" in item or "expected time frame" in str(item.get("msg")) for item in items)
-    ):
+    timed_out = any("timedout" in item or "expected time frame" in str(item.get("msg")) for item in items)
+    if not (task["no_log"] or timed_out):
         return None
     # A looped task records only its last delegate_to host, so also try the loop items, which are often host names.
     named = (run.host, task["delegate_to"], *(item.get(item.get("ansible_loop_var")) for item in items))

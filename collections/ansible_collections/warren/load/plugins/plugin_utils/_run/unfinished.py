@@ -135,16 +135,13 @@ def options(folder: Path) -> ReportOptions:
         ended.update([step["key"] for step in steps if phase_of(step).injects_fault][:1])
     step = _interrupted_step(steps, began, ended)
     for unfinished in (step for step in steps if step["key"] in began and step["key"] not in records):
-        if phase_of(
-            unfinished
-        ).merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps
+        phase, key = phase_of(unfinished), unfinished["key"]
+        if phase.merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps
             unfinished["merged"] = not any(
                 other["phase"] == unfinished["phase"] and other["key"] in records for other in steps
             )
-        if part := phase_of(unfinished).salvage(
-            InterruptedStep(unfinished["key"], events[began[unfinished["key"]] :], folder / "samples")
-        ):
-            records[unfinished["key"]] = {"measurements": part}
+        if part := phase.salvage(InterruptedStep(key, events[began[key] :], folder / "samples")):
+            records[key] = {"measurements": part}
     status = _read_and_delete(folder / "samples" / STATUS_FILE)
     last = max(filter(None, [value_at(status, "updated"), *(value_at(event, "t") for event in events)]), default=None)
     killed = f"the run was killed in phase {step['id']}"

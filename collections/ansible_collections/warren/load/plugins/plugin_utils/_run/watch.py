@@ -122,9 +122,8 @@ def watch(run: Run, host: Host, name: str) -> None:
     report = run.state.inspected.get(name) if name in run.hosts_to_inspect else None
     folders = [reply["item"]["dir"] for reply in watched["samplers"] if "pid" in reply]
     if folders and (report is None or "msg" in report):  # no inspection measured this clock
-        watched["clock_offset"] = tree_at(
-            host.call("host_info", {"name": name, "path": folders[0]}), "host.clock_offset"
-        )
+        info = host.call("host_info", {"name": name, "path": folders[0]})
+        watched["clock_offset"] = tree_at(info, "host.clock_offset")
     run.state.watched[name] = watched
     run.state.collected.pop(name, None)
 

@@ -64,9 +64,8 @@ def _assumed_defects(documents: Sequence[Results]) -> set[str]:
     fixed = {defect for document in documents for defect in texts_at(document, "run.fixed")}
     sightings = [tree_at(document, "measurements.defects") for document in documents]
     states = {defect: {text_at(seen.get(defect), "state") for seen in sightings} for defect in known.DEFECTS}
-    return {
-        defect for defect, observed in states.items() if known.SEEN in observed or known.ABSENT not in observed
-    } - fixed
+    assumed = {defect for defect, observed in states.items() if known.SEEN in observed or known.ABSENT not in observed}
+    return assumed - fixed
 
 
 def _is_news(document: Results, assumed: set[str], finding: Finding) -> bool:
