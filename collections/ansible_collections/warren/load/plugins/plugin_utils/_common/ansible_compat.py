@@ -137,7 +137,7 @@ def action_arguments(parent: ActionBase, task: Task) -> dict[str, t.Any]:
 
 @contextlib.contextmanager
 def shell_executable(action: ActionBase) -> Iterator[str]:
-    """Yield the shell for a host's commands. If a command gets another, stop Ansible from keeping it for later ones."""
+    """Yield the shell for a host's commands. Restore it afterwards, or Ansible would keep a command's override."""
     with _needed_to("run commands on hosts"):
         shell = action._connection._shell
     before = getattr(shell, "executable", None)

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 
 from .paths import COLLECTION
 
-# What a mistake in our code raises. An OSError or an AnsibleError is about the environment, and speaks for itself.
+# The exceptions that indicate a bug in our code. An OSError or an AnsibleError is a problem with the environment.
 BUGS = (LookupError, TypeError, ValueError, AttributeError, ArithmeticError, NameError, AssertionError, RuntimeError)
 
 

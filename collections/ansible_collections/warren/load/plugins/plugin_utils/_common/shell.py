@@ -139,7 +139,7 @@ def pip_install(*packages: str) -> str:
 
 
 def executable(path: str) -> str:
-    """Return the shortest word that makes the shell run this very file."""
+    """Return the shortest path that makes the shell run exactly this file."""
     shown = display_path(Path(path))
     return shown if os.sep in shown and "=" not in shown else path
 

@@ -122,7 +122,7 @@ def held_text(measurements: Measurements) -> str:
 
 
 def undecided_advice(measurements: Measurements) -> str:
-    """Name what would let a search that ended undecided go further."""
+    """Return advice on how to extend a search that ended without finding the capacity."""
     search = tree_at(measurements, "capacity")
     if search.get("gave_out") not in (None, WARREN):
         return "Give the managers, the hollow workers and the generator hosts of their own."

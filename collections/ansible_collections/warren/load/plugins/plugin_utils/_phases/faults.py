@@ -130,7 +130,7 @@ def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
         return
     detection, all_down = value_at(loss, "detection"), value_at(loss, "all_down")
     text = f"{loss['down']} of {loss['workers']} went down"
-    # While the only manager is out, nobody sees when it marks a worker down.
+    # While the only manager is unreachable, we cannot observe when it marks a worker down.
     if detection is not None and not lookup(measured, "failover.imposed"):
         last = f" to {all_down:.1f}s" if all_down is not None and round(all_down, 1) > round(detection, 1) else ""
         text += f" {detection:.1f}s{last} after the fault began"
@@ -146,7 +146,7 @@ def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
 
 
 def is_steady(options: Options) -> bool:
-    """Return whether the step's fault meets a complete load, rather than the first create."""
+    """Return whether the step's fault is injected once the load is complete, not during the first create."""
     return "fault" in options["step"] and options["step"]["fault"]["steady"]
 
 

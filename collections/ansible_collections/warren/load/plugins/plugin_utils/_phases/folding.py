@@ -40,7 +40,7 @@ class Observations:
     has_both_kinds: bool = dataclasses.field(default=False, kw_only=True)  # real workers too
     # The workers that must stay ready. Those of a hollow fleet and of excused unreachable hosts are not among them.
     required_workers: Sequence[str] = dataclasses.field(default=(), kw_only=True)
-    fixed: Sequence[str] = dataclasses.field(default=(), kw_only=True)  # the known defects that exempt nothing
+    fixed: Sequence[str] = dataclasses.field(default=(), kw_only=True)  # known defects that are listed as fixed
     start_crashes: Sequence[Crash] = dataclasses.field(default=(), kw_only=True)
     fault_target: str = ""
     foreign: bool = False  # True if the cluster was not started by these playbooks

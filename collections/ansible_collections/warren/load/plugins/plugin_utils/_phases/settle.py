@@ -58,7 +58,7 @@ class Settle(Phase):
             )
 
     def fold(self, run: FoldInput) -> Measurements:
-        """Give the reads of this phase and of the cleanup each other's caveats, since only the slower are judged."""
+        """Share the caveats between this phase's read latencies and the cleanup's, since only the slower are judged."""
         phases = {name: copy.deepcopy(tree_at(run.measurements, name)) for name in (self.name, "cleanup")}
         spreads = [tree_at(measured, "reads.response_time") for measured in phases.values()]
         for statistic in spreads[0].keys() & spreads[1].keys():

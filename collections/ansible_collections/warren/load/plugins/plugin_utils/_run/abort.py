@@ -122,7 +122,7 @@ def generator_reported_full_disk(run: Run) -> None:
 
 
 def _cause(run: Run) -> AbortCause:
-    """The run's state records no cause if its own disk is the full one."""
+    """Return why the run was aborted. If no cause was recorded, the disk of the run's state is the full one."""
     return run.state.abort_cause or _full_local_disk(run, str(run.state.folder))
 
 

@@ -34,7 +34,7 @@ MIN_SETUP_SECONDS = 1.0  # the minimum seconds needed to choose a target and inj
 
 
 def _candidates(run: Run) -> dict[str, FaultTarget]:
-    """Return the possible targets of all faults. A node's name is followed by the step's id from the second step on."""
+    """Return the possible targets of all faults. The key is the node's name, plus the id of any step but the first."""
     steps = [step for step in run.scenario["steps"] if phase_of(step).injects_fault and step["round"] == 1]
     return {_support_key(run, step, target): target for step in steps for target in run.fault_of(step)["candidates"]}
 
@@ -132,7 +132,7 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
 
 
 def _require_first_leader(run: Run, leader: str) -> None:
-    """A restarted simulated manager joins anew, with the first manager's address and token."""
+    """Require the first manager to lead: a restarted simulated manager rejoins with its address and token."""
     first = run.settings["managers"][0]["name"]
     if leader != first:
         raise StageError(
@@ -142,7 +142,7 @@ def _require_first_leader(run: Run, leader: str) -> None:
 
 
 def _spared(run: Run, step: Step, plan: FaultPlan) -> list[str]:
-    """Return the nodes that this step must not hit. Those of earlier steps are spared while there are others."""
+    """Return the nodes that this step must not hit. Earlier steps' targets are spared while others are left."""
     names = [target["name"] for target in plan["candidates"]]
     earlier = list(dict.fromkeys(row["target"] for row in injected_faults(run) if row["target"] in names))
     others = len(names) - len(earlier) - (plan["role"] == "follower")

@@ -90,7 +90,7 @@ class ListedHosts:
         )
 
     def _manager_objection(self, node: _Node) -> str:
-        """Return why a manager does not count, or "". The best evidence decides."""
+        """Return why a manager is not accepted as a member, or "". The strongest available evidence decides."""
         membership, name = node.facts["_membership"], node.facts["node_id"]
         if membership["fingerprint"] and (presented := self._members.get("fingerprints", {}).get(name)):
             return "" if presented == membership["fingerprint"] else _FOREIGN
@@ -106,7 +106,7 @@ class ListedHosts:
         return _UNPROVEN if is_default else ""
 
     def _worker_objection(self, node: _Node) -> str:
-        """Return why a worker does not count, or "". Its id is not enough, because most clusters have a worker-1."""
+        """Return why a worker is not accepted, or "". Its id is not enough, because most clusters have a worker-1."""
         dials = node.facts["_membership"]["api_address"]
 
         def connects_to(manager: _Node) -> bool:
@@ -145,7 +145,7 @@ class ListedHosts:
 
     @property
     def reports(self) -> dict[str, HostReport]:
-        """The same, with the generator's report."""
+        """``member_reports`` plus the generator's report."""
         generator, reports = self._settings["generator"], self.member_reports
         if "host" not in (report := self._inspected.get(generator, {})):
             return reports

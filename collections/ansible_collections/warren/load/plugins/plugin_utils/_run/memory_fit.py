@@ -54,9 +54,10 @@ def load(run: Run) -> Requirements:
 
 
 def spread(run: Run) -> Spread | None:
-    """Return how far to rely on a repaired placement, or None if it is not listed. Our nodes have labels."""
+    """Return how far to trust the fix of the placement defect, or None if that is not listed as fixed."""
     if PLACEMENT.id not in run.settings["fixed"]:
         return None
+    # Only the nodes that these playbooks started have labels.
     nodes = (process for report in run.state.surveyed.values() for process in report.get("processes", ()))
     ours = run.settings["_embedded"] or (run.settings["ours"] and all(process.get("labels") for process in nodes))
     ours = ours and "_load_is_base" not in run.variables  # both sides of a comparison get a load that fits the base
@@ -131,7 +132,7 @@ def _services_that_fit(run: Run, hosts: dict[str, HostFacts], fit: MemoryNeed) -
 
 
 def _with_services(run: Run, services: int) -> Run | None:
-    """Return the run as -e services would make it, or None if it would be refused for its settings or its steps."""
+    """Return the run with -e services set to ``services``, or None if its settings or steps would be invalid."""
     raw, templar, loader = run.variables.context
     changed = collections.ChainMap(
         {"services": services, "warren_load_services": services}, t.cast(dict[str, t.Any], raw)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which of Warren's nodes runs on which host, by what the hosts show. PRIVATE to the collection.
+"""Map Warren's nodes to hosts, from the inspection of the hosts. PRIVATE to the collection.
 
 The inventory says only where to look. Its names need not be node ids, and its groups need not say who runs containers.
 """
@@ -63,7 +63,7 @@ def build(
 
 
 def _each_process_once(listed: Sequence[Sampler], reports: Mapping[str, HostReport]) -> dict[str, HostReport]:
-    """Leave each process to one of the hosts that see it: one that expects it, or else one that can use containerd."""
+    """Assign each process to one host that sees it: one that expects it, or else one that can use containerd."""
     expected = {process["name"] for sampler in listed for process in sampler["processes"]}
     deduplicated: dict[str, HostReport] = {
         host: {**report, "processes": []} for host, report in reports.items() if "host" in report
@@ -133,7 +133,7 @@ def _machines(
 
 
 def _space(host: str, reports: Mapping[str, HostReport]) -> str:
-    """Return what the hosts of one machine have in common. Logins with different folders keep their own samplers."""
+    """Return a key that the hosts of one machine share. Logins with different folders keep their own samplers."""
     facts = reports.get(host, {}).get("host", {})
     return f"{facts['process_space']} {facts['disk_path']}" if "process_space" in facts else host
 

@@ -24,7 +24,7 @@ _CERTIFICATES = re.compile(r"\b(ca|tls|certificate)\b", re.IGNORECASE)
 
 
 def count(run: Run, host: Host) -> None:
-    """Record the first manager's attempts. Outside a load test, also report what its verdict would."""
+    """Record the first manager's attempts. Outside a load test, which has a verdict, also report crashes."""
     starts, earlier = run.variables.get("manager_founded")["_starts"], run.state.manager_starts
     run.state.manager_starts = {name: number + earlier.get(name, 0) for name, number in starts.items()}
     if _has_verdict(run):
@@ -48,7 +48,7 @@ def record_failure(run: Run, host: Host) -> None:
         founds = lookup(run.variables.get("manager_founded"), "_crash") == crash and not run.state.restores
         if founds or crash["stack"] or (crash["code"] or 0) < 0:
             _record(run, host, crash)
-    elif not _has_verdict(run):  # a load test looks when it collects its samples
+    elif not _has_verdict(run):  # a load test checks for exits when it collects its samples
         _fail_if_exited(run, host)
 
 
@@ -74,7 +74,7 @@ def crashes(run: Run) -> list[Crash]:
 
 
 def _was_refused(run: Run, crash: Crash) -> bool:
-    """Return whether a manager gave up joining a new cluster with TLS over a certificate, and not over the network."""
+    """Return whether a manager failed to join a new TLS cluster because of a certificate, not the network."""
     joined = run.variables.get("manager_joined")
     is_join = lookup(joined, "_crash") == crash and not (crash["stack"] or run.state.restores)
     return is_join and any(map(_CERTIFICATES.search, texts_at(joined, "log_tail")[-1:]))

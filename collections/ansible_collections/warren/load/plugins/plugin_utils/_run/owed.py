@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gather what decides which verdicts a run owes: its objectives, and what its samplers can read."""
+"""Work out which verdicts a run must deliver (owes), from its objectives and what its samplers can read."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .state import Result
 def verdicts(run: Run) -> list[Owed]:
     """Return the verdicts that the run owes. Raises ObjectiveError."""
     rows = _applicable(run)
-    # The rule for a built-in objective ends where the user has it read another value, or says when it is required.
+    # A built-in objective's rule no longer applies if the user has changed its `path` or its `promised`.
     built_in = {(row["id"], row["path"], row.get("promised", "")): row for row in run.built_in_objectives}
     originals = (built_in.get((row.id, row.path, row.promised)) for row in rows)
     # An objective whose `scenarios` the user has emptied is listed even if the run lacks its phase.

@@ -68,7 +68,7 @@ def prepare(run: Run, host: Host) -> None:
 
 
 def _name_unread_hosts(run: Run, host: Host) -> None:
-    """Name the hosts whose inspection failed after a good login, because a refusal has no warnings that would."""
+    """Print the hosts whose inspection failed after a successful login. A refused run has no warnings about them."""
     failed = (
         (name, report)
         for name, report in run.state.inspected.items()

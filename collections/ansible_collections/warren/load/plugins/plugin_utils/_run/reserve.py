@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Space on the controller's disk that a run sets aside, so that it can still end in order when that disk is full."""
+"""Space on the controller's disk that a run sets aside, so that it can still end cleanly when that disk is full."""
 
 from __future__ import annotations
 

@@ -235,9 +235,9 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
 
 
 def _look_for_edits(run: Run, host: Host, step: Step, *, ended: bool) -> None:
-    """Have the services listed before and after a user's task file, since it excuses only those that it changed.
+    """List the services before and after a user's task file. Only those that it changed may have container changes.
 
-    If that fails, it excuses none.
+    If the listing fails, no change is excused.
     """
     steps = run.schedule.steps
     if step["phase"] != TASKS or not any(phase_of(earlier).creates_services for earlier in steps[: steps.index(step)]):

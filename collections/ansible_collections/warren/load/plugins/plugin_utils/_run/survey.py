@@ -42,7 +42,7 @@ def choose_hosts(run: Run, _host: Host) -> None:
 
 
 def choose_hosts_for_cluster(run: Run, host: Host) -> None:
-    """Do the same for cluster-up.yml, which may follow other playbooks."""
+    """Like choose_hosts(), for cluster-up.yml, which may follow other playbooks."""
     run.state.reset(Lifetime.CHECK)
     choose_hosts(run, host)
 
@@ -193,7 +193,7 @@ def _cluster_refusal(run: Run, resumed: str = "") -> str:
 
 
 def replacement_advice(run: Run) -> str:
-    """Return the cluster-up that starts what the play asks for. Tasks of other collections have not noted that."""
+    """Return advice to replace the cluster, with a cluster-up command that repeats the play's own settings."""
     asked = typed().setting(**set_by_play(*run.variables.context), **run.program_to_repeat)
     return f"{_REPLACE}:\n{follow_up('cluster-up', asked).setting(wipe='true').text()}"
 

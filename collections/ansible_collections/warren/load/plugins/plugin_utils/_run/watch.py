@@ -56,7 +56,7 @@ def stop_watching(run: Run, host: Host) -> Result:
         for module, path in (("sampler", folder), ("profile", f"{posixpath.dirname(folder)}/profiles"))
     ]
     replies = host.call_all(calls)
-    if run.host not in run.read_only_hosts:  # such a host refuses nothing, and its sampler ends by itself
+    if run.host not in run.read_only_hosts:  # a read-only host never fails the task; its sampler times out
         for reply in (reply for reply in replies if not reply.get("unreachable")):
             require_success(reply)
     result: Result = {"changed": any(reply.get("changed") for reply in replies)}
@@ -75,7 +75,7 @@ def hosts_to_watch(run: Run) -> list[str]:
 
 
 def hosts_to_inspect(run: Run) -> list[str]:
-    """Return the watched hosts, except those of kept workers: their survey still holds."""
+    """Return the watched hosts, except those of kept workers: their survey is still valid."""
     kept = set(run.state.kept_workers)
     return [name for name in hosts_to_watch(run) if name not in kept]
 
@@ -229,7 +229,7 @@ def _container_removal(run: Run, name: str) -> Call | None:
 
 
 def _strays(run: Run, name: str) -> dict[str, list[str]] | None:
-    """Describe the run's containers whose records came and went between two polls, or return None if that is unsafe.
+    """Describe the run's containers that Warren created and deleted between two polls, or return None if unsafe.
 
     They are new on the host and have the run's image, which proves nothing if anyone else may use that image there.
     """

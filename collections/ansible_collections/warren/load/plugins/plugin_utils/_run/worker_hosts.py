@@ -87,7 +87,7 @@ def note_running_worker(run: Run, report: Result) -> None:
 
 
 def _behavior(flags: str) -> str:
-    """Return a hollow worker's flags without the protocol, which is detected later. Its heartbeats prove that."""
+    """Return a hollow worker's flags without the protocol, which is detected later and proven by its heartbeats."""
     return re.sub(r"--dialect \S+| --plaintext", "", flags)
 
 
@@ -151,7 +151,7 @@ def count(run: Run, host: Host) -> None:
     joins = Joins().take_summary()
     # Once the load has started, only an unreachable host is excused.
     unexcused = [name for name, worker in missing.items() if worker["after_fault"] and not worker["unreachable"]]
-    unexcused = unexcused or [name for name in missing if name in run.state.start_crashes]  # nor is a crash, ever
+    unexcused = unexcused or [name for name in missing if name in run.state.start_crashes]  # crashes never are
     if unexcused or len(missing) == total > 0:
         names = unexcused or list(missing)
         raise StageError(f"{folded(names)} did not start. {missing[names[0]]['reason']}{_logs(run, missing)}")

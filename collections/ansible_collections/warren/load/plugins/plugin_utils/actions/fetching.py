@@ -87,7 +87,7 @@ def _read_command(action: ActionBase, source: str, offset: int, size: int) -> st
 
 def _read(action: ActionBase, source: str, offset: int, size: int) -> bytes:
     """Return at most ``size`` bytes of the remote file, starting at ``offset``."""
-    # The action may be a user's own, which frames nothing.
+    # The action may be a user's own, which does not frame its commands.
     reply = Frame().run(action._low_level_execute_command, _read_command(action, source, offset, size))
     if reply["rc"]:
         raise AnsibleError(f"{source} cannot be read ({failure_reason(reply)})")

@@ -26,7 +26,7 @@ MAX_SILENCE = 240.0  # seconds; some CI systems end a job after 10 minutes witho
 
 
 def next_sign_of_life(age: float) -> float:
-    """Return when to mention a standstill of ``age`` seconds next: after 1, 2 and 4 minutes, and then every 4."""
+    """Return when to next report a stall of ``age`` seconds: after 1, 2 and 4 minutes, and then every 4 minutes."""
     early = (seconds for seconds in (MAX_SILENCE / 4, MAX_SILENCE / 2) if seconds > age)
     return next(early, MAX_SILENCE * (age // MAX_SILENCE + 1))
 
@@ -54,7 +54,7 @@ class Lines:
         )
 
     def update(self, text: str, *, last: bool = False, left: str = "") -> None:
-        """Print ``text`` and the remaining time (``left``), if it is news and no line was printed too recently.
+        """Print ``text`` and the remaining time (``left``), if the text is new and no line was printed too recently.
 
         Set ``last`` for the step's final line, which bypasses the rate limit.
         """

@@ -246,7 +246,7 @@ class _StepSettings:
         return self._derived(fault, {**fault.given, "fault_count": 1})["fault"]
 
     def meets_single_create(self, fault: Entry) -> bool:
-        """Return whether a fault is beside the create of one service, which no rate can make outlast it."""
+        """Return whether a fault runs beside a create step of one service, which cannot be paced to outlast it."""
         create = next(entry for entry in self._scenario.each_step() if entry.id == fault.beside)
         return self._derive is not None and self._derived(create, create.given)["services"] == 1
 

@@ -39,7 +39,7 @@ def faults_of(scenario: Scenario) -> list[Entry]:
 
 
 def is_steady(scenario: Scenario, fault: Entry) -> bool:
-    """Return whether a fault meets a complete load, rather than the first create."""
+    """Return whether a fault is injected once the load is complete, not during the first create."""
     return not any(entry.id == fault.beside and entry.phase == Create.name for entry in scenario.each_step())
 
 
@@ -67,7 +67,7 @@ def moved_after_create(scenario: Scenario, fault: Entry) -> Scenario:
 
 
 def check(scenario: Scenario) -> None:
-    """Raise ScenarioError if a step of a fault stands where it cannot work."""
+    """Raise ScenarioError if one of a fault's steps is placed where it cannot work."""
     entries, faults = {entry.id: entry for entry in scenario.each_step()}, faults_of(scenario)
     first_create = next((entry for entry in entries.values() if entry.phase == Create.name), None)
     for fault in faults:

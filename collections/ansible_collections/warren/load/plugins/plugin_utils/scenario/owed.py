@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""List the verdicts that a run owes, before its load: from its steps, its objectives and the hosts that can be read.
+"""List the verdicts that a run must deliver (owes), from its steps, its objectives and the hosts that can be read.
 
 A built-in objective that applies to the scenario is owed, unless its rule in ``_RULES`` says otherwise.
-results/owed.py holds the finished run to the list.
+The list is made before the load starts, and results/owed.py checks the finished run against it.
 """
 
 from __future__ import annotations
@@ -77,7 +77,7 @@ def owed_verdicts(rows: Sequence[Row], built_in: Collection[str], schedule: Sche
 
 
 def _planned_calls(schedule: Schedule) -> Measurements:
-    """Return the RPCs that the steps will time, where the measurements will have them."""
+    """Return the RPCs that the steps will time, at the paths that they will have in the measurements."""
     steps: Measurements = {}
     measurements: Measurements = {"steps": steps}
     for step in (step for step in schedule.steps if step["phase"] in CALLING):
@@ -220,7 +220,7 @@ def _constant_rate(plan: _Planned) -> bool:
 
 
 def _tail(plan: _Planned) -> Terms | bool:
-    """A fault takes its own time out of the calls', and a throughput step ends early once it has enough samples."""
+    """A fault shortens the measured time, and a throughput step ends early once it has enough samples."""
     options = plan.options(*CALLING)
     short = calls.sending_seconds(options) < calls.MIN_DURATION_FRACTION * options["latency_window"]
     shortened = options["step"].get("beside_fault", False) or options["step"]["phase"] == "throughput"

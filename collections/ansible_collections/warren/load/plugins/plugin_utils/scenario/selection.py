@@ -47,7 +47,7 @@ def prepare(
                 fault.source, None, "a fault needs a target: add `with: {fault_target: worker}`, or `leader`."
             )
         roles.add(role)
-        # The objectives for creates and scheduling cannot apply to creates that are paced and meet a fault.
+        # The objectives for creates and scheduling cannot apply to paced creates that run during a fault.
         if not fault_steps.is_steady(scenario, fault) and judge_as not in fault_steps.JUDGE_AS.values():
             judge_as = fault_steps.JUDGE_AS[role]
     scenario = dataclasses.replace(scenario, judge_as=judge_as)

@@ -110,7 +110,7 @@ class _InFlight(t.NamedTuple):
 class Driver:
     """Executes a series of runs.
 
-    ``label`` tells these rounds from others in the output. The series ends early once ``is_decided`` returns true.
+    ``label`` identifies these rounds in the output. The series ends early once ``is_decided`` returns true.
     ``judge`` returns the outcome to announce for a run, if that is not the run's own verdict.
     ``verify`` returns an error if a run is not the one that was planned. Its results are then not used.
     Up to ``limit`` parts are in flight at a time, but those in ``alone`` never beside another.
@@ -202,7 +202,7 @@ class Driver:
         for spec in flight.starts:
             side, log = spec.side, spec.log
             verdict, error = "stopped", ""
-            # If a round exits with 0, a side has no results only because the other side broke off.
+            # If a round exits with 0, a side has no results only because the other side aborted.
             if runs[side] or code or not any(runs.values()):
                 verdict, error = _outcome(self.series.folder / side, runs[side], code, log)
             if self.verify and runs[side] and not error:

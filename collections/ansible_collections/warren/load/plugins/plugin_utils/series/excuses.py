@@ -66,5 +66,5 @@ def excuse(document: Results) -> Excused:
 
 
 def _may_be_excused(row: Judgement) -> bool:
-    """An `invalid` miss is not Warren's, and one that is `not judged` lacks evidence, so both stay."""
+    """An `invalid` miss is not Warren's fault, and a `not judged` one lacks evidence, so neither is excused."""
     return row["verdict"] in ("fail", "inconclusive") and causes.objective(row) not in TARGETS

@@ -28,7 +28,8 @@ class Size(t.NamedTuple):
 
 
 # The services and the nodes are the guide's targets. Its 10 000 containers are out of reach, because a heartbeat of
-# v1.6.0 makes a commit for each container. The services have none, because the scheduler reads all for each service.
+# v1.6.0 makes a commit for each container. The services have no containers, because the scheduler reads all
+# containers for each service.
 SIZES = {
     "services": Size("1000 services", RoundLoad(1000, 0, 2, running_seconds=_SECONDS)),
     "nodes": Size("100 nodes", RoundLoad(50, 3, 100, running_seconds=_SECONDS)),
@@ -40,7 +41,7 @@ SIZES = {
 class LargeRounds:
     """The rounds of one size.
 
-    If the new program breaks off before a round has finished, nothing shows that the base would have lasted longer.
+    If the new program aborts before a round has finished, nothing shows that the base would have lasted longer.
     The ``control`` round then runs the base on both sides.
     """
 
@@ -63,7 +64,7 @@ class LargeRounds:
         return sizes.SizeRounds(self.name, self.label, base, new, control, series.folder / TRACES, not series.pending())
 
     def pending(self, threshold: float) -> Iterator[tuple[Batch, str, Callable[[], bool]]]:
-        """Yield each batch that needs rounds, with its label and a function that says when it has had enough."""
+        """Yield each batch that needs rounds, with its label and a function that says when to stop."""
         series = self.batch.series
         for rounds in (ROUNDS, CLOSE_CALL_ROUNDS):
             if series.runs < rounds and sizes.is_close_call(self.results().changes(threshold)):

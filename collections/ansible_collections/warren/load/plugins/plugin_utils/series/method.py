@@ -61,5 +61,5 @@ def given_sizes(public: Public) -> list[str]:
 
 
 def remedy(obstacles: Sequence[Obstacle]) -> str:
-    """Return all that the user must change to get rounds."""
+    """Return everything that the user must change for the comparison to run side by side."""
     return all_of(list(dict.fromkeys(obstacle.remedy for obstacle in obstacles)))

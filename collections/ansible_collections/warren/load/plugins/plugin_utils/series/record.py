@@ -47,7 +47,7 @@ class Attempt:
     """A finished run of a series.
 
     ``run`` is the run's id, or "" if it produced no results. ``error`` is set if it ended without a verdict.
-    Both are empty if the other side of its round broke off.
+    Both are empty if the other side of its round aborted.
     ``seconds`` is its duration. Two side-by-side runs are each assigned half of their shared duration.
     """
 
@@ -153,7 +153,7 @@ class Series:
         return 2 if self.method == SIDE_BY_SIDE else 1
 
     def counted(self) -> list[Attempt]:
-        """Return the runs that need no repeat. A comparison repeats each run or round that broke off."""
+        """Return the runs that need no repeat. A comparison repeats each run or round that ended in an error."""
         starts = (self.attempts[at : at + self.at_once] for at in range(0, len(self.attempts), self.at_once))
         return [
             attempt

@@ -42,7 +42,7 @@ class Modules(t.Protocol):
 
 
 class Installed(t.NamedTuple):
-    """What a round finds on its host. ``programs`` has each result of the module `program`, or {} for the simulator."""
+    """What is installed on the host. ``programs`` has each result of the module `program`, or {} for the simulator."""
 
     python: str
     simulator: str

@@ -41,7 +41,7 @@ OBJECTIVES = (
     *("failed-creations", "calls-answered", "wrong-replies", "calls-refused", "writes-applied"),
     *("containers-running", "containers-stable", "process-stability"),
 )
-ROUND = "round"  # the phase that fails if a side breaks off
+ROUND = "round"  # the phase that fails if a side aborts
 _STEPS: list[StepOutline] = [
     {"key": name, "id": name, "phase": name, "beside": "", "merged": True, "separate": False}
     for name in ("create", "await", "latency", "settle")

@@ -28,7 +28,7 @@ PASSED, FAILED, KNOWN_DEFECT, NOT_TESTED = "passed", "failed", "known defect", "
 
 
 class Check(t.NamedTuple):
-    """A promise of an orchestrator. It is kept if all the objectives of ``proof`` pass in one of ``parts``."""
+    """A guarantee of an orchestrator. It holds if all the objectives of ``proof`` pass in one of ``parts``."""
 
     id: str
     label: str
@@ -117,7 +117,7 @@ class PartResult:
 
     @property
     def judgements(self) -> list[Judgement]:
-        """Those that no known defect excuses."""
+        """The judgements that no known defect excuses."""
         return self.run.document["judgement"]["objectives"] if self.run else []
 
 
@@ -132,7 +132,7 @@ class Score:
     owed: bool = False
     """Whether it was not tested, although it was meant to be."""
     judgement: Judgement | None = None
-    """That of a target of the guide."""
+    """The judgement, if the row is one of the guide's targets."""
 
 
 def scores(plan: Qualification, parts: Sequence[PartResult]) -> list[Score]:
@@ -148,8 +148,8 @@ def scores(plan: Qualification, parts: Sequence[PartResult]) -> list[Score]:
 def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
     """Return each failed check with its miss.
 
-    An effect fails a check of its own only if it was to prove that. A problem fails the catch-all only if it fails no
-    other check, or if it is a crash.
+    A secondary failure fails a check only if the check requires that objective. A problem fails the catch-all check
+    only if it fails no other check, or if it is a crash.
     """
     effects = {name for problem in part.problems for name in problem.objectives[1:]}
     misses = [row for row in part.judgements if row["verdict"] == "fail"]
@@ -226,7 +226,7 @@ def _score(
 
 
 def outage_too_short(parts: Sequence[PartResult]) -> str:
-    """Return why the outage could not have made the build mark a worker down, by what the part `worker-loss` saw."""
+    """Return why the outage could not have made the build mark a worker down, judging by the part `worker-loss`."""
     measured = {part.name: part.run.document["measurements"] for part in parts if part.run}
     faults = rows_at(measured.get(OUTAGE), "faults.faults")
     held = max(((value_at(fault, "end") or 0.0) - (value_at(fault, "start") or 0.0) for fault in faults), default=0.0)
@@ -280,7 +280,7 @@ def _why_not_judged(row: Judgement, run: Excused) -> str:
 
 
 def untested_defects(plan: Qualification, parts: Sequence[PartResult]) -> Mapping[str, tuple[str, str]]:
-    """Return the part and the reason for each listed defect that a part was to test, and that none did."""
+    """Return the part and the reason for each listed defect that a part should have tested, but that none did."""
     judged = {row.get("defect") for part in parts for row in part.judgements if row["verdict"] in ("pass", "fail")}
     notes = {(part.name, row.get("defect")): row["note"] for part in parts for row in part.judgements}
     return {
