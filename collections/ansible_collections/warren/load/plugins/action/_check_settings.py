@@ -64,11 +64,15 @@ class ActionModule(_fail.ActionModule):
         # Run the check on the first host only, because a user's play may import the `cluster` role on every host.
         if magic_variables(task_vars)["inventory_hostname"] == magic_variables(task_vars)["ansible_play_batch"][0]:
             check = _Check(options["playbook"], task_vars, self._templar, self._loader)
-            met = check.account_problems()
+            account_problems = check.account_problems()
             # Under the wrong account, other errors would mislead: hosts seem to be missing, and folders unsafe.
-            problems = [one for one in met if one.fatal] or [*met, *problems, *check.problems(not problems)]
-        texts = list(dict.fromkeys(one.text for one in problems))
-        if options["playbook"] not in NEVER_REFUSED and any(one.fatal for one in problems):
+            problems = [problem for problem in account_problems if problem.fatal] or [
+                *account_problems,
+                *problems,
+                *check.problems(not problems),
+            ]
+        texts = list(dict.fromkeys(problem.text for problem in problems))
+        if options["playbook"] not in NEVER_REFUSED and any(problem.fatal for problem in problems):
             return super().act({"msg": "\n".join(texts)}, task_vars)
         return {"changed": False, "warnings": texts}
 
@@ -89,7 +93,7 @@ class _Check:
             host: ansible_compat.raw_host_vars(magic_variables(variables)["hostvars"], host)
             for host in [*hosts, "localhost"]
         }
-        self.hosts = {host: host_settings(*found) for host, found in self.raw.items()}
+        self.hosts = {host: host_settings(*raw_vars) for host, raw_vars in self.raw.items()}
 
     def problems(self, valid: bool) -> list[Problem]:
         """Return all errors and warnings about the settings.
@@ -97,13 +101,18 @@ class _Check:
         Warnings about unused settings are included only if there are no errors. Pass ``valid=False`` if the caller
         has already found an error.
         """
-        found = [*self._mistyped(), *self._invalid_host_settings(), *self._conflicting_totals(), *self._unfit_machine()]
-        found += self._unread_beside_playbook()
+        problems = [
+            *self._mistyped(),
+            *self._invalid_host_settings(),
+            *self._conflicting_totals(),
+            *self._unfit_machine(),
+        ]
+        problems += self._unread_beside_playbook()
         if self.playbook in READ_ONLY_PLAYBOOKS:
-            found += [Problem(error) for error in self.public.misspellings]
-        if valid and not any(one.fatal for one in found):
-            found += [*mistyped.ineffective_settings(self.typed), *map(Problem, self._unused())]
-        return found
+            problems += [Problem(error) for error in self.public.misspellings]
+        if valid and not any(problem.fatal for problem in problems):
+            problems += [*mistyped.ineffective_settings(self.typed), *map(Problem, self._unused())]
+        return problems
 
     def account_problems(self) -> list[Problem]:
         """Return what this playbook meets of a run with sudo if it runs without, or the other way round."""
@@ -111,9 +120,9 @@ class _Check:
         # An interrupted run must always be able to clean up after itself.
         if other is None or self.playbook in READ_ONLY_PLAYBOOKS or "load_only_run" in self.variables:
             return []
-        found = list(other_account.host_problems(self.public))
-        if found or not self.has_cluster:
-            return found
+        problems = list(other_account.host_problems(self.public))
+        if problems or not self.has_cluster:
+            return problems
         cluster = cluster_lookup.derive(*self.context)
         return list(other_account.cluster_problems(self.playbook, self.public, cluster, other))
 
@@ -140,12 +149,14 @@ class _Check:
     def _invalid_host_settings(self) -> Iterator[Problem]:
         """Report invalid settings in the variables of hosts other than the current one."""
         errors: dict[str, list[str]] = {}
-        for host, own in self.hosts.items():
-            values = {PREFIX + name: value for name, value in own.items() if value != self.public.given(name)}
+        for host, settings in self.hosts.items():
+            values = {PREFIX + name: value for name, value in settings.items() if value != self.public.given(name)}
             public = Public(
                 {name: value for name, value in values.items() if name not in self.typed}, known_setting_names()
             )
-            for name in own.keys() & set(self.used) & (unused.ALL if host == self.reader else unused.PER_NODE_SETTINGS):
+            for name in (
+                settings.keys() & set(self.used) & (unused.ALL if host == self.reader else unused.PER_NODE_SETTINGS)
+            ):
                 public.get(name)
             for error in sorted(public.errors):
                 errors.setdefault(error, []).append(host)
@@ -159,8 +170,12 @@ class _Check:
     def _unread_beside_playbook(self) -> Iterator[Problem]:
         """Report settings in the group_vars and host_vars of the user's playbook, which an imported play lacks."""
         hostvars = magic_variables(self.variables)["hostvars"]
-        own = self.raw["localhost"][0]
-        of_play = {name for name in self.variables if name.startswith(PREFIX) and self.variables[name] != own.get(name)}
+        localhost_vars = self.raw["localhost"][0]
+        of_play = {
+            name
+            for name in self.variables
+            if name.startswith(PREFIX) and self.variables[name] != localhost_vars.get(name)
+        }
         for playbook in filter(Path.is_file, map(Path, context.CLIARGS.get("args") or ())):
             if not any(playbook.with_name(name).is_dir() for name in ("group_vars", "host_vars")):
                 continue
@@ -207,8 +222,10 @@ class _Check:
         }
         reasons = [*unused.unused_by_playbook(self.playbook, self.public.get("provider"))]
         if self.has_cluster:
-            own = self.hosts[self.reader].items()
-            cluster = cluster_lookup.derive(*self.context, {name: value for name, value in own if name not in typed})
+            settings = self.hosts[self.reader].items()
+            cluster = cluster_lookup.derive(
+                *self.context, {name: value for name, value in settings if name not in typed}
+            )
             steps = cluster_lookup.scenario(*self.context).each_step() if self.playbook == "run" else ()
             holds = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
             churns = [step.given.get("churn", cluster["churn"]) for step in holds]

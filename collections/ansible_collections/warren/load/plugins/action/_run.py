@@ -74,14 +74,14 @@ class ActionModule(ProgressAction):
 
     def call_all(self, calls: Sequence[Call]) -> list[Result]:
         if len(calls) < 2:
-            return [self.call(one.module, one.arguments, check_mode=one.check_mode) for one in calls]
-        rows = [one._asdict() | {"arguments": self._with_defaults(one.module, one.arguments)} for one in calls]
+            return [self.call(call.module, call.arguments, check_mode=call.check_mode) for call in calls]
+        rows = [call._asdict() | {"arguments": self._with_defaults(call.module, call.arguments)} for call in calls]
         result = self.call("_monitor", {"calls": rows})
-        return [{"failed": False, **one} for one in result.get("replies") or [result] * len(calls)]
+        return [{"failed": False, **reply} for reply in result.get("replies") or [result] * len(calls)]
 
     def _with_defaults(self, module: str, arguments: Arguments) -> Result:
         name, all_defaults = f"warren.load.{module}", reversed(self._task.module_defaults or [])
-        defaults: Result = next((one[name] for one in all_defaults if name in one), {})
+        defaults: Result = next((by_module[name] for by_module in all_defaults if name in by_module), {})
         return dict(self._templar.template(defaults) | _given(arguments))
 
     def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
@@ -136,12 +136,12 @@ class ActionModule(ProgressAction):
                 self._for_ansible.setdefault(key, []).extend(result[key])
         if result.get("ansible_facts") and not self._task.delegate_to:
             self._for_ansible["ansible_facts"] = result["ansible_facts"]
-        own = {
+        stripped = {
             key: value
             for key, value in result.items()
             if key not in ANSIBLE_RESULT_KEYS and not key.startswith("_ansible")
         }
-        return {"failed": False, **own}
+        return {"failed": False, **stripped}
 
 
 def _given(arguments: Arguments) -> Result:

@@ -116,8 +116,8 @@ class ActionModule(ControllerAction):
         series = _series(kind, cluster, runs, identity)
         if cluster["resume"]:
             defaults = DEFAULTS if series.method == SIDE_BY_SIDE else {}
-            own = {PREFIX + name: value for name, value in defaults.items()} | task_vars | variables
-            self._check_unchanged(series, identity, [planned_variables(playbook, own)])
+            run_vars = {PREFIX + name: value for name, value in defaults.items()} | task_vars | variables
+            self._check_unchanged(series, identity, [planned_variables(playbook, run_vars)])
         display = SeriesDisplay(kind)
         scenario = text_at(variables, "warren_load_scenario_file")
         public = public_variables(self._templar, self._loader, task_vars)
@@ -170,11 +170,13 @@ class ActionModule(ControllerAction):
             program = request.Program("warren_load_binary", cluster["binary"], cluster["binary_sha256"])
             program.files(Path(cluster["programs_dir"]))
         plan = parts.Planner(*seen).plan(only)
-        own = {part.name: part.variables for part in plan.parts}
-        identity = inputs("qualify", "warren.load.qualify", *seen) | {PARTS: list(own)}
+        part_vars = {part.name: part.variables for part in plan.parts}
+        identity = inputs("qualify", "warren.load.qualify", *seen) | {PARTS: list(part_vars)}
         series, children = _series("qualify", cluster, None, identity), self._children(cluster, task_vars)
         if cluster["resume"]:
-            self._check_unchanged(series, identity, [children.plan(SCENARIO, variables) for variables in own.values()])
+            self._check_unchanged(
+                series, identity, [children.plan(SCENARIO, variables) for variables in part_vars.values()]
+            )
         display = SeriesDisplay(series.kind)
         overlapping = parts.can_overlap(series.pending())
         why_in_turn = part_namespaces.obstacle(cluster, children) if overlapping else ""
@@ -187,7 +189,7 @@ class ActionModule(ControllerAction):
             name: part_namespaces.isolation(cluster, series.folder, name) for name in overlapping if not why_in_turn
         }
         for name, isolation in isolations.items():
-            own[name] = {**own[name], "warren_load_cluster": isolation.cluster}
+            part_vars[name] = {**part_vars[name], "warren_load_cluster": isolation.cluster}
 
         def judge(attempt: Attempt) -> str:
             return outcome.outcome_text(outcome.read_part(series, attempt))
@@ -199,10 +201,10 @@ class ActionModule(ControllerAction):
             Driver(
                 series,
                 {},
-                dataclasses.replace(launcher, by_side=own, isolations=isolations),
+                dataclasses.replace(launcher, by_side=part_vars, isolations=isolations),
                 display.say,
                 judge=judge,
-                verify=_verifier(children, SCENARIO, own.__getitem__),
+                verify=_verifier(children, SCENARIO, part_vars.__getitem__),
                 limit=parts.MAX_AT_ONCE if isolations else 1,
                 alone=parts.ALONE,
             ).run()
@@ -350,7 +352,11 @@ def _build_report(series: Series, threshold: float, stopped: str, new: request.P
         method=_method_text(series),
         traces=series.folder / TRACES,
         new_program=new.settings() if new else {},
-        sizes=[sizes.judge(one.results(), threshold) for one in LargeRounds.of(series) if one.batch.series.attempts],
+        sizes=[
+            sizes.judge(rounds.results(), threshold)
+            for rounds in LargeRounds.of(series)
+            if rounds.batch.series.attempts
+        ],
     )
 
 
@@ -359,5 +365,5 @@ def _publish(series: Series, report: Report) -> dict[str, object]:
     sudo_owner.hand_over(series.folder)
     if not (junit.MISSING or junit.callback_writes()):
         write(series.folder.parent / "junit.xml", junit.render(report.suite))
-    found = {"verdict": report.verdict, "green": report.green, "summary": report.sentence, "path": str(series.folder)}
-    return {"changed": True, **found, "cases": [dataclasses.asdict(case) for case in report.suite.cases]}
+    summary = {"verdict": report.verdict, "green": report.green, "summary": report.sentence, "path": str(series.folder)}
+    return {"changed": True, **summary, "cases": [dataclasses.asdict(case) for case in report.suite.cases]}

@@ -24,9 +24,9 @@ class ActionModule(ControllerAction):
         for _reading in range(READINGS):
             sent = time.time()
             answer = self._low_level_execute_command(f"test -e {MARK} && date +now=%s.%N")
-            if not (found := re.search(r"now=(\d+\.\d+)", str(answer.get("stdout")))):
+            if not (match := re.search(r"now=(\d+\.\d+)", str(answer.get("stdout")))):
                 return {"changed": False}
-            least, most = max(least, sent - float(found[1])), min(most, time.time() - float(found[1]))
+            least, most = max(least, sent - float(match[1])), min(most, time.time() - float(match[1]))
             if least >= -TOLERANCE and most <= TOLERANCE:
                 break
         # The bounds cross if a time service has stepped the clock between two readings.

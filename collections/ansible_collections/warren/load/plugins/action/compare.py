@@ -50,19 +50,19 @@ class ActionModule(ControllerAction):
             raise ResultsError(f"Run {min(both)} is in both `base` and `new`: name it on one side only.")
         folder = new[-1].parent / f"compare-{stored_id(base[0].parent)}"
         with reporting_damaged_results(*base, *new):
-            found = two_sets.report(read_set(base), read_set(new), threshold)
-            show(set_report.printed_lines(found, "" if self._task.check_mode else display_path(folder / PAGE)))
+            comparison = two_sets.report(read_set(base), read_set(new), threshold)
+            show(set_report.printed_lines(comparison, "" if self._task.check_mode else display_path(folder / PAGE)))
             if not self._task.check_mode:
-                set_report.write_all(found, folder)
+                set_report.write_all(comparison, folder)
         return {
             "changed": not self._task.check_mode,
-            "comparable": not found.summary["differences"],
-            "differences": found.summary["differences"],
+            "comparable": not comparison.summary["differences"],
+            "differences": comparison.summary["differences"],
             "path": str(folder / "report.md"),
-            "verdict": found.verdict,
-            "green": found.green,
-            "summary": found.sentence,
-            "changes": found.summary["changes"],
+            "verdict": comparison.verdict,
+            "green": comparison.green,
+            "summary": comparison.sentence,
+            "changes": comparison.summary["changes"],
         }
 
     def _two_runs(self, paths: list[Path]) -> dict[str, object]:
@@ -71,8 +71,8 @@ class ActionModule(ControllerAction):
         documents = [load(path) for path in paths]
         target = paths[1].parent / f"compare-{run_id(documents[0]['run'])}.md"
         with reporting_damaged_results(*paths):
-            found = compare(*documents)
-            content = report(found)
+            comparison = compare(*documents)
+            content = report(comparison)
             text = report_markdown(content)
             lines = report_lines(content, "" if self._task.check_mode else display_path(target), "As Markdown:")
         show(lines)
@@ -80,11 +80,12 @@ class ActionModule(ControllerAction):
             write(target, text.encode("utf-8", "replace"))
         return {
             "changed": not self._task.check_mode,
-            "comparable": not found.differences,
-            "differences": found.differences,
-            "program": found.program,
+            "comparable": not comparison.differences,
+            "differences": comparison.differences,
+            "program": comparison.program,
             "path": str(target),
             "rows": [
-                {name: text for name, text in dataclasses.asdict(row).items() if name != "style"} for row in found.rows
+                {name: text for name, text in dataclasses.asdict(row).items() if name != "style"}
+                for row in comparison.rows
             ],
         }

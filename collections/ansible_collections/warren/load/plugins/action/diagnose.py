@@ -60,14 +60,14 @@ class ActionModule(ControllerAction):
         """Diagnose the cluster, write the report to a folder, and archive that folder."""
         seen = untrusted.clean([options["hosts"], options["cluster"]])
         hosts, cluster = plain(seen, secrets=collect_secrets(task_vars, self._templar.template))
-        asked = {host: one for host, one in hosts.items() if not one.get("skipped")}
+        asked = {host: reply for host, reply in hosts.items() if not reply.get("skipped")}
         unfetched = by_reason(
-            (host, {"msg": one["unavailable"]}) for host, one in asked.items() if one.get("unavailable")
+            (host, {"msg": reply["unavailable"]}) for host, reply in asked.items() if reply.get("unavailable")
         )
-        inspected = {host: one.get("seen") or _failure(one) for host, one in asked.items()}
-        uninspected = [host for host, one in hosts.items() if one.get("_listed")]
+        inspected = {host: reply.get("seen") or _failure(reply) for host, reply in asked.items()}
+        uninspected = [host for host, reply in hosts.items() if reply.get("_listed")]
         remote = _drop_remote_managers(inspected) if options["_endpoint"] else []
-        picture = ClusterSnapshot(
+        snapshot = ClusterSnapshot(
             options["managers"],
             options["workers"],
             inspected,
@@ -78,14 +78,16 @@ class ActionModule(ControllerAction):
             ours=options["_ours"],
             embedded=options["_embedded"],
         )
-        found = diagnose(picture)
-        notes = [f"- The logs of {folded(one.hosts)} could not be fetched: {one.cause}." for one in unfetched]
-        report = "\n".join([format_diagnosis(found, missing_data(picture)), *journald_notes(picture), *notes])
+        by_check = diagnose(snapshot)
+        notes = [
+            f"- The logs of {folded(trouble.hosts)} could not be fetched: {trouble.cause}." for trouble in unfetched
+        ]
+        report = "\n".join([format_diagnosis(by_check, missing_data(snapshot)), *journald_notes(snapshot), *notes])
         folder = Path(options["folder"])
         archive = f"{folder}.tar.gz"
         result = {
             "changed": False,
-            "findings": [dataclasses.asdict(one) for findings in found.values() for one in findings],
+            "findings": [dataclasses.asdict(finding) for findings in by_check.values() for finding in findings],
             "text": report,
             "archive": archive,
         }

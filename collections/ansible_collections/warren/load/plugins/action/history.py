@@ -40,24 +40,26 @@ class ActionModule(ControllerAction):
             mark = runs.accept(str(options["accept"]))
             if not self._task.check_mode:
                 write(mark, b"")
-        found = group_runs(runs.records)
-        newest = judge_newest_runs(runs, found)
+        groups = group_runs(runs.records)
+        newest = judge_newest_runs(runs, groups)
         page, files = home / "history/history.html", []
         try:
             if not self._task.check_mode:
                 exports = write_records(page.parent, runs.records)
-                write(page, report_page(full_report(runs, found), page.parent))
+                write(page, report_page(full_report(runs, groups), page.parent))
                 files = [page, *exports]
         finally:  # print the summary even if the folder is read-only
-            show(report_lines(short_report(runs, found), display_path(page) if files else "", "Charts:"))
+            show(report_lines(short_report(runs, groups), display_path(page) if files else "", "Charts:"))
         return {
             **({"failed": True, "msg": newest.sentence} if options["gate"] and not newest.green else {}),
             "changed": bool(files),
             "green": newest.green,
             "summary": newest.sentence,
             "runs": len(runs.records),
-            "groups": [{"id": one.id, "runs": len(one.runs), "conditions": one.runs[0].conditions} for one in found],
-            "changes": [_change_result(change) for group in found for change in group.changes],
+            "groups": [
+                {"id": group.id, "runs": len(group.runs), "conditions": group.runs[0].conditions} for group in groups
+            ],
+            "changes": [_change_result(change) for group in groups for change in group.changes],
             "unfinished": runs.unfinished,
             "unusable": runs.skipped,
             "files": [str(path) for path in files],

@@ -40,7 +40,7 @@ class ActionModule(ControllerAction):
         try:
             maker = self._maker(options)
             if options["state"] == "listed":
-                return {"changed": False, "vms": [_row(each, options["mark"]) for each in maker.all()]}
+                return {"changed": False, "vms": [_row(instance, options["mark"]) for instance in maker.all()]}
             change = maker.down() if options["state"] == "absent" else self._up(maker, options, task_vars)
         except OSError as error:
             return {"failed": True, "msg": f"{error.filename} cannot be used: {error.strerror}."}
@@ -68,8 +68,8 @@ class ActionModule(ControllerAction):
     def _up(
         self, maker: lima_hosts.VmManager, options: dict[str, t.Any], task_vars: dict[str, object]
     ) -> lima_hosts.Change:
-        requested = [lima_hosts.Wanted(each["name"], each["role"], each["definition"]) for each in options["vms"]]
-        existing = {each["name"]: each for each in maker.mine()}
+        requested = [lima_hosts.Wanted(vm["name"], vm["role"], vm["definition"]) for vm in options["vms"]]
+        existing = {instance["name"]: instance for instance in maker.mine()}
         sizing = lima_sizes.Sizing(requested, self._intended_use(task_vars), existing)
         wanted = sizing.vms()
         disk_each = lima_hosts.size(options["disk_each"])

@@ -47,11 +47,11 @@ class ActionModule(ControllerAction):
         if began is not None and ended is not None:
             held = profiles.Held(began, ended, given["held_replaced"])
         first_create = given["first_create"]
-        found = profiles.study(rows, folder, given["services"], earlier, held, first_create)
+        analysis = profiles.study(rows, folder, given["services"], earlier, held, first_create)
         if given["note"]:
             notes.insert(0, given["note"])
-        index = profiles.index(rows, notes, found, first_create)
-        for name, page in found.pages.items():
+        index = profiles.index(rows, notes, analysis, first_create)
+        for name, page in analysis.pages.items():
             write(folder / name, page.encode("utf-8"))
         if rows:
             write(folder / "index.json", (json.dumps(index, indent=1) + "\n").encode("utf-8"))
@@ -61,7 +61,7 @@ class ActionModule(ControllerAction):
         return {
             "changed": False,
             "profiles": index,
-            "goroutine_stacks": list(found.stacks),
+            "goroutine_stacks": list(analysis.stacks),
             "folder": str(folder),
         }
 
@@ -76,5 +76,5 @@ def _earlier_profile_folders(search_path: str, folder: Path) -> list[Path]:
     base = Path(search_path).expanduser()
     if (base / "index.json").is_file():
         return [base]
-    found = [*base.glob("*/profiles"), *base.glob("profiles-*")]
-    return [each for each in found if not each.parent.is_symlink() and each.absolute() != folder.absolute()]
+    candidates = [*base.glob("*/profiles"), *base.glob("profiles-*")]
+    return [path for path in candidates if not path.parent.is_symlink() and path.absolute() != folder.absolute()]

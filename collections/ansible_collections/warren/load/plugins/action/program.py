@@ -31,11 +31,11 @@ class ActionModule(DeliveringAction):
         folder = shell.quote(self._remote_expand_user(self._task.args["dest"]))
         command = f"uname -sm; cd {folder} 2>/dev/null && {{ sha256sum {names} || shasum -a 256 {names}; }} 2>/dev/null"
         words = str(self._low_level_execute_command(command).get("stdout")).lower().split()
-        own = next((programs.NAMES[word] for word in words if word in programs.NAMES), programs.ANY)
-        wanted = files.get(own) or files.get(programs.ANY)
+        architecture = next((programs.NAMES[word] for word in words if word in programs.NAMES), programs.ANY)
+        wanted = files.get(architecture) or files.get(programs.ANY)
         # If no binary matches the host's architecture, let the module report the error.
         if wanted is None:
             return None
         system = next((word for word in words if word in programs.SYSTEMS), programs.ANY)
-        programs.check_platform(wanted["path"], system, own)
+        programs.check_platform(wanted["path"], system, architecture)
         return None if wanted["sha256"] in words else str(wanted["path"])

@@ -69,6 +69,6 @@ class ActionModule(ReportAction):
                 for text in other_account.journal_warnings(work_dir):
                     self._display.warning(text)
         with reporting_damaged_results(folder / unfinished.BEGUN):
-            found = unfinished.options(folder)
-        found["findings"] += missing
-        return self.report({**found, "results_dir": str(folder.parent), "work_dir": None}, task_vars)
+            options = unfinished.options(folder)
+        options["findings"] += missing
+        return self.report({**options, "results_dir": str(folder.parent), "work_dir": None}, task_vars)

@@ -33,12 +33,12 @@ class ActionModule(ReachingAction):
 
         The module cannot check that itself, because the process runs on the controller.
         """
-        own = self._task.args["controller"] = owner(playbook_pid())
+        controller = self._task.args["controller"] = owner(playbook_pid())
         result = super().act(task_vars)
         if "holder" not in result:
             return result
         other = result["holder"]["controller"]
-        visible = other and other["machine"] == own["machine"]
+        visible = other and other["machine"] == controller["machine"]
         ended = is_dead(other) if visible else boolean(self._task.args.get("force", False))
         if visible and not ended:
             alive = Locked(Lock(**result["holder"]), other["pid"])

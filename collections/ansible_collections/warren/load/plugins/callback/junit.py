@@ -327,7 +327,7 @@ class CallbackModule(CallbackBase):
             if stage == "conclude":
                 self._record_judgement(state.judgement)
             self._record_run("report" if state.report else "plan", {**state.report, **(state.identity or {})})
-            for phase in (one for one in OF_EVERY_RUN if stage == "finish" and (PHASES, one) not in self._cases):
+            for phase in (name for name in OF_EVERY_RUN if stage == "finish" and (PHASES, name) not in self._cases):
                 self._record_phase(result, phase, "skipped", "the phase was skipped", 0.0)
             self._write()
         return bool(failed and failed in state.phases and state.phases[failed]["error"] is not None)

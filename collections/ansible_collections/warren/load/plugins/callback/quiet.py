@@ -234,23 +234,23 @@ class CallbackModule(Default):
     def _on_alarm(self, *_signal: object) -> None:
         """Handle SIGALRM: print any "still running" lines that are due, and schedule the next alarm."""
         now = time.monotonic()
-        running = [one for one in self._running_tasks.values() if one.hosts]
-        for one in (one for one in running if now >= one.next_reminder(self._last_alarm)):
-            age, progress = f"{now - one.began:.0f} s", one.progress()
-            if progress != one.shown:
-                line = self._format_task_line(age, progress, one.task)
+        running = [task for task in self._running_tasks.values() if task.hosts]
+        for task in (task for task in running if now >= task.next_reminder(self._last_alarm)):
+            age, progress = f"{now - task.began:.0f} s", task.progress()
+            if progress != task.shown:
+                line = self._format_task_line(age, progress, task.task)
             elif len(running) > 1:
-                line = self._format_task_line(age, "still running", one.task)
+                line = self._format_task_line(age, "still running", task.task)
             else:
                 line = f"{age:<9} still running"
-            one.shown = progress
+            task.shown = progress
             # Bypass stdout's buffer, because the signal may have interrupted a write to that buffer.
             above_rows = Board.active.print_above("\n") if Board.active else contextlib.nullcontext()
             with above_rows, discarding_on_error(sys.stdout):
                 os.write(sys.stdout.fileno(), f"{line}\n".encode())
         self._last_alarm = now
         if running:
-            signal.setitimer(signal.ITIMER_REAL, min(one.next_reminder(now) for one in running) - now)
+            signal.setitimer(signal.ITIMER_REAL, min(task.next_reminder(now) for task in running) - now)
 
     def _mark_finished(self, result: Any, *, failed: bool = False) -> None:
         running = self._running_tasks.get(task_id(result.task))
@@ -274,8 +274,8 @@ class CallbackModule(Default):
     def _print_groups(self) -> None:
         """Print what the hosts changed, and how they failed, since the last call."""
         groups = self._groups.take()
-        failures = sorted((one for one in groups if one.details), key=lambda one: -len(one.hosts))
-        for group in (one for one in groups if not one.details):
+        failures = sorted((group for group in groups if group.details), key=lambda group: -len(group.hosts))
+        for group in (group for group in groups if not group.details):
             hosts = f"{len(group.hosts)} hosts" if len(group.hosts) > MAX_LISTED_HOSTS else folded(group.hosts)
             self._print_task_line(group.word, hosts, group.task, C.COLOR_CHANGED)
         for group in failures[:MAX_REASONS]:
@@ -291,7 +291,7 @@ class CallbackModule(Default):
 
     def _between_tasks(self) -> None:
         self._print_groups()
-        self._running_tasks = {key: one for key, one in self._running_tasks.items() if one.hosts}
+        self._running_tasks = {key: task for key, task in self._running_tasks.items() if task.hosts}
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         self._between_tasks()

@@ -20,14 +20,15 @@ def host_trouble(
 ) -> list[str]:
     failures = []
     for host in hosts:
-        own = host_vars[host]
-        result = own.get(registered) or {}
+        variables = host_vars[host]
+        result = variables.get(registered) or {}
         result = result.get("_trouble") or result
-        is_reported = registered != LOGIN and "_trouble" in (own.get(LOGIN) or {})
+        is_reported = registered != LOGIN and "_trouble" in (variables.get(LOGIN) or {})
         if "msg" in result and not result.get("skipped") and not is_reported:
             failures.append((host, result))
     return [
-        form.format(hosts=folded(one.hosts), predicate=one.predicate, cause=one.cause) for one in by_reason(failures)
+        form.format(hosts=folded(trouble.hosts), predicate=trouble.predicate, cause=trouble.cause)
+        for trouble in by_reason(failures)
     ]
 
 

@@ -13,10 +13,10 @@ from ansible_collections.warren.load.plugins.module_utils.units import duration_
 
 
 def seconds(value: object, name: str) -> float:
-    found = duration_seconds(str(value))
-    if not 0 < found < math.inf:
+    duration = duration_seconds(str(value))
+    if not 0 < duration < math.inf:
         raise AnsibleFilterError(f"{name} is {str(value)!r}: give a time such as 90, 15m or 1h30m.")
-    return found
+    return duration
 
 
 class FilterModule:

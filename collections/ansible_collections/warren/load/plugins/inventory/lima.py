@@ -202,14 +202,14 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
                 return [_with_current_port(t.cast("records.Instance", cached)) for cached in self._cache[key]]
             except KeyError:
                 pass
-        found = self._list_instances()
-        self._cache[key] = [{**instance, "ssh_port": None} for instance in found]
-        return found
+        instances = self._list_instances()
+        self._cache[key] = [{**instance, "ssh_port": None} for instance in instances]
+        return instances
 
     def _list_instances(self) -> list[records.Instance]:
         program = find_limactl(str(self.get_option("limactl")))
         homes = [str(home) for home in self.get_option("lima_homes")] or [""]
-        found: list[records.Instance] = []
+        all_instances: list[records.Instance] = []
         failed: list[LimactlError] = []
         for home in homes:
             limactl = Limactl(program, home_of(home, os.environ), float(self.get_option("timeout")))
@@ -223,12 +223,14 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             for warning in warnings:
                 self.display.warning(warning)
             # `limactl list` reports port 0 for a VM whose host agent has died, so read the port from ssh.config.
-            found += [each if each["ssh_port"] else _with_current_port(each) for each in instances]
+            all_instances += [
+                instance if instance["ssh_port"] else _with_current_port(instance) for instance in instances
+            ]
         if failed and (len(failed) == len(homes) or self.get_option("strict")):
             raise failed[0]
-        for each in failed:
-            self.display.warning(str(each))
-        return found
+        for failure in failed:
+            self.display.warning(str(failure))
+        return all_instances
 
     def _add_instance(self, instance: records.Instance) -> None:
         """Add the instance to the inventory as a host, unless the options exclude it."""

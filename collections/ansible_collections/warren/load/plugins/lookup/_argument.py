@@ -47,5 +47,5 @@ class LookupModule(LookupBase):
         foreign = ansible_compat.inventory_variables(
             magic_variables(given)["hostvars"], magic_variables(given)["inventory_hostname"]
         )
-        own = [name for name in terms if name in given and (name not in foreign or foreign[name] != given[name])]
-        return [self._templar.template(given[name]) for name in own]
+        arguments = [name for name in terms if name in given and (name not in foreign or foreign[name] != given[name])]
+        return [self._templar.template(given[name]) for name in arguments]

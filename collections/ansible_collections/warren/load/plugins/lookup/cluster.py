@@ -67,6 +67,8 @@ class LookupModule(LookupBase):
     def _hold_state_folder(self, variables: Variables) -> None:
         """Only the main process sees the playbook end. Its variables lack those of the inventory."""
         if sudo_owner.caller() and (hostvars := magic_variables(variables).get("hostvars")):
-            own = {**raw_host_vars(hostvars, "localhost")[0], **variables}
-            cluster = cluster_lookup.derive(own, Templar(loader=self._loader, variables=own), self._loader)
+            merged_vars = {**raw_host_vars(hostvars, "localhost")[0], **variables}
+            cluster = cluster_lookup.derive(
+                merged_vars, Templar(loader=self._loader, variables=merged_vars), self._loader
+            )
             sudo_state.remove_at_exit(cluster["controller_dir"], cluster["_embedded"])

@@ -83,5 +83,5 @@ class LookupModule(LookupBase):
             ) from error
         keys = login_keys(path, public.get("ssh_public_key"))
         arguments = ssh_arguments(path, str(public.given("host_id") or ""), keys)
-        found = {"file": path, "arguments": arguments, "_logins": logins_file(path)}
-        return [found[term] for term in terms or ["arguments"]]
+        by_term = {"file": path, "arguments": arguments, "_logins": logins_file(path)}
+        return [by_term[term] for term in terms or ["arguments"]]

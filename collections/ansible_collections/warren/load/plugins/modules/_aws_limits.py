@@ -116,20 +116,20 @@ def read_limits(region: str, name: str, types: list[str], spot: bool) -> dict[st
     ec2 = boto3.client("ec2", region, config=Config(retries={"mode": "standard", "max_attempts": 10}))
     alive = {"instance-state-name": ["pending", "running", "stopping", "stopped"]}
     instances = describe_all_pages(ec2, "instances", "Reservations[].Instances[]", alive)
-    wanted = {"instance-type": sorted({*types, *(each["InstanceType"] for each in instances)})}
+    wanted = {"instance-type": sorted({*types, *(instance["InstanceType"] for instance in instances)})}
     offers = describe_all_pages(
         ec2, "instance_type_offerings", "InstanceTypeOfferings", wanted, LocationType="availability-zone"
     )
     zones = ec2.describe_availability_zones()["AvailabilityZones"]
     return {
         "types": {
-            each["InstanceType"]: {
-                "vcpus": each["VCpuInfo"]["DefaultVCpus"],
-                "memory": each["MemoryInfo"]["SizeInMiB"],
-                "architectures": each["ProcessorInfo"]["SupportedArchitectures"],
-                "zones": [offer["Location"] for offer in offers if offer["InstanceType"] == each["InstanceType"]],
+            type_info["InstanceType"]: {
+                "vcpus": type_info["VCpuInfo"]["DefaultVCpus"],
+                "memory": type_info["MemoryInfo"]["SizeInMiB"],
+                "architectures": type_info["ProcessorInfo"]["SupportedArchitectures"],
+                "zones": [offer["Location"] for offer in offers if offer["InstanceType"] == type_info["InstanceType"]],
             }
-            for each in describe_all_pages(ec2, "instance_types", "InstanceTypes", wanted)
+            for type_info in describe_all_pages(ec2, "instance_types", "InstanceTypes", wanted)
         },
         # List Local and Wavelength Zones last, so that they are used only on request.
         "zones": [
@@ -138,13 +138,14 @@ def read_limits(region: str, name: str, types: list[str], spot: bool) -> dict[st
             if zone["State"] == "available"
         ],
         "subnets": [
-            {"zone": each["AvailabilityZone"], "cidr": each["CidrBlock"], "free": each["AvailableIpAddressCount"]}
-            for each in describe_all_pages(ec2, "subnets", "Subnets", {"tag:warren-load-run": [name]})
+            {"zone": subnet["AvailabilityZone"], "cidr": subnet["CidrBlock"], "free": subnet["AvailableIpAddressCount"]}
+            for subnet in describe_all_pages(ec2, "subnets", "Subnets", {"tag:warren-load-run": [name]})
         ],
         "running": [
-            each["InstanceType"]
-            for each in instances
-            if each["State"]["Name"] in ("pending", "running") and (each.get("InstanceLifecycle") == "spot") == spot
+            instance["InstanceType"]
+            for instance in instances
+            if instance["State"]["Name"] in ("pending", "running")
+            and (instance.get("InstanceLifecycle") == "spot") == spot
         ],
         "quota": read_quota(region, spot),
     }

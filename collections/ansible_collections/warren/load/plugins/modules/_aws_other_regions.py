@@ -107,7 +107,7 @@ def error_code(error: Exception) -> str:
 def search(region: str, states: list[str]) -> dict[str, t.Any]:
     """Return the tagged instances in all enabled regions except ``region``, and the regions that failed."""
     try:
-        enabled = {each["RegionName"] for each in client(region).describe_regions()["Regions"]}
+        enabled = {region_info["RegionName"] for region_info in client(region).describe_regions()["Regions"]}
     except (BotoCoreError, ClientError) as error:
         return {"instances": [], "unsearched": {"the other regions": f"ec2:DescribeRegions: {error_code(error)}"}}
     instances, unsearched = [], {}

@@ -96,7 +96,7 @@ def _reply(call: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     replies = [_reply(call, module.check_mode) for call in module.params["calls"]]
-    module.exit_json(changed=any(one.get("changed") for one in replies), replies=replies)
+    module.exit_json(changed=any(reply.get("changed") for reply in replies), replies=replies)
 
 
 if __name__ == "__main__":

@@ -281,7 +281,7 @@ def refusal_reason(params: dict[str, t.Any]) -> str:
         return str(error)
 
 
-def describe_faults(folder: str, found: list[watchdog.State]) -> list[dict[str, object]]:
+def describe_faults(folder: str, states: list[watchdog.State]) -> list[dict[str, object]]:
     """Convert the watchdog's records of faults to the dictionaries that the module returns."""
     return [
         {
@@ -289,34 +289,34 @@ def describe_faults(folder: str, found: list[watchdog.State]) -> list[dict[str, 
             "target": state.name,
             "watched": watchdog.watchdog_is_running(folder, state.id),
         }
-        for state in found
+        for state in states
     ]
 
 
 def run(params: dict[str, t.Any], check_mode: bool) -> _Result:
     """Arm, renew, undo or query faults, and return the module's result. Raises FaultError."""
     folder, run_id, state = params["dir"], params["run_id"], params["state"]
-    found = watchdog.states(folder)
+    faults = watchdog.states(folder)
     if state == "queried":
         if not params["kind"]:
-            return {"changed": False, "faults": describe_faults(folder, found)}
+            return {"changed": False, "faults": describe_faults(folder, faults)}
         reason = "" if params["together"] else watchdog.active_fault_error(folder) or ""
         reason = reason or refusal_reason(params)
         record = identity.running_record(params["pid_file"]) if params["pid_file"] else None
         pid = record.pid if record else 0
         return {
             "changed": False,
-            "faults": describe_faults(folder, found),
+            "faults": describe_faults(folder, faults),
             "possible": not reason,
             "reason": reason,
             "pid": pid,
         }
-    wanted = [one for one in found if one.needs_undo and run_id in (None, one.run_id)]
+    wanted = [fault for fault in faults if fault.needs_undo and run_id in (None, fault.run_id)]
     if state == "renewed":
         renewed = wanted if check_mode else watchdog.renew(folder, run_id)
         return {"changed": bool(renewed), "faults": describe_faults(folder, renewed)}
     if state == "undone":
-        wanted = [one for one in wanted if params["id"] in (None, one.id)]
+        wanted = [fault for fault in wanted if params["id"] in (None, fault.id)]
         undone = wanted if check_mode else watchdog.undo(folder, run_id, params["id"])
         return {"changed": bool(undone), "faults": describe_faults(folder, undone)}
     if check_mode:

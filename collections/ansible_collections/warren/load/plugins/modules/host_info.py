@@ -268,18 +268,18 @@ def main() -> None:
                 processes[-1]["_membership"] = _membership(pid)
     except re.error as error:
         module.fail_json(msg=f"processes: match is not a regular expression: {error}.")
-    has_node = params["_cluster"] and any(one["kind"] != "other" for one in [*params["processes"], *processes])
-    sockets = runtimes.survey({one["pid"]: one["containerd"] for one in processes}) if has_node else None
-    own = next((one["containerd"] for one in processes if one["containerd"]), "")
-    found = {
+    has_node = params["_cluster"] and any(process["kind"] != "other" for process in [*params["processes"], *processes])
+    sockets = runtimes.survey({process["pid"]: process["containerd"] for process in processes}) if has_node else None
+    containerd_socket = next((process["containerd"] for process in processes if process["containerd"]), "")
+    report = {
         "host": {"name": params["name"], "kind": params["kind"], **facts},
         "processes": processes,
         "absent": absent,
         "unavailable": unavailable,
-        "containerd_running": params["kind"] == "worker" and containerd.is_listening(own),
+        "containerd_running": params["kind"] == "worker" and containerd.is_listening(containerd_socket),
         **({"_runtimes": sockets} if sockets else {}),
     }
-    module.exit_json(changed=False, **untrusted.clean(found), clock=[began, time.time()])
+    module.exit_json(changed=False, **untrusted.clean(report), clock=[began, time.time()])
 
 
 if __name__ == "__main__":

@@ -497,10 +497,10 @@ def _has_labels(pid_file: str, labels: dict[str, object]) -> bool:
 def query(params: _Params) -> _Result:
     """Report whether the program is running, and if so its pid and labels (state=queried)."""
     record = identity.running_record(params["pid_file"])
-    found: _Result = {"pid": record.pid, "labels": record.labels} if record else {}
+    details: _Result = {"pid": record.pid, "labels": record.labels} if record else {}
     if crash := _find_crash(params):
-        found["_crash"] = crash
-    return {"changed": False, "started": False, "stopped": False, "killed": False, "running": bool(record), **found}
+        details["_crash"] = crash
+    return {"changed": False, "started": False, "stopped": False, "killed": False, "running": bool(record), **details}
 
 
 def send_signal(params: _Params, check_mode: bool) -> _Result:

@@ -136,17 +136,17 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 def ensure_installed(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     """Install the uploaded Warren program unless the host already has it, and return the module's result."""
-    files, own = params["files"], programs.local_architecture()
-    wanted = files.get(own) or files.get(programs.ANY)
+    files, architecture = params["files"], programs.local_architecture()
+    wanted = files.get(architecture) or files.get(programs.ANY)
     if wanted is None:
         raise programs.ProgramError(
-            f"warren_load_binary has no program for this host's architecture ({own}), only for "
-            f"{', '.join(sorted(files))}: {programs.build_instructions(programs.local_system(), own)} "
+            f"warren_load_binary has no program for this host's architecture ({architecture}), only for "
+            f"{', '.join(sorted(files))}: {programs.build_instructions(programs.local_system(), architecture)} "
             "(if the hosts have "
-            f"different architectures, write {{arch}} in place of {own})."
+            f"different architectures, write {{arch}} in place of {architecture})."
         )
     path, digest = wanted["path"], wanted["sha256"]
-    result: dict[str, t.Any] = {"changed": False, "architecture": own, "sha256": digest, "path": path}
+    result: dict[str, t.Any] = {"changed": False, "architecture": architecture, "sha256": digest, "path": path}
     if not params["in_place"]:
         path = result["path"] = os.path.join(params["dest"], f"warren-{digest[:12]}")
         if not (state_folder.has_file(path) and programs.sha256(path) == digest):

@@ -67,7 +67,7 @@ def find(
     known = _parse_digests(source, digests)
     if is_url(source):
         return _download_all(source, known, folder, opener, skip_download)
-    found = {}
+    binaries = {}
     for name in ARCHITECTURES if ARCH_PLACEHOLDER in source else [ANY]:
         path = _local_path(source, name)
         if not path.is_file():
@@ -78,13 +78,13 @@ def find(
                 f"warren_load_binary: {path} was built for {built}, but its name says {name}: check how it was built."
             )
         _verify_digest(str(path), digest, known.get(name) or known.get(ANY))
-        found[built if name == ANY else name] = {"path": str(path), "sha256": digest}
-    if not found:
+        binaries[built if name == ANY else name] = {"path": str(path), "sha256": digest}
+    if not binaries:
         raise SourceError(
             f"warren_load_binary is {untrusted.displayable_url(source)!r}, which is not a file on the controller: "
             "give the path of a Warren program on this machine, or a URL with warren_load_binary_sha256."
         )
-    return found
+    return binaries
 
 
 def dialect_of(source: str, digests: object = None, folder: Path | None = None) -> str:
@@ -93,8 +93,8 @@ def dialect_of(source: str, digests: object = None, folder: Path | None = None) 
     Nothing is downloaded or executed. For a URL, the dialect is read from an already downloaded copy in ``folder``, or
     else derived from the version in the URL.
     """
-    if found := _readable_copy(source, digests, folder):
-        return found[1]
+    if local_copy := _readable_copy(source, digests, folder):
+        return local_copy[1]
     if is_url(source) and (release := RELEASE_URL.search(source)):
         return "containers" if (int(release[1]), int(release[2])) >= (1, 1) else "tasks"
     return ""
@@ -102,8 +102,8 @@ def dialect_of(source: str, digests: object = None, folder: Path | None = None) 
 
 def has_rpc(source: str, digests: object, folder: Path, method: str) -> bool:
     """Return whether a binary's API has an RPC of the dialect "containers". True if that cannot be told yet."""
-    if found := _readable_copy(source, digests, folder):
-        return serves_rpc(str(found[0]), method)
+    if local_copy := _readable_copy(source, digests, folder):
+        return serves_rpc(str(local_copy[0]), method)
     return dialect_of(source) != "tasks"
 
 
@@ -174,7 +174,7 @@ def _verify_digest(what: str, digest: str, wanted: str | None) -> None:
 def _download_all(
     source: str, digests: dict[str, str], folder: Path, opener: Opener, skip_download: bool
 ) -> dict[str, dict[str, str]]:
-    found = {}
+    binaries = {}
     try:
         folder_exists = state_folder.check(str(folder))
     except state_folder.StateFolderError as error:
@@ -195,8 +195,8 @@ def _download_all(
             raise SourceError(
                 f"warren_load_binary: {shown} was built for {built}, not for {name}: check the path or URL."
             )
-        found[built if name == ANY else name] = {"path": str(path), "sha256": sha256(str(path))}
-    return found
+        binaries[built if name == ANY else name] = {"path": str(path), "sha256": sha256(str(path))}
+    return binaries
 
 
 def _download(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> None:
@@ -250,20 +250,20 @@ def _unpack(archive: Path, target: Path, what: str) -> None:
     """Extract the archive's only executable whose name starts with `warren` to ``target``."""
     with tarfile.open(archive) as stream:
         members, total = [], 0
-        for number, each in enumerate(stream):
-            total += each.size
+        for number, member in enumerate(stream):
+            total += member.size
             if number >= MAX_ARCHIVE_FILES or total > MAX_RELEASE_BYTES:
                 raise SourceError(
                     f"warren_load_binary: {what} unpacks to more than {untrusted.megabytes(MAX_RELEASE_BYTES)} or "
                     f"{MAX_ARCHIVE_FILES} files: check that it is a Warren release."
                 )
-            if each.isfile() and Path(each.name).name.startswith("warren"):
-                members.append(each)
+            if member.isfile() and Path(member.name).name.startswith("warren"):
+                members.append(member)
         programs = [
-            each for each in members if each.mode & 0o100 and not each.name.endswith((".md", ".txt", ".sha256"))
+            member for member in members if member.mode & 0o100 and not member.name.endswith((".md", ".txt", ".sha256"))
         ]
         if len(programs) != 1:
-            names = ", ".join(untrusted.sanitise_line(each.name) for each in programs) or "none"
+            names = ", ".join(untrusted.sanitise_line(member.name) for member in programs) or "none"
             raise SourceError(
                 f"warren_load_binary: {what} must contain one program called warren, but contains {names}."
             )

@@ -22,20 +22,20 @@ DATE = (2026, 1, 1, 0, 0, 0)
 
 def files(collection: Path = COLLECTION) -> dict[str, bytes]:
     """Return the archive's files as ``{path: content}``. The API client's parent packages are included, but empty."""
-    found = {"__main__.py": START.encode()}
+    contents = {"__main__.py": START.encode()}
     parts = API.split("/")
     for depth in range(1, len(parts)):
-        found["/".join((*parts[:depth], "__init__.py"))] = b""
+        contents["/".join((*parts[:depth], "__init__.py"))] = b""
     sources = {
         PACKAGE: collection / "roles" / "simulator" / "files" / PACKAGE,
         API: collection / "plugins" / "module_utils" / "api",
     }
     for name, folder in sources.items():
         for path in sorted(folder.rglob("*.py")):
-            found[f"{name}/{path.relative_to(folder).as_posix()}"] = path.read_bytes()
+            contents[f"{name}/{path.relative_to(folder).as_posix()}"] = path.read_bytes()
     for file in SHARED_MODULES:
-        found[f"{UTILS}/{file}"] = (collection / "plugins" / "module_utils" / file).read_bytes()
-    return found
+        contents[f"{UTILS}/{file}"] = (collection / "plugins" / "module_utils" / file).read_bytes()
+    return contents
 
 
 def build(collection: Path = COLLECTION) -> bytes:

@@ -42,7 +42,9 @@ def write(path: Path) -> None:
     }
     manifest = [{"Config": "config.json", "RepoTags": ["sleep:latest"], "Layers": ["layer.tar"]}]
     documents = {"manifest.json": manifest, "config.json": config}
-    write_whole(path, _tar({name: json.dumps(one).encode() for name, one in documents.items()} | {"layer.tar": layer}))
+    write_whole(
+        path, _tar({name: json.dumps(document).encode() for name, document in documents.items()} | {"layer.tar": layer})
+    )
 
 
 def _tar(files: dict[str, bytes]) -> bytes:

@@ -94,13 +94,15 @@ class Platform:
 
         glibc versions that use the same wheels map to the same platform.
         """
-        found = TARGET.fullmatch(target)
-        if found is None:
+        match = TARGET.fullmatch(target)
+        if match is None:
             raise WheelsError(f"There are no wheels for a host whose platform is {untrusted.sanitise_line(target)!r}.")
-        python, machine, system, major, minor = found.groups()
+        python, machine, system, major, minor = match.groups()
         release = int(major or 0)
         if system == "glibc":
-            release = next((each for each in GLIBC_MINORS if int(minor or 0) >= each), GLIBC_MINORS[-1])
+            release = next(
+                (wheel_minor for wheel_minor in GLIBC_MINORS if int(minor or 0) >= wheel_minor), GLIBC_MINORS[-1]
+            )
         return cls(python, machine, system, release)
 
     def __str__(self) -> str:
@@ -223,14 +225,14 @@ class Source:
                 "library is installed: name an index that you trust in PIP_INDEX_URL (UV_DEFAULT_INDEX for uv), or "
                 "set warren_load_wheels to a folder of wheels."
             )
-        found = NO_WHEEL.search(output)
-        if found or "--python-platform" in output:  # uv supports only a few platforms
-            package = next(filter(None, found.groups()), "") if found else _package_name(self.requirements[0])
+        match = NO_WHEEL.search(output)
+        if match or "--python-platform" in output:  # uv supports only a few platforms
+            package = next(filter(None, match.groups()), "") if match else _package_name(self.requirements[0])
             place = f" in {self.wheels}" if self.wheels else ""
             return (
                 f"There is no wheel of {package} for {kind}{place}: build one on such a host (pip wheel --wheel-dir "
-                f"wheels {' '.join(_package_name(each) for each in self.requirements)}), and name the folder in "
-                "warren_load_wheels."
+                f"wheels {' '.join(_package_name(requirement) for requirement in self.requirements)}), and name the "
+                "folder in warren_load_wheels."
             )
         reasons = [line for line in output.splitlines() if "error" in line.lower()] or output.splitlines()[-1:]
         reason = masked(untrusted.sanitise_line(reasons[0]))
@@ -265,7 +267,7 @@ def install_command(target_platform: Platform) -> list[str]:
 def pack(folder: Path, path: Path) -> None:
     """Write the files in ``folder``, except the scripts in `bin`, to a reproducible zip archive."""
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
-        for file in sorted(each for each in folder.rglob("*") if each.is_file()):
+        for file in sorted(child for child in folder.rglob("*") if child.is_file()):
             name = file.relative_to(folder)
             if name.parts[0] != "bin":
                 archive.writestr(zipfile.ZipInfo(name.as_posix(), DATE), file.read_bytes(), zipfile.ZIP_DEFLATED)

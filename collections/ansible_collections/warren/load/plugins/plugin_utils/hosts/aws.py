@@ -101,8 +101,8 @@ class Aws(Provider):
     at_expiry = "the hosts then terminate themselves"
 
     def run_name(self, inventory: t.Mapping[str, object]) -> str:
-        found = nested_mapping(inventory, "filters").get(f"tag:{TAG}-run", "")
-        return str(found[0] if isinstance(found, list) and found else found or "")
+        tag_filter = nested_mapping(inventory, "filters").get(f"tag:{TAG}-run", "")
+        return str(tag_filter[0] if isinstance(tag_filter, list) and tag_filter else tag_filter or "")
 
     def row(self, machine: t.Mapping[str, object]) -> dict[str, str]:
         return {
@@ -141,28 +141,28 @@ class Aws(Provider):
         return "choose another warren_load_zone or warren_load_machine_types"
 
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
-        found = Findings(values={"user_data": user_data(facts["expires"]), "volumes": _volumes(facts)})
+        findings = Findings(values={"user_data": user_data(facts["expires"]), "volumes": _volumes(facts)})
         if missing["manager"] and facts["manager_disk_type"] == "io2":
-            found.lines.append(("disk", f"io2 with {IO2_IOPS} IOPS for new managers, gp3 for the other hosts"))
+            findings.lines.append(("disk", f"io2 with {IO2_IOPS} IOPS for new managers, gp3 for the other hosts"))
         limits = _typed(facts["capacity"])
         if not limits:
-            return found
+            return findings
         new = [facts["types"][role] for role in ROLES for _host in range(missing[role])]
         unavailable = sorted({name for name in new if not limits["types"].get(name, {}).get("zones")})
         if unavailable:
-            found.errors.append(
+            findings.errors.append(
                 f"warren_load_machine_types: {facts['place']} does not offer {', '.join(unavailable)}: choose "
                 "another type."
             )
-            return found
+            return findings
         if limits.get("images"):
             needed = {role: facts["types"][role] for role in ROLES if missing[role]}
-            _choose_images(facts, needed, self.machine_types(limits), found)
-        _check_quota(facts, new + [row["type"] for row in mine if row["state"] in ASLEEP], found)
-        zone = _choose_zone(facts, mine, set(new), found)
+            _choose_images(facts, needed, self.machine_types(limits), findings)
+        _check_quota(facts, new + [row["type"] for row in mine if row["state"] in ASLEEP], findings)
+        zone = _choose_zone(facts, mine, set(new), findings)
         if zone:
-            _choose_subnet(facts, zone, len(new), found)
-        return found
+            _choose_subnet(facts, zone, len(new), findings)
+        return findings
 
 
 def user_data(expires: str) -> str:
@@ -193,23 +193,23 @@ def _typed(limits: t.Mapping[str, object]) -> _Limits:
 
 
 def _choose_images(
-    facts: Facts, types: t.Mapping[str, str], known: t.Mapping[str, MachineType], found: Findings
+    facts: Facts, types: t.Mapping[str, str], known: t.Mapping[str, MachineType], findings: Findings
 ) -> None:
     """Choose a machine image for each host role: the newest one that matches the machine type's architecture."""
     oldest_first = sorted(_typed(facts["capacity"])["images"], key=lambda image: image["creation_date"])
     newest = {image["architecture"].replace("x86_64", "amd64"): image for image in oldest_first}
     if unfit := sorted({name for name in types.values() if known[name].architecture not in newest}):
-        found.errors.append(
+        findings.errors.append(
             f"warren_load_machine_image: {facts['image']} is for {' and '.join(sorted(newest))}, but {unfit[0]} needs "
             f"{known[unfit[0]].architecture}: choose another image or other warren_load_machine_types."
         )
         return
     images = {role: newest[known[name].architecture] for role, name in types.items()}
     names = dict.fromkeys(f"{image['image_id']} {image.get('name', '')}".strip() for image in images.values())
-    found.values |= {"images": images, "image": ", ".join(names)}
+    findings.values |= {"images": images, "image": ", ".join(names)}
 
 
-def _check_quota(facts: Facts, starting: t.Sequence[str], found: Findings) -> None:
+def _check_quota(facts: Facts, starting: t.Sequence[str], findings: Findings) -> None:
     limits = _typed(facts["capacity"])
 
     def vcpus(types: t.Iterable[str]) -> int:
@@ -217,19 +217,19 @@ def _check_quota(facts: Facts, starting: t.Sequence[str], found: Findings) -> No
 
     needed, used, quota = vcpus(starting), vcpus(limits["running"]), limits["quota"]
     if "error" in quota:
-        found.lines.append(("quota", f"not checked ({quota['error']}); the new hosts need {needed} vCPUs"))
+        findings.lines.append(("quota", f"not checked ({quota['error']}); the new hosts need {needed} vCPUs"))
     elif needed and used + needed > quota["vcpus"]:
-        found.errors.append(
+        findings.errors.append(
             f"The new hosts need {needed} vCPUs, but the quota in {facts['place']} is {quota['vcpus']} and {used} are "
             f"in use: create fewer hosts, or raise EC2 quota {quota['code']} to {used + needed} in Service Quotas."
         )
     else:
-        found.lines.append(("quota", f"{needed} vCPUs needed, {max(0, quota['vcpus'] - used)} free"))
+        findings.lines.append(("quota", f"{needed} vCPUs needed, {max(0, quota['vcpus'] - used)} free"))
     if others := sorted({name for name in starting if not STANDARD.match(name)}):
-        found.lines.append(("quota", f"not checked for {', '.join(others)}"))
+        findings.lines.append(("quota", f"not checked for {', '.join(others)}"))
 
 
-def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], found: Findings) -> str:
+def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], findings: Findings) -> str:
     """Return the requested zone, or else choose one that offers all ``types``.
 
     Prefer the zone of the newest host, and then a zone that already has a subnet.
@@ -241,39 +241,39 @@ def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], 
     zone = next((zone for zone in preferred if zone in usable), "")
     names = " and ".join(sorted(types)) or "hosts"
     if not usable:
-        found.errors.append(f"No zone of {facts['place']} offers {names}: choose other warren_load_machine_types.")
+        findings.errors.append(f"No zone of {facts['place']} offers {names}: choose other warren_load_machine_types.")
     elif not zone:
-        found.errors.append(
+        findings.errors.append(
             f"warren_load_zone is {facts['zone']!r}, which does not offer {names}: choose one of {', '.join(usable)}."
         )
     else:
         elsewhere = sorted(set(in_use) - {zone})
         note = f"; traffic to the hosts in {', '.join(elsewhere)} is slower and costs extra" if elsewhere else ""
-        found.lines.append(("zone", zone + note))
+        findings.lines.append(("zone", zone + note))
     return zone
 
 
-def _choose_subnet(facts: Facts, zone: str, hosts: int, found: Findings) -> None:
+def _choose_subnet(facts: Facts, zone: str, hosts: int, findings: Findings) -> None:
     """Choose a subnet, and check that it has enough free addresses for the hosts.
 
     Use the zone's existing subnet if there is one, or else the first free address range of the VPC.
     """
     subnets, network = _typed(facts["capacity"])["subnets"], ipaddress.ip_network(facts["network"])
-    subnet = next((each for each in subnets if each["zone"] == zone), None)
+    subnet = next((existing for existing in subnets if existing["zone"] == zone), None)
     if subnet is None:
-        taken = [ipaddress.ip_network(each["cidr"]) for each in subnets]
+        taken = [ipaddress.ip_network(existing["cidr"]) for existing in subnets]
         ranges = network.subnets(new_prefix=max(network.prefixlen, SUBNET_PREFIX))
-        free = next((each for each in ranges if not any(each.overlaps(other) for other in taken)), None)
+        free = next((cidr for cidr in ranges if not any(cidr.overlaps(other) for other in taken)), None)
         if free is None:
-            found.errors.append(
+            findings.errors.append(
                 f"The network of {facts['name']} ({network}) has no room for a subnet in {zone}: set warren_load_zone "
                 f"to {subnets[0]['zone']}, or run hosts-down first."
             )
             return
         subnet = {"cidr": str(free), "free": free.num_addresses - RESERVED_ADDRESSES}
     if hosts > subnet["free"]:
-        found.errors.append(
+        findings.errors.append(
             f"Subnet {subnet['cidr']} in {zone} has {subnet['free']} free addresses for {hosts} new hosts: create "
             "fewer hosts."
         )
-    found.values |= {"zone": zone, "subnet": subnet["cidr"]}
+    findings.values |= {"zone": zone, "subnet": subnet["cidr"]}

@@ -154,7 +154,7 @@ def _missing_prerequisites(cloud: Provider, around: ExternalInputs) -> t.Iterato
 
 def _from_inventory(public: Public, cloud: Provider, around: ExternalInputs) -> tuple[str, str]:
     """Return the cluster's name and its region or location, from the cloud's inventory file."""
-    path = next((each for source in around.sources for each in _inventory_files(source, cloud.file, around)), "")
+    path = next((file for source in around.sources for file in _inventory_files(source, cloud.file, around)), "")
     if not path:
         public.errors.append(
             f"The inventory has no file that ends in {cloud.file}. Such a file is needed to set the location and name "
@@ -210,7 +210,7 @@ def _prices(public: Public) -> dict[str, float]:
 
 
 def _ssh_networks(public: Public) -> list[str]:
-    found = []
+    networks = []
     for word in public.get("ssh_from"):
         try:
             network = ipaddress.ip_network(word, strict=False)
@@ -225,8 +225,8 @@ def _ssh_networks(public: Public) -> list[str]:
                 f"warren_load_ssh_from is {word}, which would open SSH to the whole internet: give the address or "
                 "network that you log in from."
             )
-        found.append(str(network))
-    return found
+        networks.append(str(network))
+    return networks
 
 
 def _public_key(public: Public, cloud: Provider, around: ExternalInputs) -> str:

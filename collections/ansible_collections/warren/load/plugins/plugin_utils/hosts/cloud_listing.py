@@ -17,9 +17,9 @@ from .provider import ROLES, Row, parse_expiry
 
 def host_rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[dict[str, str]]:
     """Convert the machines that a cloud's Ansible module listed to table rows, sorted by cluster, role and id."""
-    found = [CLOUDS[provider].row(machine) for machine in machines]
+    rows = [CLOUDS[provider].row(machine) for machine in machines]
     return sorted(
-        found, key=lambda row: (row["run"], ROLES.index(row["role"]) if row["role"] in ROLES else 9, row["id"])
+        rows, key=lambda row: (row["run"], ROLES.index(row["role"]) if row["role"] in ROLES else 9, row["id"])
     )
 
 
@@ -33,19 +33,19 @@ def table(there: t.Sequence[Row], now: dt.datetime, where: str) -> str:
     """Return a table of the hosts of all clusters, with expired hosts marked and counted."""
     if not there:
         return f"No warren.load hosts exist ({where})."
-    over = [row for row in there if is_expired(row, now)]
+    expired = [row for row in there if is_expired(row, now)]
     head = ("name", "role", "host", "type", "state", "address", "place", "owner", "expires")
     lines = [head, *(_cells(row, now) for row in there)]
     widths = [max(len(line[column]) for line in lines) for column in range(len(head))]
     text = ["  ".join(f"{cell:<{width}}" for cell, width in zip(line, widths, strict=True)).rstrip() for line in lines]
     counted = f"{len(there)} host{'s' if len(there) != 1 else ''} ({where})"
-    if over:
-        counted += f", {len(over)} of them expired"
+    if expired:
+        counted += f", {len(expired)} of them expired"
     if regions := sorted({row["region"] for row in there if row.get("region")}):
         counted += f". hosts-down removes the hosts in {', '.join(regions)} only if aws_ec2.yml names their region"
     removals = [
         f"To remove the hosts of {name}, run: {follow_up('hosts-down').setting(warren_load_cluster=name).text()}"
-        for name in sorted({row["run"] for row in over})
+        for name in sorted({row["run"] for row in expired})
     ]
     return "\n".join([*text, f"{counted}.", *removals])
 

@@ -31,8 +31,8 @@ def expiry_error(variables: Variables, seconds: float, now: dt.datetime) -> str:
     groups = magic_variables(variables).get("groups") or {}
     ends = []
     for host in (host for role in ROLES for host in groups.get(f"{role}s", [])):
-        own = magic_variables(variables)["hostvars"][host]
-        tags = own.get("aws_ec2_tags") or own.get("aws_tags")
+        host_vars = magic_variables(variables)["hostvars"][host]
+        tags = host_vars.get("aws_ec2_tags") or host_vars.get("aws_tags")
         if isinstance(tags, t.Mapping) and (end := parse_expiry(str(tags.get(f"{TAG}-expires", "")))):
             ends.append((end, host))
     if not ends:

@@ -81,7 +81,10 @@ class Hetzner(Provider):
         }
 
     def machine_types(self, limits: t.Mapping[str, object]) -> dict[str, MachineType]:
-        return {each["name"]: hetzner_types.machine_type(each) for each in _typed(limits).get("types", [])}
+        return {
+            server_type["name"]: hetzner_types.machine_type(server_type)
+            for server_type in _typed(limits).get("types", [])
+        }
 
     def cost_note(self, facts: Facts) -> str:
         return "hourly prices including tax; excludes traffic"
@@ -90,35 +93,35 @@ class Hetzner(Provider):
         return f"choose other warren_load_machine_types or (after hosts-down) other locations in {self.file}"
 
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
-        found = Findings(values={"user_data": cloud_config()})
-        _check_location(facts, mine, found)
+        findings = Findings(values={"user_data": cloud_config()})
+        _check_location(facts, mine, findings)
         if any(missing.values()):
             roles = [role for role in ROLES if missing[role]]
-            hetzner_types.choose(facts, _typed(facts["capacity"]).get("types"), roles, mine, found)
-            _check_image(facts, roles, found)
+            hetzner_types.choose(facts, _typed(facts["capacity"]).get("types"), roles, mine, findings)
+            _check_image(facts, roles, findings)
         total = len(mine) + sum(missing.values())
         limit = min(MAX_NETWORK_SERVERS, ipaddress.ip_network(facts["network"]).num_addresses - RESERVED_ADDRESSES)
         if any(missing.values()) and total > limit:
             workers = missing["worker"] + sum(row["role"] == "worker" for row in mine)
-            found.errors.append(
+            findings.errors.append(
                 f"{facts['name']} would have {total} servers, but its Hetzner network holds at most {limit}: use at "
                 f"most -e workers={max(0, limit - (total - workers))}, and add hollow workers to the load test with "
                 "warren_load_workers."
             )
-        return found
+        return findings
 
 
 def _typed(limits: t.Mapping[str, object]) -> _Limits:
     return t.cast("_Limits", limits)
 
 
-def _check_image(facts: Facts, roles: t.Sequence[str], found: Findings) -> None:
+def _check_image(facts: Facts, roles: t.Sequence[str], findings: Findings) -> None:
     """Reject an image with which the module cannot create the servers of these roles."""
     limits = _typed(facts["capacity"])
     if (images := limits.get("images")) is None:
-        found.lines.append(("image", "not checked: Hetzner did not list it"))
+        findings.lines.append(("image", "not checked: Hetzner did not list it"))
         return
-    types = t.cast("t.Mapping[str, str]", found.values.get("_types", facts["types"]))
+    types = t.cast("t.Mapping[str, str]", findings.values.get("_types", facts["types"]))
     chosen = {types[role] for role in roles}
     needed = {kind["architecture"] for kind in limits.get("types", []) if kind["name"] in chosen}
     fitting = [image for image in images if not needed or image.get("architecture") in needed]
@@ -126,12 +129,12 @@ def _check_image(facts: Facts, roles: t.Sequence[str], found: Findings) -> None:
     lacking = sorted(needed.difference(image.get("architecture") for image in images))
     if lacking or not images:
         which = f" for {lacking[0]}" if images else ""
-        found.errors.append(f"Hetzner has no image {facts['image']}{which}: {remedy}")
+        findings.errors.append(f"Hetzner has no image {facts['image']}{which}: {remedy}")
     elif any(image.get("deprecation") or image.get("deprecated") for image in fitting):
-        found.errors.append(f"Hetzner has deprecated the image {facts['image']}: {remedy}")
+        findings.errors.append(f"Hetzner has deprecated the image {facts['image']}: {remedy}")
 
 
-def _check_location(facts: Facts, own_servers: t.Sequence[Row], found: Findings) -> None:
+def _check_location(facts: Facts, own_servers: t.Sequence[Row], findings: Findings) -> None:
     """Reject a location that differs from the existing servers', because the inventory shows only one location."""
     place, limits = facts["place"], _typed(facts["capacity"])
     zones = {subnet["network_zone"] for network in limits.get("networks", []) for subnet in network["subnetworks"]}
@@ -142,12 +145,12 @@ def _check_location(facts: Facts, own_servers: t.Sequence[Row], found: Findings)
             if hidden.count(hidden[0]) == len(own_servers)
             else ""
         )
-        found.errors.append(
+        findings.errors.append(
             f"{facts['name']} already has {counts}, which you still pay for, but the inventory shows only {place}: "
             f"{go_back}run hosts-down first, which removes the servers in every location."
         )
     elif zones and limits["zone"] not in zones:
-        found.errors.append(
+        findings.errors.append(
             f"The network of {facts['name']} is in {min(zones)}, but {place} is in {limits['zone']}: run hosts-down "
             "first."
         )
@@ -160,10 +163,10 @@ def prices(pricing: t.Mapping[str, list[_Product]], location: str) -> dict[str, 
     """
 
     def here(entry: _Product) -> float | None:
-        price = next((each for each in entry.get("prices") or [] if each.get("location") == location), None)
+        price = next((offer for offer in entry.get("prices") or [] if offer.get("location") == location), None)
         return float(price["price_hourly"]["gross"]) if price else None
 
     addresses = [here(entry) for entry in pricing.get("primary_ips") or [] if entry.get("type") == "ipv4"]
     address = next((price for price in addresses if price is not None), 0.0)
-    found = {str(entry["name"]): here(entry) for entry in pricing.get("server_types") or []}
-    return {kind: price + address for kind, price in found.items() if price is not None}
+    server_prices = {str(entry["name"]): here(entry) for entry in pricing.get("server_types") or []}
+    return {kind: price + address for kind, price in server_prices.items() if price is not None}

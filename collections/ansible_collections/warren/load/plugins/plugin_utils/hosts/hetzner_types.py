@@ -47,23 +47,27 @@ def machine_type(server_type: ServerType) -> MachineType:
 
 
 def choose(
-    facts: Facts, listed: t.Sequence[ServerType] | None, roles: t.Sequence[str], mine: t.Sequence[Row], found: Findings
+    facts: Facts,
+    listed: t.Sequence[ServerType] | None,
+    roles: t.Sequence[str],
+    mine: t.Sequence[Row],
+    findings: Findings,
 ) -> None:
     """Choose a type for each of ``roles`` that has none, and refuse types that cannot be ordered in the location.
 
     ``listed`` is None if Hetzner was not asked for its types, and empty if it did not answer.
     """
     untyped = [role for role in roles if role in facts["_untyped_roles"]]
-    if not listed or not any(each.get("locations") for each in listed):
-        found.lines.append(("stock", "not checked: Hetzner did not list its machine types"))
+    if not listed or not any(server_type.get("locations") for server_type in listed):
+        findings.lines.append(("stock", "not checked: Hetzner did not list its machine types"))
         if untyped and listed is not None:
-            found.errors.append(
+            findings.errors.append(
                 "Hetzner did not list its machine types, so none can be chosen: try again later, or set "
                 "warren_load_machine_types."
             )
         return
-    place, stock = facts["place"], {each["name"]: _in_stock(each) for each in listed}
-    types = found.values["_types"] = dict(facts["types"])
+    place, stock = facts["place"], {server_type["name"]: _in_stock(server_type) for server_type in listed}
+    types = findings.values["_types"] = dict(facts["types"])
     places: dict[str, set[str]] = {}  # for each type or requirement, the locations that have it in stock
     for role in roles:
         if role not in untyped:
@@ -71,30 +75,32 @@ def choose(
             continue
         existing = {row["type"] for row in mine if row["role"] == role}
         requirement, fitting = _fitting(facts, listed, role, existing)
-        places[requirement] = {location for each in fitting for location in stock[each["name"]]}
+        places[requirement] = {location for server_type in fitting for location in stock[server_type["name"]]}
         # Hosts of one role keep one type if they can, so that their measurements are comparable.
-        fitting.sort(key=lambda each: (_price(facts, each), each["memory"], each["name"]))
-        names = [each["name"] for each in fitting]
+        fitting.sort(key=lambda server_type: (_price(facts, server_type), server_type["memory"], server_type["name"]))
+        names = [server_type["name"] for server_type in fitting]
         in_stock = [name for name in names if place in stock[name]]
         types[role] = next(iter([name for name in in_stock if name in existing] + in_stock + names), types[role])
         if in_stock:
             why = "like the existing ones" if types[role] in existing else f"the cheapest {requirement} in stock"
-            found.lines.append(("type", f"{role}s: {types[role]}, {why}"))
+            findings.lines.append(("type", f"{role}s: {types[role]}, {why}"))
     if lacking := sorted(name for name in places if place not in places[name]):
         wanted = " or ".join(name if name in types.values() else f"any {name}" for name in lacking)
         others = sorted(name for name in stock if place in stock[name])
         remedy = _remedy(sorted(set.intersection(*places.values())), others, bool(mine))
-        found.errors.append(f"Hetzner does not offer {wanted} in {place} at the moment: {remedy}.")
+        findings.errors.append(f"Hetzner does not offer {wanted} in {place} at the moment: {remedy}.")
 
 
 def _in_stock(server_type: ServerType) -> set[str]:
     """Return the locations in which the type is neither sold out nor retired."""
     now = dt.datetime.now(dt.UTC)
     return {
-        each["name"]
-        for each in server_type.get("locations") or []
-        if each.get("available") is not False
-        and not ((notice := each.get("deprecation")) and dt.datetime.fromisoformat(notice["unavailable_after"]) <= now)
+        location["name"]
+        for location in server_type.get("locations") or []
+        if location.get("available") is not False
+        and not (
+            (notice := location.get("deprecation")) and dt.datetime.fromisoformat(notice["unavailable_after"]) <= now
+        )
     }
 
 
@@ -105,20 +111,20 @@ def _fitting(
     use = facts["use"]
     # A cheaper Arm type needs evidence, because the binary and the images that are given later must run on it.
     built_for = _built_for(use["binary"])
-    running = [machine_type(each).architecture for each in listed if each["name"] in existing]
+    running = [machine_type(server_type).architecture for server_type in listed if server_type["name"] in existing]
     architecture = built_for or min(running, default="amd64")
     usable = [
-        each
-        for each in listed
-        if machine_type(each).architecture == architecture and each.get("cores", MIN_CORES) >= MIN_CORES
+        server_type
+        for server_type in listed
+        if machine_type(server_type).architecture == architecture and server_type.get("cores", MIN_CORES) >= MIN_CORES
     ]
     memory: float = MIN_MEMORY_MB
     if role == "worker" and use["real_workers"]:
         needed = memory_for(on_fullest_worker(use, facts["counts"]["worker"]), use["container_memory"])
         # A load that exceeds every type is refused by suitability.check, which has better advice.
-        memory = max(memory, min(needed, max((machine_type(each).memory for each in usable), default=0)))
+        memory = max(memory, min(needed, max((machine_type(server_type).memory for server_type in usable), default=0)))
     requirement = f"{architecture} type with at least {MIN_CORES} vCPUs and {math.ceil(memory / 1024)} GB"
-    return requirement, [each for each in usable if machine_type(each).memory >= memory]
+    return requirement, [server_type for server_type in usable if machine_type(server_type).memory >= memory]
 
 
 def _built_for(binary: str) -> str:
@@ -131,8 +137,10 @@ def _built_for(binary: str) -> str:
 
 def _price(facts: Facts, server_type: ServerType) -> float:
     """Return the hourly price that the plan shows, or else the type's own. An unknown price counts as the highest."""
-    own = (each["price_hourly"] for each in server_type.get("prices") or [] if each["location"] == facts["place"])
-    return facts["prices"].get(server_type["name"], next((float(each["gross"]) for each in own), math.inf))
+    hourly_prices = (
+        price["price_hourly"] for price in server_type.get("prices") or [] if price["location"] == facts["place"]
+    )
+    return facts["prices"].get(server_type["name"], next((float(price["gross"]) for price in hourly_prices), math.inf))
 
 
 def _remedy(other_places: t.Sequence[str], other_types: t.Sequence[str], has_servers: bool) -> str:

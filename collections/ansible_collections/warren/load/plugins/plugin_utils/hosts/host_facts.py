@@ -58,11 +58,11 @@ def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
     """
     provider = public.get("provider")
     if provider not in PROVIDERS:
-        ones = [f"inventories/{name}" for name in PROVIDERS]
+        inventories = [f"inventories/{name}" for name in PROVIDERS]
         what = f"warren_load_provider is {provider!r}" if provider else "This inventory has no warren_load_provider"
         public.errors.append(
-            f"{what}, so its hosts cannot be created: use -i {', -i '.join(ones[:-1])} or -i {ones[-1]}, or set "
-            f"warren_load_provider to one of {', '.join(PROVIDERS)}."
+            f"{what}, so its hosts cannot be created: use -i {', -i '.join(inventories[:-1])} or "
+            f"-i {inventories[-1]}, or set warren_load_provider to one of {', '.join(PROVIDERS)}."
         )
     kind = public.get("worker_kind")
     managers = 1 if defaults_to_one_manager(public) else public.get("manager_hosts")

@@ -65,13 +65,13 @@ class Machine(t.NamedTuple):
 
 def size(text: object) -> int:
     """Convert a size such as 2GiB to bytes. As in Lima, 2GB is the same. Raises LimactlError if it cannot be parsed."""
-    found = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT])i?B", str(text).strip())
-    if not found:
+    match = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT])i?B", str(text).strip())
+    if not match:
         raise LimactlError(
             f"The size {str(text)!r} in lima_hosts_memory or lima_hosts_disk cannot be parsed: write it like 2GiB or "
             "512MiB."
         )
-    number, unit = found.groups()
+    number, unit = match.groups()
     return int(float(number) * 1024 ** ("KMGT".index(unit) + 1))
 
 
@@ -92,7 +92,7 @@ def name_conflict_error(
 
     ``half`` lists the names of the VMs whose creation was interrupted.
     """
-    for name in (each.name for each in wanted):
+    for name in (vm.name for vm in wanted):
         instance = there.get(name)
         if instance is None:
             continue
@@ -120,30 +120,30 @@ def size_mismatch_warnings(
     ``limactl`` is how the user runs that program in a shell.
     """
     commands, other_disk = {}, []
-    for each in (one for one in wanted if one.name in there and there[one.name]["config"]):
-        name, instance = each.name, there[each.name]
-        cpus, memory, disk = each.sizes
+    for vm in (vm for vm in wanted if vm.name in there and there[vm.name]["config"]):
+        name, instance = vm.name, there[vm.name]
+        cpus, memory, disk = vm.sizes
         changes = [f".cpus={cpus}"] if cpus != instance["cpus"] else []
-        changes += [f'.memory="{each.definition["memory"]}"'] if memory != instance["memory"] else []
+        changes += [f'.memory="{vm.definition["memory"]}"'] if memory != instance["memory"] else []
         if changes:
             # `stop` fails if the VM is stopped. Lima 1 takes only one --set, and `edit` asks questions on a terminal.
             edit = f"edit --tty=false --set {shlex.quote(' | '.join(changes))}"
             commands[name] = f"{limactl} stop {name}; {limactl} {edit} {name} && {limactl} start {name}"
         if disk != instance["disk"]:  # Lima 1.0 cannot resize a disk, and no version can shrink one
             other_disk.append(name)
-    found = []
+    warnings = []
     if commands:
         them = "it" if len(commands) == 1 else "them"
-        found.append(
+        warnings.append(
             f"{', '.join(commands)}: created with other memory or CPUs, and left unchanged. This command resizes and "
             f"reboots {them}, which stops Warren there: {'; '.join(commands.values())}"
         )
     if other_disk:
-        found.append(
+        warnings.append(
             f"{', '.join(other_disk)}: created with a disk size that differs from lima_hosts_disk, and left unchanged. "
             "To recreate the VMs with the new size, run hosts-down, then hosts-up."
         )
-    return found
+    return warnings
 
 
 def shortages(
@@ -153,41 +153,41 @@ def shortages(
 
     ``new`` lists the VMs to create, and ``starting`` the VMs to start.
     """
-    found: list[str] = []
+    errors: list[str] = []
     if not starting:
-        return found
+        return errors
     arch = str(starting[0].definition.get("arch") or machine.arch)
     if (vm_type or ("vz" if machine.system == "Darwin" else "qemu")) == "qemu":
         for program, package in ((f"qemu-system-{arch}", "QEMU"), ("qemu-img", "qemu-utils")):
             if program not in machine.programs:
-                found.append(f"Lima needs {program} to run VMs, but it is not on PATH: install {package}.")
+                errors.append(f"Lima needs {program} to run VMs, but it is not on PATH: install {package}.")
         if machine.system == "Linux" and not emulate and (arch != machine.arch or not machine.kvm):
             why = (
                 "This user may not use /dev/kvm"
                 if arch == machine.arch
                 else f"This machine is {machine.arch}, not {arch}"
             )
-            found.append(
+            errors.append(
                 f"{why}, so VMs would be emulated, which is about 20 times slower and makes the measurements "
                 "meaningless: load the kernel's kvm module and join group kvm, or accept emulation with -e "
                 "lima_hosts_emulation=true."
             )
-    memory = sum(each.sizes[1] for each in starting)
+    memory = sum(vm.sizes[1] for vm in starting)
     if limit := machine.memory_limit(memory):
-        is_minimal = not machine.vm_memory and sorted(each.role for each in starting) == ["manager", "worker"]
+        is_minimal = not machine.vm_memory and sorted(vm.role for vm in starting) == ["manager", "worker"]
         fewer = "" if is_minimal else "fewer (-e managers=… -e workers=…) or for "
-        found.append(
+        errors.append(
             f"The {len(starting)} VMs to start need {gib(memory)} of memory, but {limit}: ask for {fewer}smaller ones "
             "(lima_hosts_memory)."
         )
     disk = disk_each * len(new)
     if machine.disk is not None and disk > machine.disk:
-        found.append(
+        errors.append(
             f"The {len(new)} VMs to create need about {gib(disk)} of disk, but only {gib(machine.disk)} are free in "
             "Lima's folder: ask for fewer (-e managers=… -e workers=…), or set LIMA_HOME to a folder on a "
             "larger disk."
         )
-    return found
+    return errors
 
 
 def swap_warnings(needed: int, machine: Machine) -> list[str]:
@@ -207,12 +207,12 @@ def this_machine(home: str) -> Machine:
     directory = home
     while not os.path.isdir(directory):
         directory = os.path.dirname(directory) or "/"
-    programs = (f"qemu-system-{each}" for each in ("x86_64", "aarch64", "riscv64", "armv7l", "ppc64le", "s390x"))
+    programs = (f"qemu-system-{target}" for target in ("x86_64", "aarch64", "riscv64", "armv7l", "ppc64le", "s390x"))
     return Machine(
         platform.system(),
         arch,
         os.access("/dev/kvm", os.R_OK | os.W_OK),
-        frozenset(each for each in (*programs, "qemu-img") if shutil.which(each)),
+        frozenset(program for program in (*programs, "qemu-img") if shutil.which(program)),
         None if free is None else free << 20,
         shutil.disk_usage(directory).free,
         None if total is None else total << 20,

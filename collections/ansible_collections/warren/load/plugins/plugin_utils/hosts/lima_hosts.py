@@ -170,30 +170,28 @@ class VmManager:
             raise LimactlError(refused)
         change.warnings = size_mismatch_warnings(wanted, existing, self.limactl.shell_command())
         new = [
-            each
-            for each in wanted
-            if each.name not in existing or each.name in incomplete or not existing[each.name]["config"]
+            vm for vm in wanted if vm.name not in existing or vm.name in incomplete or not existing[vm.name]["config"]
         ]
-        starting = [each for each in wanted if each in new or existing[each.name]["status"] != "Running"]
+        starting = [vm for vm in wanted if vm in new or existing[vm.name]["status"] != "Running"]
         missing = before(new, starting)
         if missing:
             raise LimactlError("\n".join(missing))
         if self.check:
-            change.done = [f"{each.name} would be created and started" for each in new]
-            change.done += [f"{each.name} would be started" for each in starting if each not in new]
+            change.done = [f"{vm.name} would be created and started" for vm in new]
+            change.done += [f"{vm.name} would be started" for vm in starting if vm not in new]
             for line in change.done:
                 self.say(line)
             return change
         if not starting:
             return change
         with self.notes.locked():
-            for each in (one for one in wanted if one.name in existing and one in new):
-                self._remove_incomplete(existing[each.name], change)
+            for vm in (vm for vm in wanted if vm.name in existing and vm in new):
+                self._remove_incomplete(existing[vm.name], change)
             self._create_all(new, existing, change)
-            for number, each in enumerate(starting, 1):
+            for number, vm in enumerate(starting, 1):
                 position = f"({number} of {len(starting)})"
-                broken = each not in new and existing[each.name]["status"] == "Broken"
-                self._start(each, change, position, broken=broken, fresh=each in new)
+                broken = vm not in new and existing[vm.name]["status"] == "Broken"
+                self._start(vm, change, position, broken=broken, fresh=vm in new)
         return change
 
     def down(self) -> Change:
@@ -238,12 +236,12 @@ class VmManager:
     def _instances_by_name(self) -> dict[str, records.Instance]:
         """Return all instances by name, including folders that limactl cannot read, which are listed as Broken."""
         instances, _warnings = self.limactl.instances()
-        found = {instance["name"]: instance for instance in instances}
+        by_name = {instance["name"]: instance for instance in instances}
         with contextlib.suppress(OSError):
             for name in os.listdir(self.limactl.home):
-                if name not in found and name[0] not in "._" and os.path.isdir(os.path.join(self.limactl.home, name)):
-                    found[name] = records.normalise({"name": name, "status": "Broken"}, self.limactl.home)
-        return found
+                if name not in by_name and name[0] not in "._" and os.path.isdir(os.path.join(self.limactl.home, name)):
+                    by_name[name] = records.normalise({"name": name, "status": "Broken"}, self.limactl.home)
+        return by_name
 
     def _run_mutating(self, *words: str, limit: float = SHORT_LIMIT) -> None:
         """Run a limactl command that changes VMs, after waiting for any others. Raises LimactlError on failure."""
@@ -281,43 +279,43 @@ class VmManager:
     def _create_all(self, new: list[Wanted], existing: t.Mapping[str, records.Instance], change: Change) -> None:
         if self.clone_from and len(new) >= self.clone_from and self._can_clone():
             self._prepare_golden(new[0], existing, change)
-            for number, each in enumerate(new, 1):
-                cpus, memory, disk = (each.definition[key] for key in ("cpus", "memory", "disk"))
-                values = {".cpus": cpus, ".memory": memory, ".disk": disk, f".env.{ROLE}": each.role}
+            for number, vm in enumerate(new, 1):
+                cpus, memory, disk = (vm.definition[key] for key in ("cpus", "memory", "disk"))
+                values = {".cpus": cpus, ".memory": memory, ".disk": disk, f".env.{ROLE}": vm.role}
                 expression = " | ".join(f"{path} = {json.dumps(value)}" for path, value in values.items())
-                self.notes.add(each.name)
-                self._run_mutating("clone", "--tty=false", self.golden, each.name, f"--set={expression}")
-                self.notes.remove(each.name)
-                change.done.append(f"{each.name} was cloned")
-                self.say(f"{each.name} is cloned ({number} of {len(new)})")
+                self.notes.add(vm.name)
+                self._run_mutating("clone", "--tty=false", self.golden, vm.name, f"--set={expression}")
+                self.notes.remove(vm.name)
+                change.done.append(f"{vm.name} was cloned")
+                self.say(f"{vm.name} is cloned ({number} of {len(new)})")
             return
-        for number, each in enumerate(new, 1):
-            self._create(each, change)
-            self.say(f"{each.name} is created ({number} of {len(new)})")
+        for number, vm in enumerate(new, 1):
+            self._create(vm, change)
+            self.say(f"{vm.name} is created ({number} of {len(new)})")
 
     def _can_clone(self) -> bool:
         version = records.version_in(self.limactl.check_version())
         return version is None or version >= MIN_CLONE_VERSION
 
-    def _create(self, each: Wanted, change: Change) -> None:
-        self.notes.add(each.name)
-        env = records.mapping_of(each.definition, "env") | {OWNER: self.mark, ROLE: each.role}
+    def _create(self, vm: Wanted, change: Change) -> None:
+        self.notes.add(vm.name)
+        env = records.mapping_of(vm.definition, "env") | {OWNER: self.mark, ROLE: vm.role}
         ours = ({"mode": mode, "script": script} for script, mode in _SCRIPTS.items())
-        provision = [*ours, *_provision_of(each.definition)]
-        definition = each.definition | {"env": env, "provision": provision}
-        path = os.path.join(self.notes.folder, f"{each.name}.yaml")
+        provision = [*ours, *_provision_of(vm.definition)]
+        definition = vm.definition | {"env": env, "provision": provision}
+        path = os.path.join(self.notes.folder, f"{vm.name}.yaml")
         with open(path, "w", encoding="utf-8") as stream:
             json.dump(definition, stream, indent=1)  # JSON is valid YAML
         try:
-            self._run_mutating("create", "--tty=false", f"--name={each.name}", path, limit=CREATE_LIMIT)
+            self._run_mutating("create", "--tty=false", f"--name={vm.name}", path, limit=CREATE_LIMIT)
         except LimactlError as error:
             raise LimactlError(
                 f"{error} If the image cannot be fetched, set lima_hosts_image to another image."
             ) from None
         finally:
             os.unlink(path)
-        self.notes.remove(each.name)
-        change.done.append(f"{each.name} was created")
+        self.notes.remove(vm.name)
+        change.done.append(f"{vm.name} was created")
 
     def _prepare_golden(self, template: Wanted, existing: t.Mapping[str, records.Instance], change: Change) -> None:
         """Ensure that the template ("golden") VM for cloning exists, has booted once and is stopped."""
@@ -344,43 +342,43 @@ class VmManager:
         self._run_mutating("stop", golden.name)
         self.notes.remove(golden.name)
 
-    def _start(self, each: Wanted, change: Change, position: str, *, broken: bool, fresh: bool) -> None:
+    def _start(self, vm: Wanted, change: Change, position: str, *, broken: bool, fresh: bool) -> None:
         """Start a VM, repairing it once if needed. A second failure is recorded, so that other VMs still start."""
         if broken:
-            self._run_mutating("stop", "-f", each.name)
-            change.done.append(f"{each.name} was Broken and is repaired")
+            self._run_mutating("stop", "-f", vm.name)
+            change.done.append(f"{vm.name} was Broken and is repaired")
         started = time.monotonic()
-        error = self._try_to_start(each.name)
-        if error and self._status(each.name) == "Running":
+        error = self._try_to_start(vm.name)
+        if error and self._status(vm.name) == "Running":
             # The VM runs, but is degraded or booted too slowly. A later SSH check decides whether the VM is usable.
-            change.warnings.append(f"{each.name} is running, but Lima reports a problem: {error}")
+            change.warnings.append(f"{vm.name} is running, but Lima reports a problem: {error}")
             error = ""
         if error:
-            self.say(f"{each.name} did not start, and is being repaired: {error}")
-            error = self._repair(each, change, fresh=fresh)
+            self.say(f"{vm.name} did not start, and is being repaired: {error}")
+            error = self._repair(vm, change, fresh=fresh)
         if error:
-            log = os.path.join(self.limactl.home, each.name, "ha.stderr.log")
+            log = os.path.join(self.limactl.home, vm.name, "ha.stderr.log")
             change.failed.append(
-                f"VM {each.name} does not start: {error} Fix that, then run hosts-up again. The full log is {log}."
+                f"VM {vm.name} does not start: {error} Fix that, then run hosts-up again. The full log is {log}."
             )
             return
-        change.done.append(f"{each.name} was started")
-        self.say(f"{each.name} is started {position}, {time.monotonic() - started:.0f} s")
+        change.done.append(f"{vm.name} was started")
+        self.say(f"{vm.name} is started {position}, {time.monotonic() - started:.0f} s")
 
-    def _repair(self, each: Wanted, change: Change, *, fresh: bool) -> str:
+    def _repair(self, vm: Wanted, change: Change, *, fresh: bool) -> str:
         """Retry a VM that failed to start. Return the error, or "" on success.
 
         A newly created VM is first recreated. An older VM, or the template for clones, is first force-stopped.
         """
         try:
-            if fresh and each.name != self.golden:
-                self._run_mutating("delete", "-f", each.name)
-                self._create(each, change)
+            if fresh and vm.name != self.golden:
+                self._run_mutating("delete", "-f", vm.name)
+                self._create(vm, change)
             else:
-                self._run_mutating("stop", "-f", each.name)
+                self._run_mutating("stop", "-f", vm.name)
         except LimactlError as error:
             return str(error)
-        return self._try_to_start(each.name)
+        return self._try_to_start(vm.name)
 
     def _try_to_start(self, name: str) -> str:
         """Start a VM and return the error, or "" on success.
@@ -397,7 +395,7 @@ class VmManager:
         return ""
 
     def _status(self, name: str) -> str:
-        return next((each["status"] for each in self.limactl.instances()[0] if each["name"] == name), "")
+        return next((instance["status"] for instance in self.limactl.instances()[0] if instance["name"] == name), "")
 
 
 def _provision_of(definition: t.Mapping[str, object]) -> list[object]:

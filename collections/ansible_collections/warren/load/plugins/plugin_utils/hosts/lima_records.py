@@ -71,15 +71,15 @@ def read_lines(text: str) -> tuple[list[dict[str, object]], list[str]]:
     """Parse limactl's JSON output, one object or array per line. Return the objects and the unreadable lines."""
     objects: list[dict[str, object]] = []
     unreadable: list[str] = []
-    for line in (each.strip() for each in text.split("\n")):
+    for line in (raw_line.strip() for raw_line in text.split("\n")):
         if not line:
             continue
         try:
-            found = json.loads(line)
+            parsed = json.loads(line)
         except (ValueError, RecursionError):
             unreadable.append(line)
             continue
-        parts = found if isinstance(found, list) else [found]
+        parts = parsed if isinstance(parsed, list) else [parsed]
         good = [part for part in parts if isinstance(part, dict) and text_of(part, "name")]
         objects += good
         if len(good) < len(parts):
@@ -116,7 +116,9 @@ def normalise(record: t.Mapping[str, object], lima_home: str) -> Instance:
         plain=config.get("plain") is True,
         protected=record.get("protected") is True,
         lima_version=text_of(record, "limaVersion").removeprefix("v"),
-        networks=[text_of(each, "lima") for each in networks if isinstance(each, dict) and text_of(each, "lima")]
+        networks=[
+            text_of(network, "lima") for network in networks if isinstance(network, dict) and text_of(network, "lima")
+        ]
         if isinstance(networks, list)
         else [],
         env=texts_of(config, "env"),
@@ -158,8 +160,8 @@ def role_of(instance: Instance) -> str:
     for word in declared:
         if word:
             return word if word in ROLES else ""
-    found = re.fullmatch(r"(?:.*-)?warren-(manager|worker|generator)(?:-.*)?", instance["name"])
-    return found[1] if found else ""
+    match = re.fullmatch(r"(?:.*-)?warren-(manager|worker|generator)(?:-.*)?", instance["name"])
+    return match[1] if match else ""
 
 
 def reachable(instance: Instance) -> bool:
@@ -257,14 +259,14 @@ def _is_address(text: str) -> bool:
 
 def port_in(ssh_config: str) -> int | None:
     """Return the SSH port from the content of Lima's ssh.config file, or None if there is none."""
-    found = re.search(r"^\s*Port\s+(\d{1,5})\s*$", ssh_config, re.MULTILINE)
-    return int(found[1]) if found else None
+    match = re.search(r"^\s*Port\s+(\d{1,5})\s*$", ssh_config, re.MULTILINE)
+    return int(match[1]) if match else None
 
 
 def version_in(text: str) -> tuple[int, ...] | None:
     """Parse a version such as `1.0.7`, `v2.2.0` or `2.1.0-34-gabc` out of ``text``. Return None if there is none."""
-    found = re.search(r"\bv?(\d+)\.(\d+)(?:\.(\d+))?", text)
-    return tuple(int(part or 0) for part in found.groups()) if found else None
+    match = re.search(r"\bv?(\d+)\.(\d+)(?:\.(\d+))?", text)
+    return tuple(int(part or 0) for part in match.groups()) if match else None
 
 
 # Deprecated aliases

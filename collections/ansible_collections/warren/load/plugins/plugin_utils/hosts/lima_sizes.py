@@ -33,32 +33,32 @@ class Sizing:
     def vms(self) -> list[Wanted]:
         """Return the requested VMs, each with ``memory`` in its definition."""
         return [
-            each
-            if each.definition.get("memory")
-            else dataclasses.replace(each, definition=each.definition | {"memory": _size_text(self._memory(each))})
-            for each in self.requested
+            vm
+            if vm.definition.get("memory")
+            else dataclasses.replace(vm, definition=vm.definition | {"memory": _size_text(self._memory(vm))})
+            for vm in self.requested
         ]
 
     def grown(self) -> list[Wanted]:
         """Return the VMs to which the load gives more memory than they have, or would have by default."""
         return [
-            each
-            for each in self.requested
-            if not each.definition.get("memory") and self._needed(each) > (self._present(each) or DEFAULT_MEMORY)
+            vm
+            for vm in self.requested
+            if not vm.definition.get("memory") and self._needed(vm) > (self._present(vm) or DEFAULT_MEMORY)
         ]
 
     def notes(self) -> list[str]:
         """Return a line for each size that the load sets."""
         lines: dict[str, list[str]] = {}
-        for each in self.grown():
-            lines.setdefault(f"{gib(self._memory(each))} of memory for {self._load_on(each)}", []).append(each.name)
+        for vm in self.grown():
+            lines.setdefault(f"{gib(self._memory(vm))} of memory for {self._load_on(vm)}", []).append(vm.name)
         return [
             f"{', '.join(names)} {'needs' if len(names) == 1 else 'each need'} {text}" for text, names in lines.items()
         ]
 
     def warnings(self) -> list[str]:
         """Return a warning if the user gave a worker less memory than the load needs."""
-        small = [each for each in self.requested if self._memory(each) < self._needed(each)]
+        small = [vm for vm in self.requested if self._memory(vm) < self._needed(vm)]
         if not small:
             return []
         fullest = max(small, key=self._needed)
@@ -73,7 +73,7 @@ class Sizing:
     @property
     def running_memory(self) -> int:
         """The bytes given to the inventory's running VMs, whether they are requested or not."""
-        return sum(each["memory"] or 0 for each in self.existing.values() if each["status"] == "Running")
+        return sum(instance["memory"] or 0 for instance in self.existing.values() if instance["status"] == "Running")
 
     @property
     def added_memory(self) -> int:
@@ -90,16 +90,16 @@ class Sizing:
             free = min(free, machine.total_memory - machine.vm_memory)
         fullest = max(grown, key=self._needed)
         remedies = [f"use hollow workers ({HOLLOW})"]
-        others = self._to_allocate(each for each in self.requested if each is not fullest)
+        others = self._to_allocate(vm for vm in self.requested if vm is not fullest)
         room = (free - others + self._running(fullest)) // GIB * GIB
         if len(grown) == 1 and room >= DEFAULT_MEMORY:
             most = containers_in(room / MIB, self.use["container_memory"])
             remedies.insert(0, f"choose a load of at most {many(most, 'container')} (-e services=… -e replicas=…)")
         else:
             remedies.insert(0, "choose a smaller load (-e services=… -e replicas=…)")
-        fewest = [*[each for each in self.requested if each.role == "manager"][:1], fullest]
+        fewest = [*[vm for vm in self.requested if vm.role == "manager"][:1], fullest]
         if not machine.memory_limit(self._to_allocate(fewest)) and PLACEMENT.id not in self.use["fixed"]:
-            generators = " -e generators=0" if any(each.role == "generator" for each in self.requested) else ""
+            generators = " -e generators=0" if any(vm.role == "generator" for vm in self.requested) else ""
             remedies.insert(0, f"ask for fewer VMs (-e managers=1 -e workers=1{generators})")
         return (
             f"{fullest.name} needs {gib(self._memory(fullest))} of memory for {self._load_on(fullest)}, so the VMs "
@@ -109,7 +109,7 @@ class Sizing:
 
     @property
     def _workers(self) -> list[str]:
-        return sorted(each.name for each in self.requested if each.role == "worker")
+        return sorted(vm.name for vm in self.requested if vm.role == "worker")
 
     @property
     def _assumption(self) -> str:
@@ -142,7 +142,7 @@ class Sizing:
         return self._present(vm) if vm.name in self.existing and self.existing[vm.name]["status"] == "Running" else 0
 
     def _to_allocate(self, vms: t.Iterable[Wanted]) -> int:
-        return sum(max(0, self._memory(each) - self._running(each)) for each in vms)
+        return sum(max(0, self._memory(vm) - self._running(vm)) for vm in vms)
 
 
 def _whole_gib(count: int) -> int:

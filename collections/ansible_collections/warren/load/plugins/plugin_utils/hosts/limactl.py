@@ -169,10 +169,10 @@ class Limactl:
                 if error.everywhere or done.code is None:
                     raise
                 objects, warnings = self._list_individually(objects, str(error))
-        found = [records.normalise(record, self.home) for record in objects]
-        if any(each["status"] == "Running" and not each["user"] for each in found):
+        instances = [records.normalise(record, self.home) for record in objects]
+        if any(instance["status"] == "Running" and not instance["user"] for instance in instances):
             self.check_version()
-        return found, warnings
+        return instances, warnings
 
     def _list_individually(
         self, got: list[dict[str, object]], reason: str
@@ -186,9 +186,9 @@ class Limactl:
             raise LimactlError(reason)
         have = {str(record["name"]) for record in got}
         warnings = []
-        for name in (each for each in names if each not in have):
+        for name in (listed for listed in names if listed not in have):
             done = self.run("list", "--format", "json", name)
-            objects = [one for one in records.read_lines(done.stdout)[0] if one["name"] == name]
+            objects = [record for record in records.read_lines(done.stdout)[0] if record["name"] == name]
             got += objects
             if not objects:
                 warnings.append(
@@ -236,16 +236,16 @@ def _last_error(log: str) -> str:
             return log_lines.format_line(f"{message}: {entry['error']}" if entry.get("error") else message)
         if message.startswith(_VM_ENDED):
             ended = message
-        elif ended and (found := _QEMU_ERROR.fullmatch(message)):
-            return log_lines.format_line(found[1])
+        elif ended and (match := _QEMU_ERROR.fullmatch(message)):
+            return log_lines.format_line(match[1])
     return log_lines.format_line(ended)
 
 
 def find_limactl(program: str) -> str:
     """Return the path of the limactl ``program``. Raises LimactlError if it is not found."""
-    found = shutil.which(os.path.expanduser(program))
-    if found:
-        return found
+    path = shutil.which(os.path.expanduser(program))
+    if path:
+        return path
     raise LimactlError(
         f"There is no {program} here: install Lima 1.0 or later (https://lima-vm.io), or give the path of the program "
         "in the option `limactl`.",
@@ -264,9 +264,9 @@ def machine_id() -> str:
         with contextlib.suppress(OSError, subprocess.SubprocessError):
             argv = ["/usr/sbin/ioreg", "-d2", "-c", "IOPlatformExpertDevice"]
             output = subprocess.run(argv, capture_output=True, text=True, timeout=5, check=True).stdout
-            found = re.search(r'"IOPlatformUUID" = "([^"]+)"', output)
-            if found:
-                return found[1]
+            match = re.search(r'"IOPlatformUUID" = "([^"]+)"', output)
+            if match:
+                return match[1]
     for path in ("/etc/machine-id", "/var/lib/dbus/machine-id"):
         with contextlib.suppress(OSError), open(path, encoding="utf-8") as stream:
             identifier = stream.read().strip()

@@ -50,14 +50,14 @@ CONTAINERS = {name: scale["services"] * scale["replicas"] for name, scale in SCA
 LARGEST_SCALE = max((name for name in CONTAINERS if CONTAINERS[name] <= HEAVY_NODE), key=CONTAINERS.__getitem__)
 
 
-def memory_for(containers: int, each: float) -> float:
-    """Return the memory in MB that a real worker's host needs for ``containers`` of ``each`` MB."""
-    return (containers * each + SYSTEM_MB) / USABLE_SHARE
+def memory_for(containers: int, container_mb: float) -> float:
+    """Return the memory in MB that a real worker's host needs for ``containers`` of ``container_mb`` MB."""
+    return (containers * container_mb + SYSTEM_MB) / USABLE_SHARE
 
 
-def containers_in(memory: float, each: float) -> int:
-    """Return how many containers of ``each`` MB fit on a real worker's host with ``memory`` MB."""
-    return max(0, int((memory * USABLE_SHARE - SYSTEM_MB) / each))
+def containers_in(memory: float, container_mb: float) -> int:
+    """Return how many containers of ``container_mb`` MB fit on a real worker's host with ``memory`` MB."""
+    return max(0, int((memory * USABLE_SHARE - SYSTEM_MB) / container_mb))
 
 
 def on_fullest_worker(use: IntendedUse, workers: int) -> int:
@@ -86,8 +86,8 @@ def intended_use(public: Public, read_services: t.Callable[[str], str]) -> Inten
         "dialect": public.get("dialect"),
         "managers": public.get("managers", 0),
         "real_workers": kind == "real",
-        "containers": sum(count * one.replicas for one, count in load if one.mode != GLOBAL),
-        "per_node": sum(count for one, count in load if one.mode == GLOBAL),
+        "containers": sum(count * service.replicas for service, count in load if service.mode != GLOBAL),
+        "per_node": sum(count for service, count in load if service.mode == GLOBAL),
         "container_memory": public.get("container_memory"),
         "seconds": max(public.get("hold", 0), public.get("settle", 0)),
     }
@@ -113,7 +113,7 @@ def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], miss
 
     This covers the Warren binary, the manager count, the size of the load, the workers' memory and the hosts' lifetime.
     """
-    found = Findings()
+    findings = Findings()
     known = provider.machine_types(facts["capacity"])
     types = {
         role: [row["type"] for row in cluster_hosts if row["role"] == role] + [facts["types"][role]] * missing[role]
@@ -121,24 +121,24 @@ def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], miss
     }
     use = facts["use"]
     nodes = types["manager"] + (types["worker"] if use["real_workers"] else [])
-    dialect = _inspect_binary(use["binary"], {known[name].architecture for name in nodes if name in known}, found)
+    dialect = _inspect_binary(use["binary"], {known[name].architecture for name in nodes if name in known}, findings)
     if use["one_manager"]:
-        found.lines.append(("Warren", f"1 manager. {MANAGER_JOIN.assumption}"))
+        findings.lines.append(("Warren", f"1 manager. {MANAGER_JOIN.assumption}"))
     elif MANAGER_JOIN.id not in use["fixed"]:
-        _check_managers(use["managers"] or len(types["manager"]), dialect or use["dialect"], found)
+        _check_managers(use["managers"] or len(types["manager"]), dialect or use["dialect"], findings)
     if HEARTBEATS.id not in use["fixed"]:
-        _check_size(use, len(types["worker"]), found)
+        _check_size(use, len(types["worker"]), findings)
     if use["real_workers"] and use["container_memory"] and types["worker"]:
-        _check_memory(use, types["worker"], known, found)
+        _check_memory(use, types["worker"], known, findings)
     if provider.terminates and use["seconds"] + EXPIRY_MARGIN_SECONDS > facts["hours"] * 3600:
-        found.errors.append(
+        findings.errors.append(
             f"The hosts would terminate after {facts['hours']:.3g} h, before a run of {use['seconds'] / 3600:.3g} h "
             f"can finish: set warren_load_expires_after to {hours_needed(use['seconds'])} or more."
         )
-    return found
+    return findings
 
 
-def _inspect_binary(source: str, architectures: t.Collection[str], found: Findings) -> str:
+def _inspect_binary(source: str, architectures: t.Collection[str], findings: Findings) -> str:
     """Check that the binary can run on these architectures. Return its Warren dialect, or "" if that is unknown."""
     if not source or is_url(source):
         return dialect_of(source)
@@ -149,29 +149,29 @@ def _inspect_binary(source: str, architectures: t.Collection[str], found: Findin
             dialect = detect_dialect(path)
             check_platform(path, "linux", architecture, "the hosts will run")
         except OSError as error:
-            found.errors.append(
+            findings.errors.append(
                 f"warren_load_binary: cannot read {untrusted.sanitise_line(path)} ({error.strerror}): "
                 "give the path of a Linux "
                 "build of Warren."
             )
         except ProgramError as error:
-            found.errors.append(f"warren_load_binary: {error}")
+            findings.errors.append(f"warren_load_binary: {error}")
     return dialect
 
 
-def _check_managers(count: int, dialect: str, found: Findings) -> None:
+def _check_managers(count: int, dialect: str, findings: Findings) -> None:
     if count > 1 and dialect == "containers":
-        found.errors.append(
+        findings.errors.append(
             f"Warren cannot form a cluster of {count} managers: use -e managers=1. {MANAGER_JOIN.assumption}"
         )
     elif count > 1 and dialect != "tasks":
-        found.lines.append(("Warren", "version not checked (it cannot be read from warren_load_binary)"))
-        found.warnings.append(
+        findings.lines.append(("Warren", "version not checked (it cannot be read from warren_load_binary)"))
+        findings.warnings.append(
             f"Warren may not form a cluster of {count} managers: use -e managers=1. {MANAGER_JOIN.assumption}"
         )
 
 
-def _check_size(use: IntendedUse, workers: int, found: Findings) -> None:
+def _check_size(use: IntendedUse, workers: int, findings: Findings) -> None:
     """Warn if the load has more containers than heartbeats can commit.
 
     If the settings do not specify a load, warn if the number of workers suggests that such a large load is planned.
@@ -182,18 +182,18 @@ def _check_size(use: IntendedUse, workers: int, found: Findings) -> None:
     )
     containers = use["containers"] + use["per_node"] * max(1, workers)
     if use["containers"] > HEAVY_NODE:
-        found.warnings.append(
+        findings.warnings.append(
             f"Warren is unlikely to hold {use['containers']} containers, however many workers you pay for: {reason} "
             f"{HEARTBEATS.assumption}"
         )
     elif containers > HEAVY_NODE:
-        found.warnings.append(
+        findings.warnings.append(
             f"Warren may not hold {containers} containers, even on many workers: run capacity.yml with fewer "
             f"services to find the limit. {HEARTBEATS.assumption}"
         )
     elif not containers and workers > SCALES[LARGEST_SCALE]["workers"]:
         too_large = " or ".join(f"load-{name}.yml" for name, size in CONTAINERS.items() if size > HEAVY_NODE)
-        found.warnings.append(
+        findings.warnings.append(
             f"Warren is unlikely to hold {too_large}, even with {workers} workers: {reason} To load every worker, add "
             f"-e {shell.quote(shell.assignment('services_file', shell.starter_file(GLOBAL_EXAMPLE)))} "
             f"-e services={max(1, CONTAINERS[LARGEST_SCALE] // workers)}. "
@@ -202,15 +202,15 @@ def _check_size(use: IntendedUse, workers: int, found: Findings) -> None:
 
 
 def _check_memory(
-    use: IntendedUse, types: t.Collection[str], known: t.Mapping[str, MachineType], found: Findings
+    use: IntendedUse, types: t.Collection[str], known: t.Mapping[str, MachineType], findings: Findings
 ) -> None:
     """Check that the smallest worker can hold the most that a worker gets. ``types`` has one entry per worker."""
     if unknown := sorted(name for name in set(types) if name not in known):
-        found.lines.append(("loads", f"not checked: the memory of {', '.join(unknown)} is unknown"))
+        findings.lines.append(("loads", f"not checked: the memory of {', '.join(unknown)} is unknown"))
         return
     smallest = min(types, key=lambda name: known[name].memory)
-    each = use["container_memory"]
-    most = containers_in(known[smallest].memory, each)
+    container_mb = use["container_memory"]
+    most = containers_in(known[smallest].memory, container_mb)
     fullest, sharing = on_fullest_worker(use, len(types)), _sharing(use, len(types))
     where = f"all {fullest} containers on one worker"
     if use["per_node"] or sharing > 1:
@@ -218,14 +218,14 @@ def _check_memory(
             f"{many(fullest, 'container')} on {'the fullest' if use['containers'] and sharing == 1 else 'each'} worker"
         )
     if fullest > most:
-        needed = memory_for(fullest, each) / 1024
-        found.errors.append(
-            f"Warren places {where}, and {smallest} has memory for only about {most} containers of {each:g} MB each: "
-            f"choose workers with at least {needed:.1f} GB (warren_load_machine_types), or use "
-            f"-e warren_load_worker_kind=hollow.{placement_assumption(use, len(types))}"
+        needed = memory_for(fullest, container_mb) / 1024
+        findings.errors.append(
+            f"Warren places {where}, and {smallest} has memory for only about {most} containers of "
+            f"{container_mb:g} MB each: choose workers with at least {needed:.1f} GB (warren_load_machine_types), or "
+            f"use -e warren_load_worker_kind=hollow.{placement_assumption(use, len(types))}"
         )
     if use["per_node"]:
-        found.lines.append(("loads", f"{where}; one {smallest} has memory for about {most}"))
+        findings.lines.append(("loads", f"{where}; one {smallest} has memory for about {most}"))
         return
     fitting = [name for name, size in CONTAINERS.items() if size <= most * sharing]
     others = [name for name, size in CONTAINERS.items() if most * sharing < size <= HEAVY_NODE]
@@ -233,4 +233,6 @@ def _check_memory(
         f"real workers have enough memory for {', '.join(fitting) or 'no scale'} (about {most} containers on one "
         f"{smallest})"
     )
-    found.lines.append(("loads", text + (f"; use hollow or larger workers for {', '.join(others)}" if others else "")))
+    findings.lines.append(
+        ("loads", text + (f"; use hollow or larger workers for {', '.join(others)}" if others else ""))
+    )

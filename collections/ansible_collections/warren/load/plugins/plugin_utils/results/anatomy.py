@@ -69,17 +69,17 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
         **({"worker poll": WORKER_POLL / factor, "heartbeat": HEARTBEAT / factor} if hollow else {}),
         "look": value_of(waited.get(WORST_RESOLUTION) or waited.get("create_to_running_resolution")) or 0.0,
     }
-    found: dict[str, Span] = {"commit": (commit, commit)}
+    bounds: dict[str, Span] = {"commit": (commit, commit)}
     placed = not (waited.get("unscheduled") or waited.get("impossible"))
     if placed:
         # The leader sets a service's creation time at some point during the create call, so only bounds are known.
         between = (scheduling - commit, scheduling)
         placing = value_at(waited, "scheduler.placing")
         if placing is None:
-            found |= _split_bounds(between, {"scheduler tick": period or math.inf, "assignment": math.inf})
+            bounds |= _split_bounds(between, {"scheduler tick": period or math.inf, "assignment": math.inf})
         else:
-            found |= _split_bounds((between[0] - placing, between[1] - placing), {"scheduler tick": math.inf})
-            found["assignment"] = (placing, placing)
+            bounds |= _split_bounds((between[0] - placing, between[1] - placing), {"scheduler tick": math.inf})
+            bounds["assignment"] = (placing, placing)
     total = mean("await.create_to_running")
     if placed and waited.get("settled") and total is not None:
         left = (total - scheduling - commit, total - scheduling)
@@ -87,14 +87,14 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
             apart = _clock_uncertainty(environment)
             begun = (process - scheduling - commit - apart, process - scheduling + apart)
             reported = (total - process - apart, total - process + apart)
-            found |= _split_bounds(begun, {"worker poll": math.inf, "start": math.inf})
-            found |= _split_bounds(reported, {"heartbeat": math.inf, "look": timers["look"]})
+            bounds |= _split_bounds(begun, {"worker poll": math.inf, "start": math.inf})
+            bounds |= _split_bounds(reported, {"heartbeat": math.inf, "look": timers["look"]})
         else:
             others = [name for name in STEPS[3:] if not (hollow and name == "start")]
-            found |= _split_bounds(left, {name: timers.get(name, math.inf) for name in others})
+            bounds |= _split_bounds(left, {name: timers.get(name, math.inf) for name in others})
     rows: list[AnatomyRow] = []
     for step in STEPS:
-        low, high = (round(end, 6) for end in found[step]) if step in found else (None, None)
+        low, high = (round(end, 6) for end in bounds[step]) if step in bounds else (None, None)
         rows.append({"step": step, "low": low, "high": high, "timer": timers.get(step) or None})
     return rows
 
@@ -107,8 +107,8 @@ def _clock_uncertainty(environment: Row) -> float:
 def _split_bounds(total: Span, max_durations: t.Mapping[str, float]) -> dict[str, Span]:
     """Return the (shortest, longest) possible duration of each stage, given their total and each stage's maximum."""
     low, high = (max(0.0, end) for end in total)
-    found = {}
+    bounds = {}
     for name, limit in max_durations.items():
-        others = sum(other for each, other in max_durations.items() if each != name)
-        found[name] = (min(max(0.0, low - others), limit), min(high, limit))
-    return found
+        others = sum(duration for stage, duration in max_durations.items() if stage != name)
+        bounds[name] = (min(max(0.0, low - others), limit), min(high, limit))
+    return bounds

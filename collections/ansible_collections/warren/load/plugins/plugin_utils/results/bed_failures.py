@@ -65,7 +65,7 @@ def _full_disk(measurements: Measurements, records: Iterable[Mapping[str, object
 
 
 def _exited_process(measurements: Measurements) -> Measurements:
-    killed = {one["target"] for one in rows_at(measurements, "faults.faults") if one["kind"] in FATAL}
+    killed = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
     for row in rows_at(measurements, "resources.others"):
         if (row["ended"] or row["restarts"]) and row["name"] not in killed:
             log = text_at(row, "log.place") or "its log"

@@ -105,15 +105,15 @@ def container_metrics(
     """
     measured = Clocks(clocks, generator)
     converted = list(map(measured.convert, seen))
-    found = from_converted(
+    metrics = from_converted(
         converted, run, measurements, removed, hollow, measured.uncertainties, generator, workers, mixed=mixed
     )
-    if "hosts" not in found:
-        return found
+    if "hosts" not in metrics:
+        return metrics
     known = t.cast("RunContainers", run)
     last_seen = known["records"]["ran"] | dict.fromkeys(known["running"], known["time"])
     reported = Reported(containers={name: ("", at, None) for name, at in last_seen.items()}, silences={})
-    return found | {"unnoticed": notice_metrics(converted, reported, measured.uncertainties)["unnoticed"]}
+    return metrics | {"unnoticed": notice_metrics(converted, reported, measured.uncertainties)["unnoticed"]}
 
 
 def from_converted(
@@ -134,7 +134,7 @@ def from_converted(
         return {}
     known = t.cast("RunContainers", dict(run))
     probes = sum(len(row["ids"]) for row in known["services"] if row.get("probe"))
-    failing = {one for row in known["services"] if row.get("failing") for one in row["ids"]}
+    failing = {container for row in known["services"] if row.get("failing") for container in row["ids"]}
     known["services"] = [row for row in known["services"] if not (row.get("probe") or row.get("failing"))]
     services = known["services"]
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
@@ -143,22 +143,22 @@ def from_converted(
     journal = [{**row, "host": generator} for row in known.get("unreadable") or []]
     damaged = ["unreadable records in the run's journal"] if journal else []
     if not hosts:
-        found = {
+        raw_counts = {
             "running": _min_running(None, duties, known, measurements),
             "died": len(recorded) if duties else None,
             "came": len(_unexpected_changes("came", service_of, duties, known)) if duties else None,
         }
         counts: Measurements = {
             name: _annotated_count(value, damaged, source=REPORTED)
-            for name, value in found.items()
+            for name, value in raw_counts.items()
             if value is not None
         }
         return counts | ({"unreadable": journal} if journal else {})
     lives = [
-        Life(one, host, service_of[one], start, end, code, out_of_memory)
+        Life(container, host, service_of[container], start, end, code, out_of_memory)
         for host, watch in hosts.items()
-        for one, start, end, code, out_of_memory in watch["lives"]
-        if one in service_of
+        for container, start, end, code, out_of_memory in watch["lives"]
+        if container in service_of
     ]
     lives = [_end_after_its_cause(life, known, uncertainties.get(life.host, 0.0)) for life in lives]
     ended = known["records"]["ended"]
@@ -184,7 +184,9 @@ def from_converted(
     certain = {life.id for life in lives if life.end is not None or life.host not in partial}
     unseen = service_of.keys() - certain if partial else set()
     filled = [life for life in lives if life.id in certain]
-    filled += [Life(one, "", service_of[one], None, ended.get(one), None, False) for one in unseen]
+    filled += [
+        Life(container, "", service_of[container], None, ended.get(container), None, False) for container in unseen
+    ]
     slack = 2 * max(uncertainties.values(), default=0.0)
     running = None if hollow else _min_running(filled, duties, known, measurements, slack)
     removed = list(removed)
@@ -239,7 +241,11 @@ def _count_starts(lives: list[Life], until: float | None) -> int | None:
 
 
 def _count_exits(hosts: dict[str, Watch], ids: set[str]) -> int:
-    return sum(one in ids and end is not None for watch in hosts.values() for one, _start, end, *_how in watch["lives"])
+    return sum(
+        container in ids and end is not None
+        for watch in hosts.values()
+        for container, _start, end, *_how in watch["lives"]
+    )
 
 
 def _unreadable_on(hosts: set[str]) -> list[str]:
@@ -269,13 +275,13 @@ def _with_clock_uncertainty(distribution: dict[str, Number], within: float | Non
 
     If ``within`` is None, only note that the clocks were not compared.
     """
-    for one in distribution.values():
-        if one["value"] is not None:
-            one["coverage"] = (
+    for statistic in distribution.values():
+        if statistic["value"] is not None:
+            statistic["coverage"] = (
                 "clocks not compared" if within is None else f"clock offset known to within {number(within)} s"
             )
-            one["low"] = None if one["low"] is None else max(0.0, one["low"] - (within or 0.0))
-            one["high"] = None if one["high"] is None else one["high"] + (within or 0.0)
+            statistic["low"] = None if statistic["low"] is None else max(0.0, statistic["low"] - (within or 0.0))
+            statistic["high"] = None if statistic["high"] is None else statistic["high"] + (within or 0.0)
     return distribution
 
 
@@ -300,15 +306,15 @@ def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, Expec
     The period lasts from the end of the await step until the service is deleted.
     """
     awaited = value_at(measurements, "await.last_running") or 0.0
-    found = {}
+    uptimes = {}
     for index, row in enumerate(run["services"]):
         until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # include the last poll
         most = max((count for at, count in row["running"] if at <= until), default=0)
         if wanted := min(most, row["replicas"] or most):
             since = next(at for at, count in row["running"] if count >= wanted)
             rollouts = tuple((began, end or math.inf, replicas) for began, end, replicas in row.get("rollouts", ()))
-            found[index] = ExpectedUptime(wanted, max(since, awaited), until, rollouts)
-    return found
+            uptimes[index] = ExpectedUptime(wanted, max(since, awaited), until, rollouts)
+    return uptimes
 
 
 def _unexpected_changes(
@@ -320,15 +326,18 @@ def _unexpected_changes(
     Changes caused by deleting a service, by a rollout or by an injected fault are expected, and are ignored.
     """
     return {
-        one
-        for one, at in run["records"][what].items()
-        if (index := service_of.get(one, -1)) in uptimes
+        container
+        for container, at in run["records"][what].items()
+        if (index := service_of.get(container, -1)) in uptimes
         and at > uptimes[index].since
-        and one not in run["services"][index].get("retired", ())
+        and container not in run["services"][index].get("retired", ())
         and not (what == "came" and any(began <= at <= end for began, end, _replicas in uptimes[index].rollouts))
         and at < (run["services"][index]["deleted"] or math.inf)
         # A new container may be the replacement of any other of its service.
-        and not any(_is_excused(each, at, run) for each in (run["services"][index]["ids"] if what == "came" else [one]))
+        and not any(
+            _is_excused(candidate, at, run)
+            for candidate in (run["services"][index]["ids"] if what == "came" else [container])
+        )
     }
 
 
@@ -377,7 +386,7 @@ def _min_running(
 
 
 def _excused_steps(service: Service, run: RunContainers) -> list[Step]:
-    periods = (_excused_period(one, run) for one in service["ids"])
+    periods = (_excused_period(container, run) for container in service["ids"])
     return [step for since, until in periods if since < math.inf for step in ((since, 1), (until, -1))]
 
 
@@ -445,17 +454,21 @@ def _replacement_delays(lives: list[Life], services: list[Service]) -> dict[str,
     starts: dict[int, list[float]] = defaultdict(list)
     for life in lives:
         starts[life.service].append(life.start or 0.0)
-    extra = {index: sorted(each)[services[index]["replicas"] or 0 :] for index, each in starts.items()}
+    extra = {index: sorted(times)[services[index]["replicas"] or 0 :] for index, times in starts.items()}
     ended = sorted((life.end, life.id, life.service) for life in lives if life.end is not None)
-    return {one: start - end for end, one, index in ended if (start := _pop_next_start(extra[index], end)) is not None}
+    return {
+        container: start - end
+        for end, container, index in ended
+        if (start := _pop_next_start(extra[index], end)) is not None
+    }
 
 
 def _pop_next_start(starts: list[float], end: float) -> float | None:
     """Remove and return the first start time after ``end``, so that a replacement is matched only once."""
-    later = min((start for start in starts if start > end), default=None)
-    if later is not None:
-        starts.remove(later)
-    return later
+    next_start = min((start for start in starts if start > end), default=None)
+    if next_start is not None:
+        starts.remove(next_start)
+    return next_start
 
 
 def _containerd_outages(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:

@@ -53,29 +53,29 @@ def cost_per_call(
     if not any("answers" in step for step in steps):
         return {}
     recorded = [step.get("answers") for step in steps]
-    found: Measurements = {}
+    costs: Measurements = {}
     unknown = {}
-    for name, (counter, words, unit, factor) in FIGURES.items():
+    for name, (counter, label, unit, factor) in FIGURES.items():
         try:
             if len(managers) < max(1, expected):
                 raise CostUnavailableError(
                     f"{len(managers)} of {expected} managers were sampled" if managers else "nothing was sampled"
                 )
-            value, calls = _per_call(_answers(recorded), managers, counter, words, uncertainties)
-            found[name] = number(factor * value, unit, round(calls))
+            value, calls = _per_call(_answers(recorded), managers, counter, label, uncertainties)
+            costs[name] = number(factor * value, unit, round(calls))
         except CostUnavailableError as error:
-            found[name], unknown[name] = number(None, unit, 0), str(error)
-    if per_call := value_at(found, "cpu_per_call"):
+            costs[name], unknown[name] = number(None, unit, 0), str(error)
+    if per_call := value_at(costs, "cpu_per_call"):
         answered = _answers(recorded)
         windows = _windows(answered)
         calls = sum(step.between(*window) for step in answered for window in windows)
-        found["manager_cpu"] = number(per_call * calls / sum(end - start for start, end in windows) / 10, "%")
-    return found | {"unknown": unknown}
+        costs["manager_cpu"] = number(per_call * calls / sum(end - start for start, end in windows) / 10, "%")
+    return costs | {"unknown": unknown}
 
 
 def _answers(recorded: Sequence[object]) -> list[Answers]:
     try:
-        return [Answers(tree_at(one)) for one in recorded]
+        return [Answers(tree_at(answers)) for answers in recorded]
     except (KeyError, TypeError, ValueError):
         raise CostUnavailableError("a step did not record when its calls were answered") from None
 
@@ -150,13 +150,15 @@ def _first_and_last_reading(
     Raises CostUnavailableError if the readings do not cover the window, or if the process restarted during it.
     """
     start, end = window
-    inside = [points for life in lives if (points := [one for one in life if start <= one[0] <= end])]
+    inside = [points for life in lives if (points := [reading for reading in life if start <= reading[0] <= end])]
     if len(inside) > 1:
         raise CostUnavailableError(f"{name} was restarted during the calls")
     if not inside or len(inside[0]) < 2:
         raise CostUnavailableError(f"the {counter_label} of {name} was not read twice during the calls")
     first, last = inside[0][0], inside[0][-1]
-    usual = statistics.median(later[0] - one[0] for life in lives for one, later in itertools.pairwise(life))
+    usual = statistics.median(
+        current[0] - previous[0] for life in lives for previous, current in itertools.pairwise(life)
+    )
     if max(first[0] - start, end - last[0]) > MAX_GAP_INTERVALS * usual:
         raise CostUnavailableError(f"the {counter_label} of {name} was read during only a part of the calls")
     return first, last

@@ -60,17 +60,17 @@ def mark_cpu_shortages(
     def mark_loss(owner: Measurements, recovery: object) -> Measurements:
         return owner | {"loss": mark(owner["loss"], recovery)} if "loss" in owner else owner
 
-    found = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.get("recovery"))
+    marked = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.get("recovery"))
     if failed_starts.failed_outright(measurements):
-        found["await"] = measurements["await"]
-    if steps := tree_at(found, "steps"):
-        found["steps"] = {
+        marked["await"] = measurements["await"]
+    if steps := tree_at(marked, "steps"):
+        marked["steps"] = {
             key: mark_loss(
                 tree_at(mark(step, step)), steps.get(text_at(step, "recovery_step"), measurements.get("recovery"))
             )
             for key, step in steps.items()
         }
-    return found
+    return marked
 
 
 def shortages_by_phase(measurements: Measurements) -> dict[str, str]:
@@ -109,8 +109,8 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits], *, by_r
     # If no worker is ready, use the worst period of CPU waits instead of the mean over the phase.
     lost = phase.get("nodes_ready") == 0
     shares = {
-        name: one.max_wait_fraction(window[1], NODE_DOWN_AFTER) if lost else one.mean(window)
-        for name, one in waits.items()
+        name: series.max_wait_fraction(window[1], NODE_DOWN_AFTER) if lost else series.mean(window)
+        for name, series in waits.items()
     }
     starved = {name: share for name, share in shares.items() if share and is_starved(share, unfinished=True)}
     if not starved:

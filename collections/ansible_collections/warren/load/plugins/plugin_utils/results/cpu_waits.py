@@ -109,15 +109,15 @@ class Waits:
         covering = [self._samples(span["start"], span["end"]) for span in spans]
         if not spans or not all(covering):
             return None
-        samples, slow = self._samples(*window), {index for each in covering for index in each}
+        samples, slow = self._samples(*window), {index for indexes in covering for index in indexes}
         quiet = [self._sum(range(index, index + 1)) for index in samples if index not in slow]
         baseline = None
         if len(quiet) >= max(MIN_QUIET, MIN_QUIET_SHARE * len(samples)):
             # Use the upper quartile as the baseline, so that ordinary noise does not count as extra waiting.
             baseline = statistics.quantiles([waited / passed for waited, passed in quiet])[2]
         shares = []
-        for span, each in zip(spans, covering, strict=True):
-            waited, passed = self._sum(each)
+        for span, indexes in zip(spans, covering, strict=True):
+            waited, passed = self._sum(indexes)
             share = waited / passed
             if baseline is not None:
                 # Express the excess wait as a fraction of the call's duration, excluding the baseline wait.
@@ -158,19 +158,19 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
             return node
         context = _child_context(context, node, first_sent)
         timed = {key: value for key, value in node.items() if key in TIMED and isinstance(value, Mapping)}
-        found = {key: value if key in timed else walk(value, context) for key, value in node.items()}
+        marked_node = {key: value if key in timed else walk(value, context) for key, value in node.items()}
         if timed and "window" in context:
             mean, tail = _wait_fractions(context, waits)
             for key, value in timed.items():
                 if "value" in value:
-                    found[key] = mark(value, mean)
+                    marked_node[key] = mark(value, mean)
                 else:
                     of_calls = key in ("response_time", "service_time")
-                    found[key] = {
+                    marked_node[key] = {
                         name: mark(number, tail if of_calls and name in TAIL else mean)
                         for name, number in value.items()
                     }
-        return found
+        return marked_node
 
     def mark(number: object, share: float | None) -> object:
         if share is None or not isinstance(number, Mapping):
@@ -178,17 +178,17 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
         share = min(1.0, round(share, 3)) if is_starved(share) else 0.0
         return {**number, "starved": share} if share or busy else number
 
-    found = tree_at(walk(measurements, {}))
-    if (work := _max_scheduler_work(found)) is not None:
-        share = max(one.mean((first_sent or 0.0, math.inf)) or 0.0 for one in waits.values())
-        figures = tree_at(found, "await.overall_scheduling_latency")
+    marked = tree_at(walk(measurements, {}))
+    if (work := _max_scheduler_work(marked)) is not None:
+        share = max(series.mean((first_sent or 0.0, math.inf)) or 0.0 for series in waits.values())
+        figures = tree_at(marked, "await.overall_scheduling_latency")
         for name, figure in figures.items():
             if seconds := value_at(figure):
                 figures[name] = mark(figure, min(1.0, share) * min(1.0, work / seconds))
-    if (explained := _probe_create_wait_fraction(found, waits)) is not None:
-        create = tree_at(found, "create")
+    if (explained := _probe_create_wait_fraction(marked, waits)) is not None:
+        create = tree_at(marked, "create")
         create["overall_rate"] = mark(create["overall_rate"], explained)
-    return found
+    return marked
 
 
 def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
@@ -208,7 +208,7 @@ def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, 
     ):
         return None
     window = require(latency, "started"), require(latency, "ended")
-    shares = {name: one.mean(window) or 0.0 for name, one in waits.items()}
+    shares = {name: series.mean(window) or 0.0 for name, series in waits.items()}
     if (manager := text_at(latency, "manager")) in shares:
         shares[manager] = min(shares[manager], READS_PER_CREATE * read_time / create)
     return max(shares.values())
@@ -245,15 +245,15 @@ def _child_context(context: _Context, node: Measurements, first_sent: float | No
         {"start": require(call, "due"), "end": require(call, "due") + require(call, "waited") / 1e3}
         for call in rows_at(node, "slowest")
     ]
-    found: _Context = {"window": window} if window else context.copy()
+    child: _Context = {"window": window} if window else context.copy()
     if spans:
-        found["spans"] = spans
-        found.setdefault("window", (min(span["start"] for span in spans), max(span["end"] for span in spans)))
+        child["spans"] = spans
+        child.setdefault("window", (min(span["start"] for span in spans), max(span["end"] for span in spans)))
     # A write also waits for the followers, so if the calls include writes, count the CPU waits of all managers.
     if "mix" in node:
         writes = any(name in WRITES for name in (*tree_at(node, "mix"), *texts_at(node, "mix")))
-        found["manager"] = "" if writes else text_at(node, "manager")
-    return found
+        child["manager"] = "" if writes else text_at(node, "manager")
+    return child
 
 
 def _wait_fractions(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
@@ -262,7 +262,7 @@ def _wait_fractions(context: _Context, waits: Mapping[str, Waits]) -> tuple[floa
     Each is the maximum over the managers that served the calls.
     """
     managers = [waits[context["manager"]]] if context.get("manager") in waits else waits.values()
-    means = [share for one in managers if (share := one.mean(context["window"])) is not None]
+    means = [share for series in managers if (share := series.mean(context["window"])) is not None]
     spans = context.get("spans", ())
-    tails = [share for one in managers if (share := one.tail_wait_fraction(context["window"], spans)) is not None]
+    tails = [share for series in managers if (share := series.tail_wait_fraction(context["window"], spans)) is not None]
     return max(means, default=None), max(tails or means, default=None)

@@ -30,12 +30,12 @@ _VERDICTS = {SEEN: ("fail", "missed"), ABSENT: ("pass", "target"), NOT_TESTED: (
 
 def signs(records: Collection[Record]) -> Measurements:
     """Combine the steps' counts for ``measurements.defect_signs``. The last final check covers the whole journal."""
-    checks = [found for one in records if (found := tree_at(one, "measurements.defect_signs"))]
+    checks = [check for record in records if (check := tree_at(record, "measurements.defect_signs"))]
     # Only a check that comes before a service's deletion can see its command.
     commands = max(
-        (tree_at(one, "commands") for one in checks), key=lambda one: count_at(one, "dropped") or 0, default={}
+        (tree_at(check, "commands") for check in checks), key=lambda check: count_at(check, "dropped") or 0, default={}
     )
-    revived = sum(count_at(one, "rpcs.ListContainers.revived") or 0 for one in records)
+    revived = sum(count_at(record, "rpcs.ListContainers.revived") or 0 for record in records)
     return (checks[-1] | {"commands": commands} if checks else {}) | ({"revived": revived} if revived else {})
 
 
@@ -47,20 +47,25 @@ def observe(measurements: Measurements, environment: Measurements, marks: Collec
 def _row(defect: Defect, run: Run) -> DefectRow:
     if defect not in RULES:
         return {"state": NOT_TESTED, "note": "no run measures it"}
-    found = RULES[defect](run)
-    if found and found.doubt:
-        return {"state": NOT_TESTED, "doubtful": True, "note": f"{found.note}, but {found.doubt}"}
-    if found and found.times:
-        return {"state": SEEN, "count": found.times, "of": found.chances, "note": found.note}
+    sighting = RULES[defect](run)
+    if sighting and sighting.doubt:
+        return {"state": NOT_TESTED, "doubtful": True, "note": f"{sighting.note}, but {sighting.doubt}"}
+    if sighting and sighting.times:
+        return {"state": SEEN, "count": sighting.times, "of": sighting.chances, "note": sighting.note}
     if defect.of_worker and not run.real_workers:
         return {"state": NOT_TESTED, "note": "hollow workers cannot rule it out"}
     if "simulator" in run.marks and defect.switch != "simulator":
         return {"state": NOT_TESTED, "note": "a simulated manager cannot rule it out"}
-    if found is None:
+    if sighting is None:
         return {"state": NOT_TESTED, "note": "this run could not show it"}
     if defect.rare:
-        return {"state": NOT_TESTED, "count": 0, "of": found.chances, "note": "it is too rare for one run to rule out"}
-    return {"state": ABSENT, "count": 0, "of": found.chances, "note": found.note}
+        return {
+            "state": NOT_TESTED,
+            "count": 0,
+            "of": sighting.chances,
+            "note": "it is too rare for one run to rule out",
+        }
+    return {"state": ABSENT, "count": 0, "of": sighting.chances, "note": sighting.note}
 
 
 def judge(rows: Mapping[str, DefectRow], fixed: Iterable[str]) -> list[Judgement]:

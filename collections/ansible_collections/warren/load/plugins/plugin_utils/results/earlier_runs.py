@@ -25,7 +25,7 @@ def recent_run_durations(results_dir: str, cluster: str, *, at_hand: bool | None
 
     ``at_hand`` filters the runs by whether the image was already on the hosts. None disables the filter.
     """
-    found: list[dict[str, float]] = []
+    durations: list[dict[str, float]] = []
     home = run_folder(results_dir, "")
     for name in reversed(runs_in(home)[-MAX_RUNS_SEARCHED:]):
         try:
@@ -34,10 +34,10 @@ def recent_run_durations(results_dir: str, cluster: str, *, at_hand: bool | None
             continue
         row = _run_durations(document, cluster, at_hand)
         if row:
-            found.append(row)
-        if len(found) == TAKEN:
+            durations.append(row)
+        if len(durations) == TAKEN:
             break
-    return found
+    return durations
 
 
 def _run_durations(document: Results, cluster: str, image_cached: bool | None) -> dict[str, float]:

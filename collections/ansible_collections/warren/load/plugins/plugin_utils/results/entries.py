@@ -36,9 +36,9 @@ def percentiles(name: str, spread: object, wanted: str = "p50 p95 p99") -> Itera
     """
     statistics = dict.fromkeys("max" if read(spread, f"{name}.max") else name for name in wanted.split())
     parts = [
-        f"{statistic} {'≥ ' if found.at_least else ''}{found}{found.unit}"
+        f"{statistic} {'≥ ' if figure.at_least else ''}{figure}{figure.unit}"
         for statistic in statistics
-        if isinstance(found := read(spread, statistic), Value)
+        if isinstance(figure := read(spread, statistic), Value)
     ]
     if parts:
         missing = count_at(spread, "p50.missing")

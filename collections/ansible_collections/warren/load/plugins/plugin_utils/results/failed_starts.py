@@ -26,7 +26,11 @@ def failed_start_metrics(
     ``run`` has Warren's records of the containers. ``logs`` says where to look if no reason is known. ``is_cause`` is
     true if the failures are enough to explain the containers that were missing or replaced.
     """
-    logs = [log | {"host": text_at(one, "item.host")} for one in samplers for log in rows_at(one, "_worker_logs")]
+    logs = [
+        log | {"host": text_at(sampler, "item.host")}
+        for sampler in samplers
+        for log in rows_at(sampler, "_worker_logs")
+    ]
     nodes = counts_at(measurements, "await.failed_starts")
     # A container that exits between two polls looks as if it had never started.
     exits = (count_at(measurements, "containers.died") or 0) if lookup(measurements, "containers.hosts") else 0
@@ -40,7 +44,7 @@ def failed_start_metrics(
         return {}
     expected, started = (count_at(measurements, f"await.{name}") or 0 for name in ("expected", "ever_running"))
     if started < expected:  # a short wait can end before a heartbeat has reported the failures
-        attempts = attempts or sum(count_at(one, "count") or 0 for one in reasons)
+        attempts = attempts or sum(count_at(reason, "count") or 0 for reason in reasons)
     to_explain = max(0, expected - started) or count_at(measurements, "invariants.containers_changed") or 0
     logs.sort(key=lambda log: (-nodes.get(text_at(log, "node_id") or text_at(log, "name"), 0), bool(log["read"])))
     return {
@@ -63,21 +67,25 @@ def leading_objective(measurements: Measurements) -> str:
 
 def failed_outright(measurements: Measurements) -> bool:
     """Return whether containers are missing because their starts failed, with no sign that they only lacked time."""
-    timed_out = any(_TIMEOUT.search(text_at(one, "text")) for one in rows_at(measurements, "failed_starts.reasons")[:1])
+    timed_out = any(
+        _TIMEOUT.search(text_at(reason, "text")) for reason in rows_at(measurements, "failed_starts.reasons")[:1]
+    )
     return bool(lookup(measurements, "failed_starts.is_cause")) and not timed_out
 
 
 def _logged_reasons(logs: list[Measurements], run: Measurements, *, certain: bool) -> list[Measurements]:
     """Add up the workers' reasons, except those of other people's containers and of services that are meant to fail."""
     services = rows_at(run, "services")
-    ours = {one[:ID_CHARS] for row in services if not row.get("failing") for one in texts_at(row, "ids")}
-    found: dict[str, Counter[str]] = {}
+    ours = {container[:ID_CHARS] for row in services if not row.get("failing") for container in texts_at(row, "ids")}
+    by_reason: dict[str, Counter[str]] = {}
     for log in logs:
-        for row in (one for one in rows_at(log, "reasons") if one["certain"] == certain):
+        for row in (reason for reason in rows_at(log, "reasons") if reason["certain"] == certain):
             ids = texts_at(row, "ids")
             if not (services and ids) or ours.intersection(ids):
-                found.setdefault(text_at(row, "text"), Counter())[text_at(log, "name")] += count_at(row, "count") or 0
+                by_reason.setdefault(text_at(row, "text"), Counter())[text_at(log, "name")] += (
+                    count_at(row, "count") or 0
+                )
     return [
         {"text": text, "count": counts.total(), "processes": [name for name, _count in counts.most_common()]}
-        for text, counts in sorted(found.items(), key=lambda item: -item[1].total())[:MAX_ROWS]
+        for text, counts in sorted(by_reason.items(), key=lambda item: -item[1].total())[:MAX_ROWS]
     ]

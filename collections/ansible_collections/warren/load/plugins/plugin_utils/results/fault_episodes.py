@@ -30,23 +30,27 @@ def measure(
         return tree_at(records.get(str(step["key"]), {}), "measurements")
 
     rows: list[Measurements] = []
-    found: Measurements = {}
+    combined: Measurements = {}
     separate: Measurements = {}
     timed = [measured(step) for step in steps if step["phase"] == "latency"]
     for fault, probe, recovery in zip(
-        *([one for one in steps if one["phase"] == name] for name in PHASES), strict=False
+        *([step for step in steps if step["phase"] == name] for name in PHASES), strict=False
     ):
-        own, polls = measured(fault), measured(probe)
-        target = text_at(own, "role") or role
-        one = fault_figures.fault_metrics(rows_at(own, "rows"), polls, hosts, generator, measured(recovery), target)
-        faults = rows_at(one, "faults.faults")
-        if "loss" in one and (latency := _latency_around(require(faults[0], "start"), [*timed, polls])):
-            one["loss"] = tree_at(one, "loss") | {"latency": latency}
+        injected, polls = measured(fault), measured(probe)
+        target = text_at(injected, "role") or role
+        metrics = fault_figures.fault_metrics(
+            rows_at(injected, "rows"), polls, hosts, generator, measured(recovery), target
+        )
+        faults = rows_at(metrics, "faults.faults")
+        if "loss" in metrics and (latency := _latency_around(require(faults[0], "start"), [*timed, polls])):
+            metrics["loss"] = tree_at(metrics, "loss") | {"latency": latency}
         rows += faults
-        found |= one
-        if fault["separate"] and own:
-            separate[str(fault["key"])] = own | one | {"probe_step": probe["key"], "recovery_step": recovery["key"]}
-    return found | {"faults": {"count": len(rows), "faults": rows}} | ({"steps": separate} if separate else {})
+        combined |= metrics
+        if fault["separate"] and injected:
+            separate[str(fault["key"])] = (
+                injected | metrics | {"probe_step": probe["key"], "recovery_step": recovery["key"]}
+            )
+    return combined | {"faults": {"count": len(rows), "faults": rows}} | ({"steps": separate} if separate else {})
 
 
 def without_aftermath(steps: Sequence[Row], records: Mapping[str, Record]) -> Mapping[str, Record]:
@@ -66,23 +70,28 @@ def without_aftermath(steps: Sequence[Row], records: Mapping[str, Record]) -> Ma
 def _latency_around(start: float, steps: Sequence[Measurements]) -> Measurements:
     """Return the calls around the fault that began at ``start``, from the first of the steps that has calls in it."""
     began = max(
-        (at for step in steps for one in rows_at(step, "around_faults") if (at := require(one, "began")) <= start + 1),
+        (
+            at
+            for step in steps
+            for window in rows_at(step, "around_faults")
+            if (at := require(window, "began")) <= start + 1
+        ),
         default=None,
     )
     for step in steps:
-        for one in rows_at(step, "around_faults"):
-            if one["began"] == began and require(one, "during.calls"):
-                return one | {"method": text_at(step, "method") or POLLED}
+        for window in rows_at(step, "around_faults"):
+            if window["began"] == began and require(window, "during.calls"):
+                return window | {"method": text_at(step, "method") or POLLED}
     return {}
 
 
 def each(measurements: Measurements) -> Iterator[Measurements]:
     """Yield the run's measurements once for each fault step, with that step's in place of the last one's."""
     steps = tree_at(measurements, "steps")
-    own = [tree_at(one) for one in steps.values() if "recovery_step" in tree_at(one)]
-    shared = {name: one for name, one in measurements.items() if name not in ("failover", "loss")}
-    for one in own:
-        watchers = {name: steps.get(text_at(one, f"{name}_step"), measurements.get(name)) for name in PHASES[1:]}
-        yield shared | {name: one[name] for name in ("faults", "failover", "loss") if name in one} | watchers
-    if not own:
+    fault_steps = [tree_at(step) for step in steps.values() if "recovery_step" in tree_at(step)]
+    shared = {name: value for name, value in measurements.items() if name not in ("failover", "loss")}
+    for step in fault_steps:
+        watchers = {name: steps.get(text_at(step, f"{name}_step"), measurements.get(name)) for name in PHASES[1:]}
+        yield shared | {name: step[name] for name in ("faults", "failover", "loss") if name in step} | watchers
+    if not fault_steps:
         yield measurements

@@ -90,18 +90,18 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
     after = [term for term in probe["terms"] if term["leader"] != was and term["end"] >= since]
     worst = float(probe["resolution"]["value"] or 0.0) / 1e3
     caused, later = _split_outages(fault, probe["writes"]["outages"], worst)
-    longest = max(caused, key=lambda one: one["seconds"], default=None)
+    longest = max(caused, key=lambda outage: outage["seconds"], default=None)
     finest = worst if longest is None else float(longest.get("within") or worst)
     others = [manager for manager in probe["managers"] if manager["name"] != was]
     first = min((max(term["start"], since) - since for term in after), default=None)
     election = None if seen is None else seen[0] - since
-    outage = longest["seconds"] if longest else 0.0
-    write_outage = number(outage, "s", len(caused), max(0.0, outage - 2 * finest), outage)
+    outage_seconds = longest["seconds"] if longest else 0.0
+    write_outage = number(outage_seconds, "s", len(caused), max(0.0, outage_seconds - 2 * finest), outage_seconds)
     imposed = fault["end"] is not None and not _can_take_over(probe, fault)
     if imposed:
         # The start-up of a restarted manager grows with its log, and has an objective of its own.
         back = (fault["end"] or 0.0) + (value_at(fault, "evidence.start_up") or 0.0)
-        over = max((one["start"] + one["seconds"] - back for one in caused), default=None)
+        over = max((outage["start"] + outage["seconds"] - back for outage in caused), default=None)
         # If the manager answered throughout a fault that should have silenced it, the fault proves nothing.
         missed = over is None and fault["kind"] in UNRESPONSIVE_KINDS
         write_outage = _duration_with_bounds(
@@ -115,12 +115,12 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
         "election": _duration_with_bounds(election, finest, fault.get("uncertainty")),
         "first_write": _duration_with_bounds(first, finest, fault.get("uncertainty")),
         "write_outage": write_outage,
-        "later_outage": number(max((one["seconds"] for one in later), default=None), "s", len(later)),
-        "recovered": all(one["end"] is not None for one in probe["writes"]["outages"]),
+        "later_outage": number(max((outage["seconds"] for outage in later), default=None), "s", len(later)),
+        "recovered": all(outage["end"] is not None for outage in probe["writes"]["outages"]),
         "read_outage": number(
-            max((require(one, "longest_outage") for one in others), default=None),
+            max((require(manager, "longest_outage") for manager in others), default=None),
             "s",
-            sum(one["outage_count"] for one in others),
+            sum(manager["outage_count"] for manager in others),
         ),
         "reads": {
             manager["name"]: number(manager["longest_outage"]["value"], "s", manager["outage_count"])
@@ -133,10 +133,10 @@ def _can_take_over(probe: OutagePolls, fault: Fault) -> bool:
     """Return whether the managers that answered when the fault began are a majority without its target."""
     since = fault["start"]
     others = [
-        one
-        for one in probe["managers"]
-        if one["name"] != fault["target"]
-        and not any(outage["start"] < since and outage["end"] is None for outage in one["outages"])
+        manager
+        for manager in probe["managers"]
+        if manager["name"] != fault["target"]
+        and not any(outage["start"] < since and outage["end"] is None for outage in manager["outages"])
     ]
     return len(others) > len(probe["managers"]) // 2
 
@@ -156,8 +156,10 @@ def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tu
         if fault["end"] is None
         else fault["end"]
     )
-    after = [one for one in outages if one["end"] is None or one["end"] >= begin]
-    return [one for one in after if one["start"] <= last], [one for one in after if one["start"] > last]
+    after = [outage for outage in outages if outage["end"] is None or outage["end"] >= begin]
+    return [outage for outage in after if outage["start"] <= last], [
+        outage for outage in after if outage["start"] > last
+    ]
 
 
 def _leader_at(probe: OutagePolls, moment: float) -> str:
@@ -188,18 +190,18 @@ def fault_metrics(
     """
     clocks = Clocks(hosts, generator)
     rows = to_generator_clock(faults, clocks.offsets, clocks.controller if clocks.controller.correction else (0.0, 0.0))
-    found: Measurements = {"faults": {"count": len(rows), "faults": rows}}
+    metrics: Measurements = {"faults": {"count": len(rows), "faults": rows}}
     if any(lookup(row, "evidence.final") for row in rows):
-        return found
+        return metrics
     polled = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
     if hit := next((row for row in rows if row["target"] in polled), None):
         polls = t.cast("OutagePolls", probe)
         if refined := _refined_start(hit, polls):
             hit["start"], hit["uncertainty"] = refined
-        found["failover"] = failover(hit, polls, role)
+        metrics["failover"] = failover(hit, polls, role)
     if rows and recovery:
-        found["loss"] = loss(rows, t.cast("Recovery", recovery), polled)
-    return found
+        metrics["loss"] = loss(rows, t.cast("Recovery", recovery), polled)
+    return metrics
 
 
 def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = ()) -> Measurements:
@@ -293,17 +295,17 @@ def _refined_start(fault: Fault, probe: OutagePolls) -> tuple[float, float] | No
     within = fault["uncertainty"]
     if fault["kind"] not in UNRESPONSIVE_KINDS or within == 0.0:
         return None
-    manager = next(one for one in probe["managers"] if one["name"] == fault["target"])
-    found = sorted(manager["outages"], key=lambda one: abs(one["start"] - fault["start"]))
+    manager = next(manager for manager in probe["managers"] if manager["name"] == fault["target"])
+    outages = sorted(manager["outages"], key=lambda outage: abs(outage["start"] - fault["start"]))
     if within is None and fault["kind"] in FATAL:
-        found = [one for one in found if one["end"] is None]  # a killed manager never answers again
-    for one in found[:1]:
-        finest = float(one.get("within") or require(probe, "resolution") / 1e3)
+        outages = [outage for outage in outages if outage["end"] is None]  # a killed manager never answers again
+    for outage in outages[:1]:
+        finest = float(outage.get("within") or require(probe, "resolution") / 1e3)
         if within is None:
-            return one["start"], round(finest, 4)
+            return outage["start"], round(finest, 4)
         low, high = fault["start"] - within, fault["start"] + within
-        if low - finest <= one["start"] <= high and finest < within:
-            return round(max(low, one["start"]), 4), round(finest, 4)
+        if low - finest <= outage["start"] <= high and finest < within:
+            return round(max(low, outage["start"]), 4), round(finest, 4)
     return None
 
 

@@ -32,12 +32,12 @@ _ENDED_EARLY = {
 
 def failures(measurements: Measurements) -> Iterator[Measurements]:
     """Yield ``{kind, failure, remedy}`` for each fault that did not happen as planned, those still in effect first."""
-    faults = [one for one in rows_at(measurements, "faults.faults") if "evidence" in one]
-    for one in filter(_may_be_in_effect, faults):
-        yield {"kind": NOT_UNDONE, "failure": f"{_name(one)} was not undone", "remedy": text_at(one, "error")}
-    for one in faults:
-        if not _may_be_in_effect(one) and (miss := _miss(one)):
-            yield {"kind": UNPROVEN, "failure": f"{_name(one)} {miss.reason}", "remedy": miss.remedy}
+    faults = [fault for fault in rows_at(measurements, "faults.faults") if "evidence" in fault]
+    for fault in filter(_may_be_in_effect, faults):
+        yield {"kind": NOT_UNDONE, "failure": f"{_name(fault)} was not undone", "remedy": text_at(fault, "error")}
+    for fault in faults:
+        if not _may_be_in_effect(fault) and (miss := _miss(fault)):
+            yield {"kind": UNPROVEN, "failure": f"{_name(fault)} {miss.reason}", "remedy": miss.remedy}
 
 
 def _name(fault: Measurements) -> str:

@@ -25,12 +25,12 @@ def merge_stats(fleets: Sequence[Mapping[str, object]]) -> Measurements:
     if not fleets:
         return {}
     worst = max(fleets, key=lambda stats: value_at(stats, "missed_deadlines") or 0.0)
-    return {name: _total([one.get(name) for one in fleets]) if name in TOTALS else worst[name] for name in worst}
+    return {name: _total([stats.get(name) for stats in fleets]) if name in TOTALS else worst[name] for name in worst}
 
 
 def _total(values: Sequence[object]) -> object:
     """Sum numbers, or sum mappings of numbers key by key."""
-    if tables := [one for one in values if isinstance(one, Mapping)]:
+    if tables := [value for value in values if isinstance(value, Mapping)]:
         names = dict.fromkeys(name for table in tables for name in table)
         return {name: _total([table.get(name) for table in tables]) for name in names}
-    return sum(one for one in values if isinstance(one, (int, float)))
+    return sum(value for value in values if isinstance(value, (int, float)))

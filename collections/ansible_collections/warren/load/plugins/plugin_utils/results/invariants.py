@@ -26,29 +26,29 @@ def invariant_metrics(records: Iterable[Record], measurements: Measurements) -> 
     # The cleanup may count more lost services, because it includes those whose GetService call got no reply.
     lost = max(count_at(last, "creates_lost") or 0, count_at(steps[-1], "services_vanished") or 0)
     lost_writes = lost + (count_at(last, "deletes_lost") or 0)
-    found = last | {"creates_lost": lost, "writes_lost": {"value": lost_writes, "unit": "services", **gap}}
+    metrics = last | {"creates_lost": lost, "writes_lost": {"value": lost_writes, "unit": "services", **gap}}
     # Take the maximum over all checks, because surplus containers disappear when their service is deleted.
     counts = [count for step in steps if (count := count_at(step, "invariants.containers_changed")) is not None]
     if counts:
-        found["containers_changed"] = {"value": max(counts), "unit": "containers", **gap}
+        metrics["containers_changed"] = {"value": max(counts), "unit": "containers", **gap}
     if (running := count_at(measurements, "await.running")) is not None:
         expected = count_at(measurements, "await.expected") or 0
-        found["containers_running"] = max(0, min(running, expected - (count_at(last, "containers_missing") or 0)))
-    return found
+        metrics["containers_running"] = max(0, min(running, expected - (count_at(last, "containers_missing") or 0)))
+    return metrics
 
 
 def lost_workers(records: Iterable[Record], required: Sequence[str]) -> Measurements:
     """Return the ``required`` workers that were not ready at a final check, or {} if no check listed the nodes."""
     checks = (tree_at(record, "measurements.invariants") for record in records)
-    listings = [texts_at(one, "workers_ready") for one in checks if one.get("workers_ready") is not None]
+    listings = [texts_at(check, "workers_ready") for check in checks if check.get("workers_ready") is not None]
     lost = [name for name in required if any(name not in ready for ready in listings)]
     return {"lost": len(lost), "lost_names": lost} if required and listings else {}
 
 
 def failing_metrics(records: Iterable[Record]) -> Measurements:
     """Return the measurements of the services that are expected to fail, from the check that found the most leaks."""
-    found = [one for record in records if (one := tree_at(record, "measurements.failing"))]
-    return max(found, key=lambda one: (count_at(one, "leaked") or 0, one.get("leaked") is not None), default={})
+    checks = [check for record in records if (check := tree_at(record, "measurements.failing"))]
+    return max(checks, key=lambda check: (count_at(check, "leaked") or 0, check.get("leaked") is not None), default={})
 
 
 def describe_reply_limit(failing: Measurements) -> str:

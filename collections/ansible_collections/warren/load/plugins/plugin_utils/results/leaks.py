@@ -99,8 +99,8 @@ def leaks(
     from before the first round and after each round. ``goroutine_stacks`` is the goroutine growth found in profiles.
     """
     churned = [0]
-    for one in rounds:
-        churned.append(churned[-1] + int(require(one, "deleted")))
+    for settle in rounds:
+        churned.append(churned[-1] + int(require(settle, "deleted")))
     if not churned[-1]:
         return {}
     last = rounds[-1]
@@ -109,16 +109,16 @@ def leaks(
     if undecided:
         records |= {"complete": False, "coverage": f"without {many(undecided, 'record')} that Warren may still remove"}
     unavailable: list[str] = []
-    found: Row = {
+    metrics: Row = {
         "rounds": len(rounds),
         "churned": churned[-1],
         # Use the maximum over all rounds, because each round deletes the previous round's leftover services.
-        "service_records": _exact(max(require(one, "services_left") for one in rounds), churned[-1], "services"),
+        "service_records": _exact(max(require(settle, "services_left") for settle in rounds), churned[-1], "services"),
         "container_records": records,
         "still_running": last["running"],
         "points": [
-            {"churned": total, **{name: one[name] for name in ("records_left", "orphans", "running")}}
-            for total, one in zip(churned[1:], rounds, strict=True)
+            {"churned": total, **{name: settle[name] for name in ("records_left", "orphans", "running")}}
+            for total, settle in zip(churned[1:], rounds, strict=True)
         ],
         "held": [],
         "goroutine_stacks": list(goroutine_stacks),
@@ -132,22 +132,24 @@ def leaks(
             unavailable.append(f"{key[1]} cannot be checked for leaks: it was restarted between the measurements.")
         else:
             processes[key] = seen
-    found["held"] = held = list(_growth_rows(processes))
-    found["unreported"] = [name for name in JUDGED if moments and _is_unreported(name, list(moments[0].values()))]
+    metrics["held"] = held = list(_growth_rows(processes))
+    metrics["unreported"] = [name for name in JUDGED if moments and _is_unreported(name, list(moments[0].values()))]
     expected = _expected_processes(footprints, moments)
-    found["unreadable"] = unreadable = [
+    metrics["unreadable"] = unreadable = [
         {**row, "host": text_at(result, "item.host")}
         for result in chain.from_iterable(footprints)
         for row in rows_at(result, "unreadable")
     ]
-    for name, things in JUDGED.items():
-        rows = [row for row in held if row["what"] in things]
+    for name, resources in JUDGED.items():
+        rows = [row for row in held if row["what"] in resources]
         worst = _largest_growth(rows)
-        found[name] = worst and worst | _coverage_fields(rows, expected, len(churned), of_managers=things != COUNTED)
+        metrics[name] = worst and worst | _coverage_fields(
+            rows, expected, len(churned), of_managers=resources != COUNTED
+        )
         if worst and any(row["source"] == PROFILE_LABELS.get(name) for row in unreadable):
-            found[name] = {"coverage": "unreadable records", **tree_at(found, name), "complete": False}
-    found["unavailable"] = list(dict.fromkeys(unavailable))
-    return found
+            metrics[name] = {"coverage": "unreadable records", **tree_at(metrics, name), "complete": False}
+    metrics["unavailable"] = list(dict.fromkeys(unavailable))
+    return metrics
 
 
 def _is_unreported(resource: str, first: t.Sequence[Row]) -> bool:
@@ -170,7 +172,8 @@ def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tup
         rows |= {(host, text_at(row, "name")): row for row in rows_at(result, "rows")}
         notes += texts_at(result, "unavailable")
     notes += [
-        f"The processes on {folded(one.hosts)} cannot be checked for leaks: {one.reason}." for one in by_reason(failed)
+        f"The processes on {folded(trouble.hosts)} cannot be checked for leaks: {trouble.reason}."
+        for trouble in by_reason(failed)
     ]
     return rows
 
@@ -210,35 +213,39 @@ def _coverage_fields(
 
 def _growth_rows(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Iterator[Row]:
     """Yield a row with the growth of each resource in each process, if it was measured at least twice."""
-    points = {(key, thing): _points(seen, thing) for key, seen in processes.items() for thing in HELD}
-    points = {of: found for of, found in points.items() if len(found) > 1 and found[0][0] != found[-1][0]}
-    for (key, thing), found in points.items():
-        used = found[1:] if found[0][0] == 0 and len(found) > MIN_ROUNDS_FOR_WARMUP else found
+    points = {(key, resource): _points(seen, resource) for key, seen in processes.items() for resource in HELD}
+    points = {of: series for of, series in points.items() if len(series) > 1 and series[0][0] != series[-1][0]}
+    for (key, resource), series in points.items():
+        used = series[1:] if series[0][0] == 0 and len(series) > MIN_ROUNDS_FOR_WARMUP else series
         services = used[-1][0] - used[0][0]
-        if thing.name in COUNTED:
-            figure = _exact(found[-1][1] - found[0][1], found[-1][0] - found[0][0], thing.unit)
+        if resource.name in COUNTED:
+            figure = _exact(series[-1][1] - series[0][1], series[-1][0] - series[0][0], resource.unit)
             trend = "grows" if require(figure) > 0 else ""
         else:
             rise, low, high = _slope(used)
-            figure = dict(number(rise, thing.unit, services, low, high))
-            trend = _trend(used, thing, sum(other is thing for _key, other in points))
+            figure = dict(number(rise, resource.unit, services, low, high))
+            trend = _trend(used, resource, sum(other is resource for _key, other in points))
         yield {
             "process": key[1],
             "kind": processes[key][0][1]["kind"],
             "host": key[0],
-            "what": thing.name,
-            "before": round(found[0][1], 3),
-            "after": round(found[-1][1], 3),
-            "unit": thing.unit,
+            "what": resource.name,
+            "before": round(series[0][1], 3),
+            "after": round(series[-1][1], 3),
+            "unit": resource.unit,
             "per_service": figure,
             "grew": trend == "grows",
             "fills": trend == "fills up",
-            "points": [[x, round(y, 3)] for x, y in found],
+            "points": [[x, round(y, 3)] for x, y in series],
         }
 
 
-def _points(seen: list[tuple[int, Row]], thing: ResourceKind) -> Points:
-    return [(total, require(row, thing.name) / thing.size) for total, row in seen if row.get(thing.name) is not None]
+def _points(seen: list[tuple[int, Row]], resource: ResourceKind) -> Points:
+    return [
+        (total, require(row, resource.name) / resource.size)
+        for total, row in seen
+        if row.get(resource.name) is not None
+    ]
 
 
 def _slope(points: Points, confidence: float = 0.95, grain: float = 0.0) -> tuple[float, float | None, float | None]:

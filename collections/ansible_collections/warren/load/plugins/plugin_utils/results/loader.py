@@ -80,10 +80,10 @@ def parse_timestamp(value: object) -> datetime.datetime | None:
         text = str(value)
         if re.fullmatch(r"\d+(\.\d+)?", text):
             return datetime.datetime.fromtimestamp(float(text), datetime.UTC)
-        found = datetime.datetime.fromisoformat(text)
+        parsed = datetime.datetime.fromisoformat(text)
     except (ValueError, OverflowError, OSError):
         return None
-    return found if found.tzinfo else found.replace(tzinfo=datetime.UTC)
+    return parsed if parsed.tzinfo else parsed.replace(tzinfo=datetime.UTC)
 
 
 # Deprecated aliases

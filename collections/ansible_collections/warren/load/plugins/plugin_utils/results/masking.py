@@ -83,8 +83,8 @@ def mask_file_content(name: str, content: bytes, secrets: Secrets) -> bytes:
         return content
     if ".jsonl" in name:
         without = "\n".join(_mask_journal_line(line, secrets) for line in text.split("\n"))
-    found = without.encode("utf-8", "replace")
-    return gzip.compress(found, mtime=0) if packed else found
+    encoded = without.encode("utf-8", "replace")
+    return gzip.compress(encoded, mtime=0) if packed else encoded
 
 
 def _mask_journal_line(line: str, secrets: Secrets) -> str:

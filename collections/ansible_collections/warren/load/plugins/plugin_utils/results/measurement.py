@@ -54,9 +54,9 @@ Measurement = Value | Missing
 
 def read(tree: object, path: str = "") -> Measurement:
     """Return the measurement at a path. It may be stored as a bare number or as a MeasuredValue."""
-    found = lookup(tree, path) if path else tree
-    stored = found if isinstance(found, Mapping) else {"value": found}
-    raw = stored.get("value", found)
+    node = lookup(tree, path) if path else tree
+    stored = node if isinstance(node, Mapping) else {"value": node}
+    raw = stored.get("value", node)
     if raw is None:
         return Missing(f"{path or 'the value'} was not measured")
     value = _finite(raw)
@@ -68,8 +68,8 @@ def read(tree: object, path: str = "") -> Measurement:
 
 def value_at(tree: object, path: str = "") -> float | None:
     """Return the number at a path, or None if it is missing or invalid."""
-    found = read(tree, path)
-    return found.value if isinstance(found, Value) else None
+    measurement = read(tree, path)
+    return measurement.value if isinstance(measurement, Value) else None
 
 
 def value_of(entry: object) -> float | None:
@@ -84,16 +84,16 @@ def tail_of(spread: object) -> str:
 
 def count_at(tree: object, *paths: str) -> int | None:
     """Return the sum of the counts at the paths, or None if none of them was measured."""
-    found = [value for path in paths if (value := value_at(tree, path)) is not None]
-    return int(sum(found)) if found else None
+    counts = [value for path in paths if (value := value_at(tree, path)) is not None]
+    return int(sum(counts)) if counts else None
 
 
 def require(tree: object, path: str = "") -> float:
     """Return the number at a path that must exist. Raise ValueError if it is missing or invalid."""
-    found = read(tree, path)
-    if isinstance(found, Missing):
-        raise ValueError(found.reason)
-    return found.value
+    measurement = read(tree, path)
+    if isinstance(measurement, Missing):
+        raise ValueError(measurement.reason)
+    return measurement.value
 
 
 def lookup(tree: object, path: str) -> object:
@@ -105,14 +105,14 @@ def lookup(tree: object, path: str) -> object:
 
 def tree_at(tree: object, path: str = "") -> Measurements:
     """Return the dictionary at a path (not a copy), or an empty one."""
-    found = lookup(tree, path) if path else tree
-    return found if isinstance(found, dict) else {}
+    node = lookup(tree, path) if path else tree
+    return node if isinstance(node, dict) else {}
 
 
 def list_at(tree: object, path: str = "") -> list[object]:
     """Return the list at a path, or an empty one."""
-    found = lookup(tree, path) if path else tree
-    return list(found) if isinstance(found, (list, tuple)) else []
+    node = lookup(tree, path) if path else tree
+    return list(node) if isinstance(node, (list, tuple)) else []
 
 
 def rows_at(tree: object, path: str = "") -> list[Measurements]:
@@ -127,8 +127,8 @@ def texts_at(tree: object, path: str = "") -> list[str]:
 
 def text_at(tree: object, path: str) -> str:
     """Return the string at a path, or an empty one."""
-    found = lookup(tree, path)
-    return "" if found is None else str(found)
+    node = lookup(tree, path)
+    return "" if node is None else str(node)
 
 
 def counts_at(tree: object, path: str = "") -> dict[str, int]:

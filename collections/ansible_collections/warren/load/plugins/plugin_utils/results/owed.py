@@ -51,8 +51,8 @@ def _checked(row: Judgement, entry: Owed, measurements: Measurements) -> Judgeme
     if row["verdict"] != "not judged":
         return row | {"required": True}
     waiver = _WAIVERS.get(row.get("objective", row["id"]))
-    own = tree_at(measurements, f"steps.{entry['step']}") if "step" in entry else measurements
-    excused = (entry.get("partial") and row.get("incomplete")) or (waiver and waiver(own))
+    step_measurements = tree_at(measurements, f"steps.{entry['step']}") if "step" in entry else measurements
+    excused = (entry.get("partial") and row.get("incomplete")) or (waiver and waiver(step_measurements))
     return row if excused else row | {"required": True}
 
 

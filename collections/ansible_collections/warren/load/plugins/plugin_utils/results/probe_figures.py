@@ -32,7 +32,7 @@ from .rounds import duration_sort_key, with_caveats
 def probe_metrics(steps: Iterable[Measurements]) -> list[Measurements]:
     """Return the probe services' metrics from each step that created probe services."""
     probed = (tree_at(step, "planned.probes") or tree_at(step, "probes") for step in steps)
-    return [one for one in probed if one.get("sent")]
+    return [probes for probes in probed if probes.get("sent")]
 
 
 def with_overall_rates(create: Measurements, probed: list[Measurements]) -> Measurements:
@@ -44,13 +44,13 @@ def with_overall_rates(create: Measurements, probed: list[Measurements]) -> Meas
         return create
     # Probe services are created one at a time, so multiply their rate by the load's number of concurrent senders.
     senders = min(count_at(create, "concurrency") or 1, count_at(create, "services") or 1)
-    slowest = min(probed, key=lambda one: duration_sort_key(one["create_rate"]))
+    slowest = min(probed, key=lambda probes: duration_sort_key(probes["create_rate"]))
     rate, server_rate = (_times(tree_at(slowest, key), senders) for key in ("create_rate", "server_create_rate"))
     rate["coverage"] = "probe services"
-    own = read(create, "rate")
-    if not own or own.value <= require(rate):
+    load_rate = read(create, "rate")
+    if not load_rate or load_rate.value <= require(rate):
         rate, server_rate = tree_at(create, "rate"), tree_at(create, "server_rate") or tree_at(create, "rate")
-    failed = sum(int(require(one, "failed")) for one in probed)
+    failed = sum(int(require(probes, "failed")) for probes in probed)
     return create | {"overall_rate": rate, "overall_server_rate": server_rate, "probes_failed": failed}
 
 
@@ -66,24 +66,24 @@ def with_overall_latency(waited: Measurements, probed: list[Measurements], *, wi
     latency includes the backlog from its burst of creates, which grows with the scale. It is therefore considered only
     if ``with_burst`` is true, or if some of the main load's containers were never placed.
     """
-    own = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
-    period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
+    load_latency = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
+    period = max(filter(None, (value_at(probes, "scheduler_period") for probes in probed)), default=None)
     # The scheduler's period determines the width of a scheduling latency's confidence interval.
     # If the scheduler's period was not measured, the longest scheduling latency of a probe service approximates it.
-    longest = max(value_at(one, "scheduling_latency.max") or 0.0 for one in probed)
-    for figure in own.values():
+    longest = max(value_at(probes, "scheduling_latency.max") or 0.0 for probes in probed)
+    for figure in load_latency.values():
         coverage = figure.get("coverage")
         add_tick_intervals({"": figure}, figure.get("effective", 1), period or longest)
         if coverage is not None and (not period or figure.get("complete") is False):
             figure["coverage"] = coverage
-    latencies = [tree_at(one, "scheduling_latency") for one in probed]
-    if with_burst or count_at(waited, "unscheduled") or all(value_at(one, "max") is None for one in latencies):
-        latencies.insert(0, {name: dict(figure) for name, figure in own.items()})
-    overall = {name: _worst([tree_at(one, name) for one in latencies]) for name in own}
+    latencies = [tree_at(probes, "scheduling_latency") for probes in probed]
+    if with_burst or count_at(waited, "unscheduled") or all(value_at(latency, "max") is None for latency in latencies):
+        latencies.insert(0, {name: dict(figure) for name, figure in load_latency.items()})
+    overall = {name: _worst([tree_at(latency, name) for latency in latencies]) for name in load_latency}
     # Record the scheduler's period, because up to that much of a latency is timer wait rather than CPU wait.
     if period:
         overall = {name: figure | {"timers": period} for name, figure in overall.items()}
-    return waited | {"scheduling_latency": own, "overall_scheduling_latency": overall}
+    return waited | {"scheduling_latency": load_latency, "overall_scheduling_latency": overall}
 
 
 def _worst(figures: list[Measurements]) -> Measurements:

@@ -50,7 +50,7 @@ def merge_sampler_results(
     Each maximum and count is annotated with its coverage: the processes and the part of the load that were sampled.
     The result has the key ``interrupted`` if a sampler started but its samples were lost.
     """
-    found: dict[str, list[Row]] = {"managers": [], "workers": [], "others": [], "sampler": []}
+    sampled: dict[str, list[Row]] = {"managers": [], "workers": [], "others": [], "sampler": []}
     unavailable: list[str] = []
     unreadable: list[Row] = []
     lost: list[Row] = []  # the managers and workers of hosts that did not answer
@@ -60,7 +60,7 @@ def merge_sampler_results(
     if not asked:
         return {}
     failed = by_reason((_host(result) or "a host", result) for result in asked if "rows" not in result)
-    unavailable += [f"There is no process data for {folded(one.hosts)}: {one.reason}." for one in failed]
+    unavailable += [f"There is no process data for {folded(trouble.hosts)}: {trouble.reason}." for trouble in failed]
     for result in asked:
         host, notes = _host(result), texts_at(result, "unavailable")
         wanted += [row for row in _warren_processes(result) if row["name"] not in texts_at(result, "_in_manager")]
@@ -71,35 +71,35 @@ def merge_sampler_results(
             continue
         interrupted = interrupted or (was_sampling and not result["sampler"])
         for row in rows_at(result, "rows"):
-            found[f"{row['kind']}s"].append({**row, "host": host or row["host"]})
+            sampled[f"{row['kind']}s"].append({**row, "host": host or row["host"]})
         unavailable += notes
         unreadable += [{**row, "host": host} for row in rows_at(result, "unreadable")]
         if sampler := tree_at(result, "sampler"):
-            found["sampler"].append({**sampler, "host": host or sampler["host"]})
-    resources: Measurements = {**found, "unavailable": unavailable, "unreadable": unreadable}
+            sampled["sampler"].append({**sampler, "host": host or sampler["host"]})
+    resources: Measurements = {**sampled, "unavailable": unavailable, "unreadable": unreadable}
     if not_found := [row for result in asked for row in rows_at(result, "not_found")]:
         resources["not_found"] = not_found
     if small := small_host(resources):
         resources["small_host"] = small
-    own = found["managers"] + found["workers"]
-    share = _sampled_fraction(found["sampler"], load, SLACK + uncertainty)
+    nodes = sampled["managers"] + sampled["workers"]
+    share = _sampled_fraction(sampled["sampler"], load, SLACK + uncertainty)
     expected = {
-        kind: max(least, len(found[f"{kind}s"]), sum(row["kind"] == kind for row in wanted))
+        kind: max(least, len(sampled[f"{kind}s"]), sum(row["kind"] == kind for row in wanted))
         for kind, least in (("manager", managers), ("worker", 0))
     }
     for kind, count in expected.items():
-        resources[f"{kind}_rss_max"] = _highest_memory_peak(found[f"{kind}s"], count, kind, share)
-    resources["container_memory"] = _container_memory_peak(own)
-    gone = sum(bool(row["ended"] or row["restarts"]) for row in own)
+        resources[f"{kind}_rss_max"] = _highest_memory_peak(sampled[f"{kind}s"], count, kind, share)
+    resources["container_memory"] = _container_memory_peak(nodes)
+    gone = sum(bool(row["ended"] or row["restarts"]) for row in nodes)
     # A metrics page shows a restart, but not that the process ended.
-    unwatched = {one["name"] for one in not_found}
-    watched = [row for row in own if row["name"] not in unwatched]
+    unwatched = {row["name"] for row in not_found}
+    watched = [row for row in nodes if row["name"] not in unwatched]
     coverage = _coverage(len(watched), sum(expected.values()), "process", share)
-    resources["ended"] = {"value": gone, "unit": "processes", **coverage} if own else None
+    resources["ended"] = {"value": gone, "unit": "processes", **coverage} if nodes else None
     for level in ("error", "warning"):
-        counts = [int(require(row, f"log.{level}")) for row in own + found["others"] if row["log"]]
+        counts = [int(require(row, f"log.{level}")) for row in nodes + sampled["others"] if row["log"]]
         resources[f"log_{level}s"] = sum(counts) if counts else None
-    for name, rates in _growth_rates(own, lost, unavailable).items():
+    for name, rates in _growth_rates(nodes, lost, unavailable).items():
         resources[f"{name}_growth"] = growth = _highest_growth_rate(rates)
         if growth and share is not None and share < 1:
             growth.update(coverage)
@@ -108,7 +108,7 @@ def merge_sampler_results(
     resources["unavailable"] = list(dict.fromkeys(unavailable))
     _mark_gaps(resources, lost)
     # A late start does not count as an interruption: it means that the run was resumed.
-    died = share is not None and share < 1 and any(row.get("missed") for row in found["sampler"])
+    died = share is not None and share < 1 and any(row.get("missed") for row in sampled["sampler"])
     if interrupted or died or any(gap["source"] != LOG_SOURCE for gap in unreadable):
         resources["interrupted"] = True
     return resources
@@ -122,7 +122,7 @@ def worker_rows(resources: Measurements) -> list[Row]:
 def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
     """Mark a total as incomplete if it depends on an unreadable record, or on a log that was not read in full."""
     managers, workers, others = (rows_at(resources, kind) for kind in ("managers", "workers", "others"))
-    own = managers + workers
+    nodes = managers + workers
 
     def affected(rows: list[Row], *kinds: str) -> bool:
         return any(
@@ -137,14 +137,14 @@ def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
         "manager_rss_max": affected(managers, "samples"),
         "worker_rss_max": affected(workers, "samples"),
         "container_memory": affected(worker_rows(resources), "metrics"),
-        **dict.fromkeys(("ended", "memory_growth", "open_files_growth"), affected(own, "samples")),
-        "goroutines_growth": affected(own, "samples", "metrics"),
+        **dict.fromkeys(("ended", "memory_growth", "open_files_growth"), affected(nodes, "samples")),
+        "goroutines_growth": affected(nodes, "samples", "metrics"),
     }
     for name, gap in gaps.items():
         if gap and (total := tree_at(resources, name)):
             coverage = ", ".join(filter(None, [text_at(total, "coverage"), "unreadable records"]))
             resources[name] = {**total, "coverage": coverage, "complete": False}
-    if lost or affected(own + others, "log") or any(not row["log"] or lookup(row, "log.lost") for row in own):
+    if lost or affected(nodes + others, "log") or any(not row["log"] or lookup(row, "log.lost") for row in nodes):
         for name in ("log_errors", "log_warnings"):
             if resources[name] is not None:
                 number = {"value": resources[name], "unit": "1", "low": None, "high": None, "n": 1}
@@ -174,8 +174,8 @@ def _highest_memory_peak(rows: list[Row], expected: int, kind: str, share: float
     if not rows:
         return None
     most = max(rows, key=lambda row: require(row, "rss_peak"))
-    found = {**tree_at(most, "rss_peak"), "n": len(rows), **_coverage(len(rows), expected, kind, share)}
-    return found | ({"at": most["rss_peak_at"]} if most.get("rss_peak_at") else {})
+    peak = {**tree_at(most, "rss_peak"), "n": len(rows), **_coverage(len(rows), expected, kind, share)}
+    return peak | ({"at": most["rss_peak_at"]} if most.get("rss_peak_at") else {})
 
 
 def _coverage(sampled_count: int, expected: int, what: str, share: float | None) -> Measurements:
@@ -210,8 +210,8 @@ def _container_memory_peak(rows: list[Row]) -> Measurements | None:
     seen = [tree_at(row, "containers") for row in rows if row.get("containers")]
     if not seen:
         return None
-    size = sum(require(each, name) for each in seen for name in ("memory_peak", "shims_peak"))
-    count = sum(int(require(each, "count_peak")) for each in seen)
+    size = sum(require(usage, name) for usage in seen for name in ("memory_peak", "shims_peak"))
+    count = sum(int(require(usage, "count_peak")) for usage in seen)
     return {"value": round(size, 1), "unit": "MB", "low": None, "high": None, "n": count}
 
 
@@ -258,24 +258,24 @@ def disturbance(resources: Measurements) -> Measurements:
     if not name or not starvation.is_starved(waits[name] / 1e3):
         return {}
     sentence = starvation.describe_wait(name, waits[name] / 1e3, by_run="small_host" in resources)
-    found = {"disturbed": waits[name] / 1e3}
+    fractions = {"disturbed": waits[name] / 1e3}
     if stolen[name] >= 1:
         sentence += ", mostly in other virtual machines (steal time)" * (2 * stolen[name] > waits[name])
-        found["stolen"] = stolen[name] / 1e3
-    return {**found, "disturbance": sentence}
+        fractions["stolen"] = stolen[name] / 1e3
+    return {**fractions, "disturbance": sentence}
 
 
-def _growth_rates(own: list[Row], lost: list[Row], unavailable: list[str]) -> dict[str, list[tuple[str, Row]]]:
+def _growth_rates(nodes: list[Row], lost: list[Row], unavailable: list[str]) -> dict[str, list[tuple[str, Row]]]:
     """Return (process, growth rate) pairs by resource.
 
     Add a note to ``unavailable`` for each resource that only managers or only workers report.
     """
-    rates = {"memory": [(text_at(row, "name"), tree_at(row, "growth.rate")) for row in own + lost]}
+    rates = {"memory": [(text_at(row, "name"), tree_at(row, "growth.rate")) for row in nodes + lost]}
     for name in ("open_files", "goroutines"):
         # If no manager reports this metric, do not expect it from managers. The same goes for workers.
-        reporting = {text_at(row, "kind") for row in own if row.get(name) is not None}
-        silent = {text_at(row, "kind") for row in own} - reporting
-        rows = (row for row in own + lost if row["kind"] not in silent)
+        reporting = {text_at(row, "kind") for row in nodes if row.get(name) is not None}
+        silent = {text_at(row, "kind") for row in nodes} - reporting
+        rows = (row for row in nodes + lost if row["kind"] not in silent)
         rates[name] = [(text_at(row, "name"), tree_at(row, f"{name}_growth")) for row in rows]
         if silent and _highest_growth_rate(rates[name]):
             unavailable.append(

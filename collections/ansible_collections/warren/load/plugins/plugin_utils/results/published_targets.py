@@ -32,7 +32,7 @@ def published_target_metrics(measurements: Measurements) -> dict[str, Measuremen
     managers = rows_at(resources, "managers")
     steps = map(tree_at, tree_at(measurements, "steps").values())
     searches = [tree_at(measurements, "throughput"), *(step for step in steps if text_at(step, "limit.of"))]
-    found = {
+    metrics = {
         "busiest_worker": _busiest_worker_share(tree_at(measurements, "await")),
         "request_rate": min(filter(None, map(_request_rate, searches)), key=require, default=None),
         "manager_cpu": _highest_cpu_use(managers, tree_at(resources, "manager_rss_max")),
@@ -40,7 +40,7 @@ def published_target_metrics(measurements: Measurements) -> dict[str, Measuremen
         "raft_apply_p99": _slowest_p99(managers, "warren_raft_apply_duration_seconds", "log entry", "log entries"),
         "reconciliation_p99": _slowest_p99(managers, "warren_reconciliation_duration_seconds", "cycle", "cycles"),
     }
-    return {name: value for name, value in found.items() if value}
+    return {name: value for name, value in metrics.items() if value}
 
 
 def _busiest_worker_share(awaited: Measurements) -> Measurements | None:
@@ -49,10 +49,10 @@ def _busiest_worker_share(awaited: Measurements) -> Measurements | None:
     if not counts:
         return None
     workers = max(len(counts), count_at(awaited, "nodes_ready") or 0)
-    found = {"value": 100 * max(counts) / sum(counts), "unit": "%", "coverage": many(workers, "worker")}
+    share = {"value": 100 * max(counts) / sum(counts), "unit": "%", "coverage": many(workers, "worker")}
     if workers < 2:
-        found["unjudged"] = "the cluster has one worker"
-    return found
+        share["unjudged"] = "the cluster has one worker"
+    return share
 
 
 def _request_rate(throughput: Measurements) -> Measurements | None:
@@ -78,7 +78,7 @@ def _highest_cpu_use(processes: Sequence[Measurements], watched: Measurements) -
 
 def _slowest_p99(managers: Sequence[Measurements], metric: str, *noun: str) -> Measurements | None:
     """Return the highest p99 over all managers, estimated from their Prometheus histograms during the run."""
-    known = [found for row in managers if (found := _p99(tree_at(row, "metrics"), metric, *noun))]
+    known = [p99 for row in managers if (p99 := _p99(tree_at(row, "metrics"), metric, *noun))]
     return max(known, key=require, default=None)
 
 
@@ -98,13 +98,13 @@ def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
         return None
     total = buckets[-1][1]
     rank, low, below = math.ceil(0.99 * total), 0.0, 0.0
-    found = {"unit": "s", "coverage": many(int(total), *noun)}
+    labels = {"unit": "s", "coverage": many(int(total), *noun)}
     for high, count in buckets[:-1]:
         if count >= rank:
             value = low + (high - low) * (rank - below - 0.5) / (count - below)
-            return {**found, "value": value, "low": low, "high": high}
+            return {**labels, "value": value, "low": low, "high": high}
         low, below = high, count
     # If the p99 is the largest sample, it is at least the mean of the samples in the last bucket.
     if rank == total:
         low = max(low, (gained.get(f"{metric}_sum", 0.0) - low * below) / (total - below))
-    return {**found, "value": low, "low": low, "high": None, "at_least": True}
+    return {**labels, "value": low, "low": low, "high": None, "at_least": True}

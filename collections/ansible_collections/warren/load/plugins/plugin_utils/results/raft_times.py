@@ -21,9 +21,11 @@ SYNCS_PER_COMMIT = 4  # at most: two for the Raft log, and two for the database
 
 def seconds_syncing(manager: Measurements) -> float:
     """Return for how long the syncs of a manager's commits could fill half of the time. It must have its counters."""
-    each = SYNCS_PER_COMMIT * (value_at(manager, "disk.sync_p50") or 0.0) / 1e3
+    per_commit = SYNCS_PER_COMMIT * (value_at(manager, "disk.sync_p50") or 0.0) / 1e3
     steps = (pair for part in counters.decode(text_at(manager, "counters.commits")) for pair in pairwise(part))
-    return sum(end - start for (start, before), (end, after) in steps if 2 * each * (after - before) >= end - start)
+    return sum(
+        end - start for (start, before), (end, after) in steps if 2 * per_commit * (after - before) >= end - start
+    )
 
 
 def histogram_mean_ms(manager: Measurements, histogram: str) -> float | None:

@@ -47,11 +47,11 @@ def find_secret_values(
     Only these values are templated, because templating other variables could run lookups. A value that fails to
     template is skipped.
     """
-    found: list[str] = []
+    texts: list[str] = []
     for value in _secret_values({name: variables[name] for name in variables if name not in SKIPPED_VARIABLES}, DEPTH):
         with contextlib.suppress(Exception):
-            _collect_texts(template(value), found)
-    return found
+            _collect_texts(template(value), texts)
+    return texts
 
 
 def _secret_values(value: dict[str, object] | t.Sequence[object], depth: int) -> t.Iterator[object]:
@@ -63,15 +63,15 @@ def _secret_values(value: dict[str, object] | t.Sequence[object], depth: int) ->
             yield from _secret_values(entry, depth - 1)
 
 
-def _collect_texts(value: object, found: list[str]) -> None:
+def _collect_texts(value: object, texts: list[str]) -> None:
     if isinstance(value, dict):
         for entry in value.values():
-            _collect_texts(entry, found)
+            _collect_texts(entry, texts)
     elif isinstance(value, (list, tuple)):
         for entry in value:
-            _collect_texts(entry, found)
+            _collect_texts(entry, texts)
     elif isinstance(value, str) or (isinstance(value, int) and is_distinctive(str(value))):
-        found.append(str(value))
+        texts.append(str(value))
 
 
 def collect_secrets(task_vars: t.Mapping[str, object], template: t.Callable[[object], object]) -> Secrets:
@@ -92,8 +92,8 @@ def _names(task_vars: t.Mapping[str, object]) -> set[str]:
 
 
 def _hostvars(task_vars: t.Mapping[str, object]) -> t.Mapping[str, t.Mapping[str, object]]:
-    found = task_vars.get("hostvars")
-    return found if isinstance(found, t.Mapping) else {}
+    hostvars = task_vars.get("hostvars")
+    return hostvars if isinstance(hostvars, t.Mapping) else {}
 
 
 def masked_verdict(result: CallbackTaskResult) -> str:
@@ -124,15 +124,15 @@ class SecretCollector:
             return
         variables = ansible_compat.play_variables(play, host=result.host, task=result.task)
         templar = ansible_compat.play_templar(play, variables)
-        found = {*find_secret_values(variables, templar.template)}
+        values = {*find_secret_values(variables, templar.template)}
         arguments = (result.result.get("invocation") or {}).get("module_args")
-        found.update(find_secret_values(arguments if isinstance(arguments, dict) else {}))
+        values.update(find_secret_values(arguments if isinstance(arguments, dict) else {}))
         if ansible_compat.task_id(result.task) not in self._tasks:
             self._tasks.add(ansible_compat.task_id(result.task))
-            found.update(_of_all_hosts(variables))
+            values.update(_of_all_hosts(variables))
             self._names |= _names(variables)
-        if not found <= self._values:
-            self._values |= found
+        if not values <= self._values:
+            self._values |= values
             self._secrets = Secrets(self._values, self._names)
 
     def out_of(self, text: str) -> str:

@@ -16,8 +16,10 @@ from .model import Measurements
 def rollouts(measurements: Measurements) -> dict[str, Measurements]:
     """Return the measurements of each rollout step by its key, in the order in which the steps ran."""
     steps = _rollouts_in(tree_at(measurements, "steps"))
-    found = {name: one for name, one in _rollouts_in(measurements).items() if not _is_among(one, steps)} | steps
-    return dict(sorted(found.items(), key=lambda item: require(item[1], "started")))
+    by_key = {
+        name: rollout for name, rollout in _rollouts_in(measurements).items() if not _is_among(rollout, steps)
+    } | steps
+    return dict(sorted(by_key.items(), key=lambda item: require(item[1], "started")))
 
 
 def _is_among(rollout: Measurements, steps: dict[str, Measurements]) -> bool:
@@ -26,20 +28,23 @@ def _is_among(rollout: Measurements, steps: dict[str, Measurements]) -> bool:
 
 def rollout_facts(measurements: Measurements) -> Iterator[tuple[str, str]]:
     """Yield the report's lines about rollouts, as (name, text)."""
-    for key, one in rollouts(measurements).items():
-        change = f"{one['before']} to {one['desired']} replicas"
-        if "images" in one:
-            change = f"{one['updated']} of {one['desired']} replicas replaced"
-        took, unfinished = f"{read(one, 'time')}s", count_at(one, "unconverged")
+    for key, rollout in rollouts(measurements).items():
+        change = f"{rollout['before']} to {rollout['desired']} replicas"
+        if "images" in rollout:
+            change = f"{rollout['updated']} of {rollout['desired']} replicas replaced"
+        took, unfinished = f"{read(rollout, 'time')}s", count_at(rollout, "unconverged")
         end = f", {many(unfinished, 'service')} unfinished after {took}" if unfinished else f" in {took}"
-        yield key, f"{change}{end}, to within {read(one, 'resolution')}s"
-        fewest = read(one, "fewest_available")
+        yield key, f"{change}{end}, to within {read(rollout, 'resolution')}s"
+        fewest = read(rollout, "fewest_available")
         text = f"{fewest} of a service"
         if isinstance(fewest, Value) and fewest.low is not None and fewest.low < fewest.value:
             text += f" (between polls, at least {number(fewest.low)})"
         yield "  Fewest Replicas Available", text
-        if down := value_at(one, "services_down"):
-            yield "  Downtime", f"{number(down)} of {one['services']} services, the longest {read(one, 'downtime')}s"
+        if down := value_at(rollout, "services_down"):
+            yield (
+                "  Downtime",
+                f"{number(down)} of {rollout['services']} services, the longest {read(rollout, 'downtime')}s",
+            )
 
 
 def _rollouts_in(tree: Measurements) -> dict[str, Measurements]:
@@ -49,7 +54,7 @@ def _rollouts_in(tree: Measurements) -> dict[str, Measurements]:
     too, but never with a ``low`` bound.
     """
     return {
-        key: one
-        for key, one in tree.items()
-        if isinstance(one, dict) and lookup(one, "fewest_available.low") is not None and "causes" in one
+        key: step
+        for key, step in tree.items()
+        if isinstance(step, dict) and lookup(step, "fewest_available.low") is not None and "causes" in step
     }

@@ -55,20 +55,22 @@ def merge_rounds(results: t.Sequence[Record]) -> Record:
     measured = [result.copy() for result in results if "measurements" in result]
     if len(measured) < 2:
         return measured[0] if measured else {}
-    early = [f"in round {place} {one['stopped']}" for place, one in enumerate(measured, 1) if one.get("stopped")]
+    early = [
+        f"in round {place} {record['stopped']}" for place, record in enumerate(measured, 1) if record.get("stopped")
+    ]
     return {
         **measured[-1],
-        "measurements": _measurements([one["measurements"] for one in measured]),
+        "measurements": _measurements([record["measurements"] for record in measured]),
         "stopped": "; ".join(early),
-        "problems": _prefix_with_round([one.get("problems") or [] for one in measured]),
-        "retries": dict(sum((Counter(one.get("retries") or {}) for one in measured), Counter()).most_common()),
+        "problems": _prefix_with_round([record.get("problems") or [] for record in measured]),
+        "retries": dict(sum((Counter(record.get("retries") or {}) for record in measured), Counter()).most_common()),
     }
 
 
 def in_rounds(measurements: object) -> bool:
     """Return whether the create and container measurements were aggregated over several rounds."""
-    found = measurements if isinstance(measurements, dict) else {}
-    return "settle" in found or (isinstance(found.get("create"), dict) and "round_times" in found["create"])
+    tree = measurements if isinstance(measurements, dict) else {}
+    return "settle" in tree or (isinstance(tree.get("create"), dict) and "round_times" in tree["create"])
 
 
 def _prefix_with_round(sentences: list[list[str]]) -> list[str]:
@@ -78,47 +80,49 @@ def _prefix_with_round(sentences: list[list[str]]) -> list[str]:
 
 
 def _measurements(rounds: list[Row]) -> Row:
-    found = dict(rounds[-1])
-    if moments := [name for name in TIMESTAMP_KEYS if name in found]:
-        found["round_times"] = [{name: one[name] for name in moments} for one in rounds]
+    merged = dict(rounds[-1])
+    if moments := [name for name in TIMESTAMP_KEYS if name in merged]:
+        merged["round_times"] = [{name: measured[name] for name in moments} for measured in rounds]
     if _subtrees(rounds, "reads"):
-        found["reads"] = _merge_reads([tree_at(measured, "reads") for measured in rounds])
+        merged["reads"] = _merge_reads([tree_at(measured, "reads") for measured in rounds])
     if _subtrees(rounds, "delete_time"):
-        found["delete_time"] = _worst(rounds, "delete_time")
-    if "orphans" in found:  # a settle step's leftover counts are already cumulative, so do not add them up
+        merged["delete_time"] = _worst(rounds, "delete_time")
+    if "orphans" in merged:  # a settle step's leftover counts are already cumulative, so do not add them up
         if fates := _subtrees(rounds, "fates"):
-            found["fates"] = fates[-1] | {"removed": _total(fates, "removed")}
-        if "services_left" in found:  # but each round deletes the services that the previous one left
-            found["services_left"] = max(count_at(measured, "services_left") or 0 for measured in rounds)
-        return found | {name: _total(rounds, name) for name in ("deleted", "duration")}
-    for name in found:
+            merged["fates"] = fates[-1] | {"removed": _total(fates, "removed")}
+        if "services_left" in merged:  # but each round deletes the services that the previous one left
+            merged["services_left"] = max(count_at(measured, "services_left") or 0 for measured in rounds)
+        return merged | {name: _total(rounds, name) for name in ("deleted", "duration")}
+    for name in merged:
         if name in ADDED:
-            found[name] = _total(rounds, name) if all(name in measured for measured in rounds) else None
+            merged[name] = _total(rounds, name) if all(name in measured for measured in rounds) else None
         elif name in COUNTS:
-            found[name] = _counted(rounds, name)
+            merged[name] = _counted(rounds, name)
         elif name == "start_by_node":
             times = [(require(seconds), node) for row in _subtrees(rounds, name) for node, seconds in row.items()]
-            found[name] = {node: seconds for seconds, node in sorted(times)}  # keeps the longest time of each node
+            merged[name] = {node: seconds for seconds, node in sorted(times)}  # keeps the longest time of each node
         elif name in SPREADS and _subtrees(rounds, name):
-            found[name] = _worst(rounds, name)
+            merged[name] = _worst(rounds, name)
         elif name == "scheduler":
-            found[name] = _merge_ticks([tree_at(measured, name) for measured in rounds])
+            merged[name] = _merge_ticks([tree_at(measured, name) for measured in rounds])
         elif name == "nodes_ready":
-            found[name] = min(
+            merged[name] = min(
                 (ready for measured in rounds if (ready := count_at(measured, name)) is not None), default=None
             )
         elif name in RESOLUTIONS and (resolutions := _subtrees(rounds, name)):
-            found[name] = max(resolutions, key=duration_sort_key)
-    if "settled" in found:
-        found["settled"] = all(one["settled"] for one in rounds)
-        found["missing"] = _prefix_with_round([texts_at(one, "missing") for one in rounds])
-        found["last_running"] = None  # the time until the last container ran is meaningless across rounds
-        duration, polling = value_at(found, "duration"), value_at(found, "poll_time")
-        found["poll_share"] = 100 * polling / duration if duration and polling is not None else None
-    if "first_sent" in found:
-        found["first_sent"] = min((sent.value for one in rounds if (sent := read(one, "first_sent"))), default=None)
-        found |= _rates(rounds)
-    return found
+            merged[name] = max(resolutions, key=duration_sort_key)
+    if "settled" in merged:
+        merged["settled"] = all(measured["settled"] for measured in rounds)
+        merged["missing"] = _prefix_with_round([texts_at(measured, "missing") for measured in rounds])
+        merged["last_running"] = None  # the time until the last container ran is meaningless across rounds
+        duration, polling = value_at(merged, "duration"), value_at(merged, "poll_time")
+        merged["poll_share"] = 100 * polling / duration if duration and polling is not None else None
+    if "first_sent" in merged:
+        merged["first_sent"] = min(
+            (sent.value for measured in rounds if (sent := read(measured, "first_sent"))), default=None
+        )
+        merged |= _rates(rounds)
+    return merged
 
 
 def _rates(rounds: list[Row]) -> Row:
@@ -126,15 +130,15 @@ def _rates(rounds: list[Row]) -> Row:
 
     Rounds in which a setting capped the rate are excluded, unless every round was capped.
     """
-    uncapped = [one for one in rounds if not lookup(one, "rate.capped")]
+    uncapped = [measured for measured in rounds if not lookup(measured, "rate.capped")]
     total, spent, unstalled = 0, 0.0, 0.0
-    for one in uncapped or rounds:
-        created = int(require(one, "created") + require(one, "found"))
-        pace, duration = value_at(one, "rate_planned"), value_at(one, "duration") or 0.0
-        planned = (created + (count_at(one, "failed") or 0)) / pace if pace else 0.0
+    for measured in uncapped or rounds:
+        created = int(require(measured, "created") + require(measured, "found"))
+        pace, duration = value_at(measured, "rate_planned"), value_at(measured, "duration") or 0.0
+        planned = (created + (count_at(measured, "failed") or 0)) / pace if pace else 0.0
         total += created
         spent += max(duration, planned)
-        unstalled += max(duration - (value_at(one, "stalled") or 0.0), planned)
+        unstalled += max(duration - (value_at(measured, "stalled") or 0.0), planned)
     rate = number(total / spent if spent else None, "1/s", total)
     if not uncapped:
         rate["capped"] = text_at(rounds[-1], "rate.capped")
@@ -143,18 +147,18 @@ def _rates(rounds: list[Row]) -> Row:
 
 def _merge_reads(rounds: list[Row]) -> Row:
     """Merge the metrics of the reads that ran alongside writes, taking each statistic from its worst round."""
-    found = dict(max(rounds, key=lambda one: _slowness_key(tree_at(one, "response_time"))))
+    merged = dict(max(rounds, key=lambda reads: _slowness_key(tree_at(reads, "response_time"))))
     for spread in ("response_time", "server_time"):
-        found[spread] = _worst(rounds, spread)
-    found["errors"] = _counted(rounds, "errors")
-    return found | {name: _total(rounds, name) for name in ("calls", "ok", "error_count")}
+        merged[spread] = _worst(rounds, spread)
+    merged["errors"] = _counted(rounds, "errors")
+    return merged | {name: _total(rounds, name) for name in ("calls", "ok", "error_count")}
 
 
 def _merge_ticks(rounds: list[Row]) -> Row:
     """Return the scheduler's ticks of the round with the lowest rate, and the longest durations of any round."""
-    found = min(rounds, key=lambda ticks: duration_sort_key(ticks.get("rate")))
-    durations = found.keys() & {"placing", "duration"}
-    return found | {name: worst_figure([tree_at(ticks, name) for ticks in rounds]) for name in durations}
+    slowest = min(rounds, key=lambda ticks: duration_sort_key(ticks.get("rate")))
+    durations = slowest.keys() & {"placing", "duration"}
+    return slowest | {name: worst_figure([tree_at(ticks, name) for ticks in rounds]) for name in durations}
 
 
 def _worst(rounds: list[Row], spread: str) -> Row:
@@ -181,16 +185,16 @@ def with_caveats(figure: Row, others: t.Iterable[Row]) -> Row:
     If ``figure`` has a ``max`` key, it is set to the maximum of ``others``.
     """
     figure, others = dict(figure), list(others)
-    if missing := [one for one in others if one.get("missing")]:
-        worst = [value_at(one, "worst") for one in missing]
-        figure["missing"] = sum(count_at(one, "missing") or 0 for one in missing)
+    if missing := [other for other in others if other.get("missing")]:
+        worst = [value_at(other, "worst") for other in missing]
+        figure["missing"] = sum(count_at(other, "missing") or 0 for other in missing)
         figure["worst"] = None if None in worst else max(duration_sort_key(figure), *filter(None, worst), 0.0)
     if "max" in figure:
-        figure["max"] = max(value_at(one, "max") or duration_sort_key(one) for one in others)
-    for one in others:
-        if one.get("complete") is False:
-            figure |= {"complete": False, "coverage": one["coverage"]}
-        if one.get("at_least"):
+        figure["max"] = max(value_at(other, "max") or duration_sort_key(other) for other in others)
+    for other in others:
+        if other.get("complete") is False:
+            figure |= {"complete": False, "coverage": other["coverage"]}
+        if other.get("at_least"):
             figure |= {"at_least": True, "high": None}
     return figure
 
@@ -207,17 +211,17 @@ def duration_sort_key(figure: object) -> float:
 
 
 def _subtrees(rounds: list[Row], path: str) -> list[Row]:
-    return [found for one in rounds if (found := tree_at(one, path))]
+    return [subtree for measured in rounds if (subtree := tree_at(measured, path))]
 
 
 def _total(rounds: list[Row], name: str) -> float | None:
     """Return the sum over the rounds, or None if no round has a value. A sum of counts stays an integer."""
-    values = [value for one in rounds if isinstance(value := one.get(name), (int, float))]
+    values = [value for measured in rounds if isinstance(value := measured.get(name), (int, float))]
     return sum(values) if values else None
 
 
 def _counted(rounds: list[Row], name: str) -> dict[str, int]:
-    return dict(sum((Counter(counts_at(one, name)) for one in rounds), Counter()).most_common())
+    return dict(sum((Counter(counts_at(measured, name)) for measured in rounds), Counter()).most_common())
 
 
 # Deprecated aliases

@@ -43,7 +43,7 @@ def rpc_totals(
 
     With ``strict``, the statuses INTERNAL and UNAVAILABLE also count as refusals, except for transport failures.
     """
-    callers = {GENERATOR: [tree_at(one, "rpcs") for one in records], WORKERS: [tree_at(hollow, "rpcs")]}
+    callers = {GENERATOR: [tree_at(record, "rpcs") for record in records], WORKERS: [tree_at(hollow, "rpcs")]}
     rows = [row for caller, tables in callers.items() for row in _rows(caller, tables, strict=strict)]
     for row in rows:
         # In a run without faults, do not count refused creates here, because another objective already covers them.

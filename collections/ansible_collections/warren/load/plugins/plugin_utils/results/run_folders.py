@@ -25,10 +25,10 @@ RUN_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
 
 def run_id(run: Mapping[str, object]) -> str:
     """Return a run's id, which is also its folder's name. Raises ResultsError if it is not a valid name."""
-    found = str(run.get("id") or "")
-    if not state_folder.NAME.fullmatch(found):
+    name = str(run.get("id") or "")
+    if not state_folder.NAME.fullmatch(name):
         raise ResultsError(f"run.id is {run.get('id')!r}: give the id of the run, such as 20261123-120102-4f1a.")
-    return found
+    return name
 
 
 def run_folder(results_dir: str, run_id: str) -> Path:
@@ -61,12 +61,12 @@ def find_run(results_dir: str, wanted: str) -> Path:
     for candidate in candidates:
         if candidate.is_file():
             return candidate.resolve()
-    there = "the folder has no runs yet"
+    available = "the folder has no runs yet"
     if runs:
         shown = ", ".join(reversed(runs[-5:]))
-        there = f"the folder has {shown}" + (f" and {len(runs) - 5} older" if len(runs) > 5 else "")
+        available = f"the folder has {shown}" + (f" and {len(runs) - 5} older" if len(runs) > 5 else "")
     missing = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
-    raise ResultsError(f"There are {missing} in {home}: {there}; give a run id, `latest`, `previous`, or a path.")
+    raise ResultsError(f"There are {missing} in {home}: {available}; give a run id, `latest`, `previous`, or a path.")
 
 
 def runs_in(home: Path) -> list[str]:
@@ -75,14 +75,16 @@ def runs_in(home: Path) -> list[str]:
     Users rename and copy these folders, so each run is listed once, in the order of its own start time.
     """
     try:
-        folders = [one for one in home.iterdir() if not one.is_symlink() and (one / "results.json").is_file()]
+        folders = [
+            folder for folder in home.iterdir() if not folder.is_symlink() and (folder / "results.json").is_file()
+        ]
     except OSError:
         return []
-    found: dict[str, str] = {}
-    keyed = ((*_time_and_id(one), one.name) for one in folders if not one.name.startswith("."))
-    for _time, own, name in sorted(keyed, key=lambda key: (key[0], key[1], key[1] != key[2], key[2])):
-        found.setdefault(own, name)
-    return list(found.values())
+    name_by_id: dict[str, str] = {}
+    keyed = ((*_time_and_id(folder), folder.name) for folder in folders if not folder.name.startswith("."))
+    for _time, identifier, name in sorted(keyed, key=lambda key: (key[0], key[1], key[1] != key[2], key[2])):
+        name_by_id.setdefault(identifier, name)
+    return list(name_by_id.values())
 
 
 def stored_id(folder: Path) -> str:
@@ -92,15 +94,17 @@ def stored_id(folder: Path) -> str:
 
 def _time_and_id(folder: Path) -> tuple[str, str]:
     """Return a run's start time as YYYYMMDD-HHMMSS, and the run's id."""
-    own, started = folder.name, None
+    identifier, started = folder.name, None
     # If the folder's name is a generated run id, skip reading results.json, which is slow for thousands of runs.
-    if not RUN_ID.fullmatch(own):
+    if not RUN_ID.fullmatch(identifier):
         with contextlib.suppress(ResultsError, RecursionError):
             run = load(folder / "results.json", masked=False)["run"]
-            own, started = run_id(run), parse_timestamp(run.get("started"))
-    if started and not RUN_ID.fullmatch(own):
-        return f"{started.astimezone(datetime.UTC):%Y%m%d-%H%M%S}", own
-    return own[:15] if RUN_ID.fullmatch(own) else "", own  # a run of unknown time never counts as the newest
+            identifier, started = run_id(run), parse_timestamp(run.get("started"))
+    if started and not RUN_ID.fullmatch(identifier):
+        return f"{started.astimezone(datetime.UTC):%Y%m%d-%H%M%S}", identifier
+    return identifier[:15] if RUN_ID.fullmatch(
+        identifier
+    ) else "", identifier  # a run of unknown time never counts as the newest
 
 
 def series_folder(home: Path, name: str) -> Path:

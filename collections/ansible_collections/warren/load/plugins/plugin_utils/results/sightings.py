@@ -84,11 +84,11 @@ class Run(t.NamedTuple):
     def undisturbed(self) -> bool:
         return not (self.total("faults.count") or self.trouble)
 
-    def at_usual_pace(self, found: Sighting | None) -> Sighting | None:
+    def at_usual_pace(self, sighting: Sighting | None) -> Sighting | None:
         """Qualify a sighting that a delay could also cause. Our fault voids it; Warren's trouble only casts doubt."""
-        if found is None or self.undisturbed:
-            return found
-        return found._replace(doubt=self.trouble) if found.times and not self.total("faults.count") else None
+        if sighting is None or self.undisturbed:
+            return sighting
+        return sighting._replace(doubt=self.trouble) if sighting.times and not self.total("faults.count") else None
 
 
 def _share(times: int, chances: int, noun: str, what: str) -> Sighting | None:
@@ -144,11 +144,11 @@ def _heartbeats(run: Run) -> Sighting | None:
     )
     if reports < MIN_REPORTS:
         return None
-    found = _share(min(commits - others, reports), reports, "unchanged report", "made a commit")
+    sighting = _share(min(commits - others, reports), reports, "unchanged report", "made a commit")
     if commits - most >= reports / 4:
-        return found
+        return sighting
     if run.trouble and commits - most >= containers / 2:  # the defect's own overload keeps reports from being committed
-        return run.at_usual_pace(found)
+        return run.at_usual_pace(sighting)
     in_full = run.real_workers or text_at(run.measurements, "hollow.mode") == "full"
     reported = run.total("defect_signs.heartbeats.acknowledged") or (in_full and run.undisturbed)
     # The second limit holds for a worker that reports less often, too.
@@ -234,11 +234,11 @@ def _stop_reports(run: Run) -> Sighting | None:
         return None
     unreported = retired = 0
     for rollout in rollouts(run.measurements).values() if run.total("retired.observed") else ():
-        own = run._replace(measurements=rollout)
+        step = run._replace(measurements=rollout)
         # The stops of an unfinished service may still be on their way.
-        pending = math.ceil(own.total("before") * own.total("unconverged") / max(1, own.total("services")))
-        unreported += max(0, own.total("not_stopped") - pending)
-        retired += max(0, own.total("retired") - pending)
+        pending = math.ceil(step.total("before") * step.total("unconverged") / max(1, step.total("services")))
+        unreported += max(0, step.total("not_stopped") - pending)
+        retired += max(0, step.total("retired") - pending)
     # A container that ran on had no stop to report.
     unreported = max(0, unreported - run.total("retired.not_stopped")) + run.total("failing.unreported")
     return run.at_usual_pace(_share(unreported, retired + run.total("failing.leak_rate.n"), "stop", "went unreported"))
@@ -263,8 +263,8 @@ def _forgotten_containers(run: Run) -> Sighting | None:
     stopped = count_at(run.measurements, "containers.left_stopped")
     # Our purge can leave a container too, and so can a worker that we killed. Only exits give evidence.
     exits = 0 if stopped is None or (left and not run.undisturbed) else run.total("containers.exited")
-    found = _share(left + min(stopped or 0, exits), left + exits, "container", "stayed in containerd")
-    return found if left else run.at_usual_pace(found)
+    sighting = _share(left + min(stopped or 0, exits), left + exits, "container", "stayed in containerd")
+    return sighting if left else run.at_usual_pace(sighting)
 
 
 def _rolling_update(run: Run) -> Sighting | None:
@@ -286,7 +286,7 @@ def _rolling_update(run: Run) -> Sighting | None:
 
 def _data_folder(run: Run) -> Sighting | None:
     reasons = rows_at(run.measurements, "failed_starts.reasons")
-    failed = sum(count_at(one, "count") or 0 for one in reasons if _RELATIVE_PATH.search(text_at(one, "text")))
+    failed = sum(count_at(reason, "count") or 0 for reason in reasons if _RELATIVE_PATH.search(text_at(reason, "text")))
     return _only_seen(failed, "start", "failed on a relative path")
 
 
@@ -295,13 +295,18 @@ def _manager_join(run: Run) -> Sighting | None:
     if failed := run.total("manager_starts.failed_joins"):
         return _only_seen(failed, "manager", "could not join")
     managers = rows_at(run.environment, "managers")
-    voters = sum(bool(one.get("tls") and one.get("reachable") and len(tree_at(one, "voters")) > 1) for one in managers)
+    voters = sum(
+        bool(manager.get("tls") and manager.get("reachable") and len(tree_at(manager, "voters")) > 1)
+        for manager in managers
+    )
     return Sighting(0, voters - 1, f"{voters} managers formed a cluster with TLS") if voters > 1 else None
 
 
 def _manager_restart(run: Run) -> Sighting | None:
     """Seen if a restarted manager exited, or never served the whole state. Absent if each served it and stayed up."""
-    restarts = [restart for own in fault_episodes.each(run.measurements) for restart in fault_restarts.recorded(own)]
+    restarts = [
+        restart for episode in fault_episodes.each(run.measurements) for restart in fault_restarts.recorded(episode)
+    ]
     if failed := [restart for restart in restarts if restart.failed]:
         full_disk = all(lookup(restart.crash, "full_disk") for restart in failed)
         note = f"{len(failed)} of {many(len(restarts), 'restart')} failed"
@@ -316,13 +321,13 @@ def _manager_restart(run: Run) -> Sighting | None:
 
 def _manager_faults(run: Run) -> Iterator[tuple[Run, str, float]]:
     """Yield the run as of each fault that silenced a manager, with the fault's kind and the seconds that it held."""
-    for own in fault_episodes.each(run.measurements):
-        for fault in rows_at(own, "faults.faults")[-1:] if own.get("loss") else ():
+    for episode in fault_episodes.each(run.measurements):
+        for fault in rows_at(episode, "faults.faults")[-1:] if episode.get("loss") else ():
             kind = text_at(fault, "kind")
-            hit = fault["target"] == lookup(own, "failover.was") and not lookup(fault, "evidence.miss")
+            hit = fault["target"] == lookup(episode, "failover.was") and not lookup(fault, "evidence.miss")
             if hit and kind in UNRESPONSIVE_KINDS:
-                end = value_at(fault, "end") or value_at(own, "recovery.ended") or 0.0
-                yield run._replace(measurements=own), kind, end - (value_at(fault, "start") or end)
+                end = value_at(fault, "end") or value_at(episode, "recovery.ended") or 0.0
+                yield run._replace(measurements=episode), kind, end - (value_at(fault, "start") or end)
 
 
 def _manager_outage(run: Run) -> Sighting | None:
@@ -332,32 +337,35 @@ def _manager_outage(run: Run) -> Sighting | None:
     Otherwise absent if the manager marked no worker down after such a cut.
     """
     down = workers = 0
-    for own, kind, held in _manager_faults(run):
-        marked = own.total("loss.down")
+    for episode, kind, held in _manager_faults(run):
+        marked = episode.total("loss.down")
         # A worker that is marked down later was slow to return. After a pause, heartbeats race the reconciler.
-        promptly = (value_at(own.measurements, "loss.detection.low") or 0.0) <= held + RECONCILER_TICK
+        promptly = (value_at(episode.measurements, "loss.detection.low") or 0.0) <= held + RECONCILER_TICK
         long_cut = kind == "cut" and held * run.clock_factor >= NODE_DOWN_WITHIN
-        outlasted = long_cut and lookup(own.measurements, "failover.recovered")
+        outlasted = long_cut and lookup(episode.measurements, "failover.recovered")
         # Workers can be back before the first poll. What then shows is that their containers were given up.
-        stopped, expected = own.total("loss.bystanders"), own.total("recovery.expected")
-        gave_up = stopped * max(2, own.total("loss.workers")) >= expected > 0
-        if outlasted and not marked and gave_up and lookup(own.measurements, "failover.imposed"):
+        stopped, expected = episode.total("loss.bystanders"), episode.total("recovery.expected")
+        gave_up = stopped * max(2, episode.total("loss.workers")) >= expected > 0
+        if outlasted and not marked and gave_up and lookup(episode.measurements, "failover.imposed"):
             return _share(min(stopped, expected), expected, "container", "ended with the outage")
-        if (promptly if marked else outlasted) and lookup(own.measurements, "failover.imposed"):
-            down, workers = down + marked, workers + own.total("loss.workers")
+        if (promptly if marked else outlasted) and lookup(episode.measurements, "failover.imposed"):
+            down, workers = down + marked, workers + episode.total("loss.workers")
     return _share(down, workers, "worker", "went down")
 
 
 def _failover(run: Run) -> Sighting | None:
     """Seen if real workers stayed down after a leader change. Absent if all reached the new leader after a kill."""
     lost = workers = 0
-    for own, kind, _held in _manager_faults(run) if run.real_workers else ():
-        gone, back = own.total("loss.workers") - own.total("loss.ready_end"), tree_at(own.measurements, "recovery.back")
+    for episode, kind, _held in _manager_faults(run) if run.real_workers else ():
+        gone, back = (
+            episode.total("loss.workers") - episode.total("loss.ready_end"),
+            tree_at(episode.measurements, "recovery.back"),
+        )
         # A hybrid manager takes its own worker along. One that returns may forward the workers' calls.
-        gone -= text_at(own.measurements, "failover.was") in back and gone > 0
+        gone -= text_at(episode.measurements, "failover.was") in back and gone > 0
         followed = kind in FATAL and back and all(back.values())
-        if lookup(own.measurements, "failover.leader") and (gone or followed):
-            lost, workers = lost + gone, workers + own.total("loss.workers")
+        if lookup(episode.measurements, "failover.leader") and (gone or followed):
+            lost, workers = lost + gone, workers + episode.total("loss.workers")
     return _share(lost, workers, "worker", "did not follow the leader")
 
 

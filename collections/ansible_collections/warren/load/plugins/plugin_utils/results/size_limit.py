@@ -33,16 +33,16 @@ def truncate_to_fit(document: Results, limit: int = LIMIT) -> Results:
     measured = ("measurements", "audit", "cleanup", "plan")
     for parts, least in ((measured, _TRUNCATION_THRESHOLD), (tuple(document), 4)):
         while len(encode(_with_truncation_notice(document, cuts))) > limit:
-            found = [
+            oversized = [
                 entry
                 for part in parts
                 for entry in _nested_collections(document.get(part), part)
                 if len(entry[1]) > (least if isinstance(entry[1], list) else _TRUNCATION_THRESHOLD)
             ]
-            longest = max((len(entry) for _path, entry in found), default=0)
+            longest = max((len(entry) for _path, entry in oversized), default=0)
             if not longest:
                 break
-            for path, entry in found:
+            for path, entry in oversized:
                 if len(entry) > longest // 2:
                     kept = max(longest // 2, least)
                     cuts.setdefault(path, {"path": path, "of": len(entry), "kept": kept})["kept"] = kept

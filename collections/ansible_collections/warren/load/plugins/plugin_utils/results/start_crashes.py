@@ -25,7 +25,7 @@ def recorded(measurements: object) -> list[Crash]:
 
 def counted(measurements: Measurements, crashes: Sequence[Crash]) -> Measurements:
     """Return the measurements that record ``crashes``, and that count them among the crashes that the samplers saw."""
-    found: Measurements = {"start_crashes": list(crashes)} if crashes else {}
+    updates: Measurements = {"start_crashes": list(crashes)} if crashes else {}
     resources = tree_at(measurements, "resources")
     killed = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
     rows = rows_at(resources, "managers") + rows_at(resources, "workers")
@@ -37,16 +37,16 @@ def counted(measurements: Measurements, crashes: Sequence[Crash]) -> Measurement
             for name in ("ended", "crashed")
             if (total := tree_at(resources, name))
         }
-        found["resources"] = resources | totals | {"crashed_nodes": sorted(ended | unseen)}
-    return found
+        updates["resources"] = resources | totals | {"crashed_nodes": sorted(ended | unseen)}
+    return updates
 
 
 def distinct(measurements: object) -> list[Crash]:
     """Return one crash for each stack, because a hundred workers may share one. Its ``node`` names them."""
-    found: dict[tuple[object, ...], list[Crash]] = {}
+    by_stack: dict[tuple[object, ...], list[Crash]] = {}
     for crash in recorded(measurements):
-        found.setdefault(tuple(crash["stack"]) or (crash["code"],), []).append(crash)
-    return [{**same[0], "node": _nodes(same)} for same in found.values()]
+        by_stack.setdefault(tuple(crash["stack"]) or (crash["code"],), []).append(crash)
+    return [{**same[0], "node": _nodes(same)} for same in by_stack.values()]
 
 
 def _nodes(crashes: Sequence[Crash]) -> str:

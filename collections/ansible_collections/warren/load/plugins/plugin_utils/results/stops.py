@@ -38,26 +38,30 @@ def retired_metrics(
         host = text_at(result, "item.host")
         within = uncertainties.get(host, 0.0)
         for name, start, end in _lives(result):
-            if not (one := tree_at(retired.get(name))):
+            if not (retirement := tree_at(retired.get(name))):
                 continue
-            ran_on = end is None or end - within > require(one, "due")
+            ran_on = end is None or end - within > require(retirement, "due")
             if host in killed and name not in tree_at(result, "_stops"):
                 exempt.setdefault(FORGOTTEN_CONTAINERS.id, []).append(ran_on)
-            elif start is not None and start + within > require(one, "wanted_until"):
+            elif start is not None and start + within > require(retirement, "wanted_until"):
                 # A slow start leaves less time for the stop, so only a container that never ended counts.
                 exempt.setdefault(EARLY_STOPS.id, []).append(end is None)
             else:
                 seen += 1
-                late += [(text_at(one, "node"), text_at(one, "service"), name, one)] if ran_on else []
-    found: Measurements = {"observed": seen, "not_stopped": len(late)} if seen else {}
+                late += (
+                    [(text_at(retirement, "node"), text_at(retirement, "service"), name, retirement)] if ran_on else []
+                )
+    metrics: Measurements = {"observed": seen, "not_stopped": len(late)} if seen else {}
     if exempt:
-        found["exempt"] = {name: {"observed": len(own), "not_stopped": sum(own)} for name, own in exempt.items()}
+        metrics["exempt"] = {
+            name: {"observed": len(overran), "not_stopped": sum(overran)} for name, overran in exempt.items()
+        }
     if late:
-        node, service, name, one = min(late, key=lambda each: each[:3])
-        found["nodes"] = dict(Counter(each[0] for each in late).most_common())
-        found["timeout"] = round(require(one, "due") - require(one, "since"), 1)
-        found["example"] = f"{name} of {service} on {node}"
-    return found
+        node, service, name, retirement = min(late, key=lambda overrun: overrun[:3])
+        metrics["nodes"] = dict(Counter(overrun[0] for overrun in late).most_common())
+        metrics["timeout"] = round(require(retirement, "due") - require(retirement, "since"), 1)
+        metrics["example"] = f"{name} of {service} on {node}"
+    return metrics
 
 
 def _lives(result: Measurements) -> Iterator[tuple[str, float | None, float | None]]:

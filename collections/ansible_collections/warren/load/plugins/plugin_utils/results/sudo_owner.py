@@ -28,10 +28,10 @@ def is_callers(folder: os.stat_result) -> bool:
 
 def make_folder(folder: Path, mode: int = 0o777) -> None:
     """Create a folder and its parents, and give the new ones to the caller of sudo. Raises OSError."""
-    created = [one for one in (folder, *folder.parents) if not one.exists()]
+    created = [path for path in (folder, *folder.parents) if not path.exists()]
     folder.mkdir(mode, parents=True, exist_ok=True)
-    for one in reversed(created):
-        hand_over(one, contents=False)
+    for path in reversed(created):
+        hand_over(path, contents=False)
 
 
 def hand_over(path: Path, *, contents: bool = True) -> None:

@@ -40,18 +40,18 @@ def tested_hosts(answers: t.Mapping[str, Answer]) -> TestedHosts:
     return {
         "reports": reports,
         "hosts": [_host(report, known) for report in known],
-        "program": next((found for report in reports for found in _programs(report)), {}),
+        "program": next((program for report in reports for program in _programs(report)), {}),
     }
 
 
 def _host(report: Answer, known: list[Measurements]) -> Measurements:
-    own = tree_at(report, "host")
-    mates = [mate for mate in known if lookup(mate, "host.machine") == own["machine"]]
+    facts = tree_at(report, "host")
+    mates = [mate for mate in known if lookup(mate, "host.machine") == facts["machine"]]
     names = [lookup(mate, "host.name") for mate in mates]
     names += [process["name"] for mate in mates for process in rows_at(mate, "processes")]
     return {
-        **{name: value for name, value in own.items() if name not in INTERNAL},
-        "shared_with": [name for name in dict.fromkeys(names) if name != own["name"]],
+        **{name: value for name, value in facts.items() if name not in INTERNAL},
+        "shared_with": [name for name in dict.fromkeys(names) if name != facts["name"]],
     }
 
 

@@ -60,11 +60,11 @@ class _Interval(t.NamedTuple):
 def costs(resources: Measurements) -> Measurements:
     """Return the highest cost of any manager and of any worker, under keys such as ``manager_written``."""
     paths = {"written": "disk.written", "folder_growth": "disk.folder_growth", "log": "log.size"}
-    found: Measurements = {}
+    highest: Measurements = {}
     for kind, (name, path) in itertools.product(("manager", "worker"), paths.items()):
-        known = [one for row in rows_at(resources, f"{kind}s") if (one := tree_at(row, path))]
-        found |= {f"{kind}_{name}": max(known, key=lambda one: value_at(one) or 0.0)} if known else {}
-    return found
+        known = [cost for row in rows_at(resources, f"{kind}s") if (cost := tree_at(row, path))]
+        highest |= {f"{kind}_{name}": max(known, key=lambda cost: value_at(cost) or 0.0)} if known else {}
+    return highest
 
 
 def find_waste(
@@ -74,7 +74,7 @@ def find_waste(
 ) -> list[Measurements]:
     """Return a row for each cost of a process that exceeds its allowance. ``resources`` must have its counters."""
     began = value_at(measurements, "create.first_sent")
-    found: list[Measurements] = []
+    waste: list[Measurements] = []
     for row in (*rows_at(resources, "managers"), *rows_at(resources, "workers")) if began else ():
         cpu, start = _series(row, "cpu"), began or 0.0
         if cpu and not row["restarts"]:
@@ -82,9 +82,9 @@ def find_waste(
             for what, used, allowed, unit in (*_cpu(row, cpu, start, work), *_disk_and_log(row, start, work)):
                 if used > allowed:
                     amounts = {"used": number(used, unit), "allowed": number(allowed, unit)}
-                    counts = {name: round(one) for name, one in work._asdict().items()}
-                    found.append({"process": row["name"], "what": what, **amounts, **counts})
-    return found
+                    counts = {name: round(amount) for name, amount in work._asdict().items()}
+                    waste.append({"process": row["name"], "what": what, **amounts, **counts})
+    return waste
 
 
 def _series(row: Measurements, name: str) -> Series:
@@ -97,9 +97,9 @@ def _work(row: Measurements, measurements: Measurements, seconds: float, fixed: 
         count_at(measurements, "await.expected") or 0, count_at(measurements, "cleanup.containers_found") or 0
     )
     if row["kind"] == "worker":
-        own = count_at(row, "containers.count_peak") or containers
-        return _Work(seconds, 0, own, own)
-    calls = {(one["caller"], one["method"]): count_at(one, "calls") or 0 for one in rows_at(measurements, "rpcs.rows")}
+        hosted = count_at(row, "containers.count_peak") or containers
+        return _Work(seconds, 0, hosted, hosted)
+    calls = {(rpc["caller"], rpc["method"]): count_at(rpc, "calls") or 0 for rpc in rows_at(measurements, "rpcs.rows")}
     # A manager may scan all containers to answer one worker's poll.
     sizes = {"ListServices": services, "ListContainers": containers}
     listed = sum(count * sizes.get(str(method), 0) for (_caller, method), count in calls.items())
@@ -120,7 +120,7 @@ def _cpu(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[
     before, during = _rate(cpu[:split]), _rate(cpu[split - 1 :])
     if before is not None:
         # A cluster that is not empty has services, and commits for the containers in its heartbeats.
-        commits = _rate([one for one in _series(row, "commits") if one[0] <= start]) or 0.0
+        commits = _rate([point for point in _series(row, "commits") if point[0] <= start]) or 0.0
         records = (value_at(row, "metrics.warren_services_total.start") or 0.0) + commits * HEARTBEAT
         yield (
             "idle_cpu",
@@ -167,7 +167,8 @@ def _intervals(row: Measurements) -> list[_Interval]:
         if bisect.bisect(answered, when - 0.5) < bisect.bisect(answered, when + 0.5)
     ]
     return [
-        _Interval(two[0], *(b - a for a, b in zip(one, two, strict=True))) for one, two in itertools.pairwise(totals)
+        _Interval(current[0], *(b - a for a, b in zip(previous, current, strict=True)))
+        for previous, current in itertools.pairwise(totals)
     ]
 
 
@@ -177,9 +178,17 @@ def _usual_write(row: Measurements, start: float) -> float:
     What the process wrote each second before the load, beyond its commits, is no part of that.
     """
     intervals = _intervals(row)
-    before = ((one.size - one.commits * MAX_WRITTEN_PER_COMMIT) / one.seconds for one in intervals if one.end <= start)
+    before = (
+        (interval.size - interval.commits * MAX_WRITTEN_PER_COMMIT) / interval.seconds
+        for interval in intervals
+        if interval.end <= start
+    )
     idle = max(0.0, min(before, default=0.0))
-    sizes = [max(0.0, one.size - idle * one.seconds) / one.commits for one in intervals if one.commits]
+    sizes = [
+        max(0.0, interval.size - idle * interval.seconds) / interval.commits
+        for interval in intervals
+        if interval.commits
+    ]
     return statistics.median(sizes or [MAX_WRITTEN_PER_COMMIT])
 
 
@@ -190,6 +199,6 @@ def _excess_writes(row: Measurements, work: _Work, per_commit: float) -> float:
     the median commit writes 50 KB, an interval with 100 commits may write 15 MB. If the interval writes 100 MB,
     the excess of 85 MB is more than the spare 64 MB (WRITTEN_SLACK), and is reported.
     """
-    parts = [(one.size, one.commits) for one in _intervals(row)]
+    parts = [(interval.size, interval.commits) for interval in _intervals(row)]
     whole = [((value_at(row, "disk.written") or 0.0) * MB, work.commits)]
     return sum(max(0.0, size - commits * per_commit) for size, commits in parts or whole)

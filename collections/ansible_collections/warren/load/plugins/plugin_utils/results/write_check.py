@@ -41,7 +41,7 @@ def combine(load: Measurements | None, faults: Sequence[AtRisk]) -> Measurements
     canaries = _totals(parts, (*_SENT, *_DEFECTS))
     for name in ("lost_by", "undeleted_by"):
         canaries[name] = dict(sum((Counter(counts_at(part, name)) for part in parts), Counter[str]()))
-    found = {
+    combined = {
         **(load or {}),
         **_totals([load or {}, *parts], _DEFECTS),
         "canaries": canaries,
@@ -52,9 +52,9 @@ def combine(load: Measurements | None, faults: Sequence[AtRisk]) -> Measurements
         gap = "not all writes were checked"
     elif not all(last_second):
         gap = "no write was acknowledged in the last second before the fault"
-    if gap and "broken" in found:
-        found["broken"] = {"value": found["broken"], "unit": "writes", "complete": False, "coverage": gap}
-    return found
+    if gap and "broken" in combined:
+        combined["broken"] = {"value": combined["broken"], "unit": "writes", "complete": False, "coverage": gap}
+    return combined
 
 
 def _totals(parts: Sequence[Measurements], names: Sequence[str]) -> Measurements:

@@ -41,13 +41,13 @@ def manager_addresses(public: Public, around: Surroundings, host: str, port: int
     # In the sandbox, the ports count up from `port`, except that a real Warren always serves HTTP on port 9090.
     if port is not None:
         defaults = [f"127.0.0.1:{number}" for number in (port, port + 1, 9090 if real else port + 2)]
-    found = {"name": host}
+    manager = {"name": host}
     for name, default in zip(MANAGER_ADDRESS_SETTINGS, defaults, strict=True):
         given = around.variables_of(host).get(f"warren_load_{name}")
         if given and not _is_address(str(given)):
             public.errors.append(f"warren_load_{name} of {host} is {truncated_text(given)!r}: give {ADDRESS_FORM}.")
-        found[name] = str(given or default)
-    return t.cast("Manager", found)
+        manager[name] = str(given or default)
+    return t.cast("Manager", manager)
 
 
 def free_port_base(first: int, nodes: int) -> int:

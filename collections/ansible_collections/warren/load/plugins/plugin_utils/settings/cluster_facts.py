@@ -204,7 +204,9 @@ def _folders(cluster: Cluster) -> PathSettings:
         "lock_file": f"{cluster.dir}/locks/{cluster.name}.json",
         "simulator": f"{controller_dir if sees_controller else cluster.dir}/warren-simulator.pyz",
         # Skip cryptography on remote hosts: only simulated managers need it, and they never run remotely.
-        "requirements": [one for one in around.requirements if sees_controller or not one.startswith("cryptography")],
+        "requirements": [
+            library for library in around.requirements if sees_controller or not library.startswith("cryptography")
+        ],
     }
 
 
@@ -266,7 +268,7 @@ def _processes(cluster: Cluster) -> MonitoringSettings:
         "shares_host": shares_host,
         "generators_beside_managers": [cluster.generator] * shares_host + processes.colocated_extra_generators(cluster),
         "container_hosts": [
-            one["host"] for one in samplers if any(row["kind"] == "worker" for row in one["processes"])
+            sampler["host"] for sampler in samplers if any(row["kind"] == "worker" for row in sampler["processes"])
         ],
         "profilers": [] if cluster.simulated else processes.profilers(samplers),
         "profile_note": SIMULATED if cluster.simulated else "",

@@ -138,12 +138,12 @@ def _parse_option(name: str, section: str, option: _Option) -> Setting:
 def read(text: str) -> dict[str, Setting]:
     """Parse the text of an argument spec, and return its settings by name, in file order."""
     options = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))["argument_specs"]["main"]["options"]
-    found, section = {}, ""
+    settings, section = {}, ""
     for heading, name in re.findall(rf"^ {{6}}(?:# (.+)|{PREFIX}(\w+):)", text, re.MULTILINE):
         section = heading or section
         if name:
-            found[name] = _parse_option(name, section, options[PREFIX + name])
-    return found
+            settings[name] = _parse_option(name, section, options[PREFIX + name])
+    return settings
 
 
 def in_sections(*titles: str) -> frozenset[str]:

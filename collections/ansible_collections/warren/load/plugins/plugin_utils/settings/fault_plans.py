@@ -208,65 +208,66 @@ def estimate_recovery(fault: FaultPlan, factor: float, scheduling: float) -> tup
 def describe_fault(fault: FaultPlan, start: str = "the first create") -> str:
     """Describe the fault's kind, target, start and duration, for the plan."""
     targets = {"leader": "the leader", "follower": "a follower", "worker": "the worker with the most containers"}
-    one = "the only manager" if fault.get("alone") else targets[fault["role"]]
+    target = "the only manager" if fault.get("alone") else targets[fault["role"]]
     if fault["count"] > 1:
-        one = f"{fault['count']} {fault['role']}s, one after another"
+        target = f"{fault['count']} {fault['role']}s, one after another"
     lasts = "for good" if fault["kind"] in FATAL or fault.get("final") else f"for {fault['seconds']:g} s"
     why = ", which outlasts v1.6.0's timeout for nodes" if fault.get("alone") and fault["noticed"] else ""
     return (
-        f"{fault['kind']} of {one}, {fault['after']:g} s after {start}, {lasts}{'' if fault['kind'] in FATAL else why}"
+        f"{fault['kind']} of {target}, {fault['after']:g} s after {start}, "
+        f"{lasts}{'' if fault['kind'] in FATAL else why}"
     )
 
 
 def explain_effects(fault: FaultPlan, fixed: t.Collection[str] = ()) -> list[str]:
     """Return notes for the user on how the fault affects the cluster and how it is reverted."""
-    found = []
+    notes = []
     if fault["kind"] == POWER_LOSS:
-        found.append("The manager's data is on a loop device, and the fault loses all that it has not synced.")
+        notes.append("The manager's data is on a loop device, and the fault loses all that it has not synced.")
     if fault.get("final"):
         return [
-            *found,
+            *notes,
             "The manager stays down, so the run looks for the acknowledged ids in its files, and has no recovery, "
             f"final check or delete. {MANAGER_RESTART.assumption}",
         ]
     if fault.get("alone") and fault["kind"] in UNRESPONSIVE_KINDS:
-        found.append(
+        notes.append(
             "No other manager can take over, so the outage itself is not judged. Containers must keep running through "
             "it, and writes and workers must be back soon after it."
         )
         if fault["noticed"] and MANAGER_OUTAGE.id not in fixed:
-            found[-1] += f" Expect all containers to be replaced. {MANAGER_OUTAGE.assumption}"
+            notes[-1] += f" Expect all containers to be replaced. {MANAGER_OUTAGE.assumption}"
     elif fault["role"] == "leader" and fault["kind"] in UNRESPONSIVE_KINDS:
         workers = "Workers must follow the new leader, and their containers must keep running."
         if FAILOVER.id not in fixed:
             workers = f"Expect all workers to be marked down, and their containers to fail. {FAILOVER.assumption}"
-        found.append(f"The cluster refuses writes until another manager leads. {workers}")
+        notes.append(f"The cluster refuses writes until another manager leads. {workers}")
     elif fault["role"] == "worker" and fault["kind"] in UNRESPONSIVE_KINDS and not fault["noticed"]:
-        found.append(
+        notes.append(
             "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and may not notice such a short "
             "fault: raise warren_load_fault_seconds to see how Warren reacts."
         )
     elif fault["role"] == "worker" and fault["kind"] in UNRESPONSIVE_KINDS:
-        found.append(
+        notes.append(
             "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and places containers on it until "
             "then; the worker's replicas run elsewhere after 30 to 53 s."
         )
     if fault["kind"] in RESTARTING:
-        found.append(
+        notes.append(
             "The manager is killed with SIGKILL, and then started with the same command on the same data. It must "
             "serve all nodes, services and containers again."
         )
     if fault["kind"] in FATAL:
-        found.append(
+        notes.append(
             "If these playbooks started the cluster and it stays up, the run repairs it at the end: a killed manager "
             "joins again with a clean directory, and workers restart."
         )
     else:
-        found.append(
+        notes.append(
             "A watchdog on the host always reverts the fault: when its time is up, on Ctrl-C, or within 30 s if the "
             "controller dies."
         )
-    return found
+    return notes
 
 
 def candidates(
@@ -282,7 +283,7 @@ def candidates(
     """
     names, api = [row["name"] for row in managers], [row["api_address"] for row in managers]
     raft = [row["raft_address"] for row in managers]
-    found: list[FaultTarget] = []
+    targets: list[FaultTarget] = []
     for sampler in samplers:
         base = posixpath.dirname(posixpath.dirname(sampler["dir"]))
         for process in sampler["processes"]:
@@ -300,13 +301,15 @@ def candidates(
                 "anyway": fault["anyway"],
                 "together": fault["together"],
             }
-            found.append({"name": nodes[process["name"]], "host": sampler["host"], "dir": f"{base}/faults", "ask": ask})
-    return found
+            targets.append(
+                {"name": nodes[process["name"]], "host": sampler["host"], "dir": f"{base}/faults", "ask": ask}
+            )
+    return targets
 
 
 def generator_host_errors(fault: FaultPlan, generator: str) -> t.Iterator[str]:
     """Yield an error if the fault would also hit the generator's host, which would distort the measurements."""
-    names = [one["name"] for one in fault["candidates"] if one["host"] == generator]
+    names = [target["name"] for target in fault["candidates"] if target["host"] == generator]
     only_process = fault["kind"] == "cut" and fault.get("alone")
     if names and fault["kind"] in HOST_WIDE_FAULTS and not only_process and not fault["anyway"]:
         yield (
@@ -315,14 +318,14 @@ def generator_host_errors(fault: FaultPlan, generator: str) -> t.Iterator[str]:
         )
 
 
-def _refusals(role: str, kind: str, there: int, count: int, why_one_manager: str) -> t.Iterator[str]:
+def _refusals(role: str, kind: str, node_count: int, count: int, why_one_manager: str) -> t.Iterator[str]:
     if role == "worker":
-        if there <= count:
+        if node_count <= count:
             yield (
-                f"Not enough workers are left: the fault `{kind}` hits {count} of {there} workers, which leaves "
-                f"{there - count}, so the containers cannot be rescheduled; {ADD_WORKERS}, or {ANYWAY}."
+                f"Not enough workers are left: the fault `{kind}` hits {count} of {node_count} workers, which leaves "
+                f"{node_count - count}, so the containers cannot be rescheduled; {ADD_WORKERS}, or {ANYWAY}."
             )
-    elif there == 1 and (kind in FATAL or role != "leader"):
+    elif node_count == 1 and (kind in FATAL or role != "leader"):
         remedies = ["leave warren_load_fault out for an outage that ends"] if role == "leader" else []
         if not why_one_manager:
             remedies.append("start 3 managers (hosts-up.yml -e managers=3, or warren_load_managers in the sandbox)")
@@ -331,9 +334,9 @@ def _refusals(role: str, kind: str, there: int, count: int, why_one_manager: str
             f"The cluster has one manager, so no other manager can take over after the fault `{kind}`: "
             f"{', '.join(remedies)}." + (f" {why_one_manager}" if why_one_manager else "")
         )
-    elif kind in FATAL and there - count < there // 2 + 1:
+    elif kind in FATAL and node_count - count < node_count // 2 + 1:
         yield (
-            f"The fault `{kind}` hits {count} of {there} managers, which leaves {there - count}, but electing a "
-            f"leader needs {there // 2 + 1}: the cluster would never accept writes again, because killed managers "
-            f"remain voters; start more managers, or {ANYWAY}."
+            f"The fault `{kind}` hits {count} of {node_count} managers, which leaves {node_count - count}, but "
+            f"electing a leader needs {node_count // 2 + 1}: the cluster would never accept writes again, because "
+            f"killed managers remain voters; start more managers, or {ANYWAY}."
         )

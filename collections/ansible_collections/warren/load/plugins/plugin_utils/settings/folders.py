@@ -52,35 +52,35 @@ def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
         former = absolute_path(around, f"{home_state_dir(around.environment)}/{cluster}")
         moved = current == f"{state_folder.ROOT_STATE_DIR}/{cluster}"
         return former if moved and around.stays(former, current) else current
-    own = around.variables_of(around.host)
-    if own.get("ansible_connection") == NETNS_CONNECTION:
+    host_vars = around.variables_of(around.host)
+    if host_vars.get("ansible_connection") == NETNS_CONNECTION:
         network = f"{public.get('netns_directory')}/{public.get('netns_name')}"
         stays = around.is_folder(f"{network}/hosts/{around.host}{former_state.HOST_STATE_DIR}")
     else:
-        stays = cluster in login_of(own).get("former_clusters", ())
+        stays = cluster in login_of(host_vars).get("former_clusters", ())
     return f"{former_state.HOST_STATE_DIR}/{cluster}" if stays else current
 
 
 def state_dir(public: Public, around: Surroundings) -> str:
     given = public.get("state_dir")
-    own = around.variables_of(around.host)
-    if not around.local and own.get(SANDBOX_RANGE):  # this folder goes with the host, so that nothing is left
+    host_vars = around.variables_of(around.host)
+    if not around.local and host_vars.get(SANDBOX_RANGE):  # this folder goes with the host, so that nothing is left
         return state_folder.NAMESPACE_STATE_DIR
     if given and not around.local:
-        if given.partition("/")[0] == "~" and own.get("ansible_connection") != NETNS_CONNECTION:
+        if given.partition("/")[0] == "~" and host_vars.get("ansible_connection") != NETNS_CONNECTION:
             # Fall back to /root, because the `login` module reports no home directory when the login user is root.
-            given = str(login_of(own).get("home") or "/root") + given[1:]
+            given = str(login_of(host_vars).get("home") or "/root") + given[1:]
         # Use one subfolder per machine, because network namespaces and NFS hosts share the folder.
         # The subfolder's name must have no colons, because colons separate the entries of PYTHONPATH.
-        return f"{absolute_path(around, given)}/{machine_id(own, around.host).replace(':', '-')}"
+        return f"{absolute_path(around, given)}/{machine_id(host_vars, around.host).replace(':', '-')}"
     if given:
         return absolute_path(around, given)
-    if not around.local and own.get("ansible_connection") == NETNS_CONNECTION:
+    if not around.local and host_vars.get("ansible_connection") == NETNS_CONNECTION:
         return state_folder.NAMESPACE_STATE_DIR
-    if not around.local and own.get("ansible_user") == "root":
+    if not around.local and host_vars.get("ansible_user") == "root":
         return state_folder.ROOT_STATE_DIR
     if not around.local:
-        return str(login_of(own).get("state_dir") or state_folder.ROOT_STATE_DIR)
+        return str(login_of(host_vars).get("state_dir") or state_folder.ROOT_STATE_DIR)
     if around.root and not _has_own_state_home(around):
         return state_folder.ROOT_STATE_DIR
     return absolute_path(around, home_state_dir(around.environment))

@@ -49,9 +49,9 @@ def set_by_play(variables: Variables, templar: Templar, loader: DataLoader) -> d
     if not (names and "hostvars" in magic):
         return {}
     listed = inventory_variables(magic["hostvars"], magic.get("inventory_hostname", "localhost"))
-    own = {name: variables[name] for name in names if variables[name] != listed.get(name)}
-    found = {PREFIX + name: value for name, value in host_settings(own, templar.template).items()}
-    return {name: found[name] for name in (*_SELECTORS, *found) if name in found}
+    play_vars = {name: variables[name] for name in names if variables[name] != listed.get(name)}
+    settings = {PREFIX + name: value for name, value in host_settings(play_vars, templar.template).items()}
+    return {name: settings[name] for name in (*_SELECTORS, *settings) if name in settings}
 
 
 def follow_up(playbook: str, after: shell.Command | None = None) -> shell.Command:
@@ -60,14 +60,16 @@ def follow_up(playbook: str, after: shell.Command | None = None) -> shell.Comman
     For example: ``follow_up("cluster-down").setting(wipe="true").text(sudo=True)``.
     """
     # cluster-up must start the cluster that the play asked for. The others only have to find it.
-    of_play = {name: one for name, one in _selected_by_play.items() if playbook == "cluster-up" or name in _SELECTORS}
+    of_play = {
+        name: value for name, value in _selected_by_play.items() if playbook == "cluster-up" or name in _SELECTORS
+    }
     before, settings = (after or command_line.typed()).setting(**of_play), set(USED[playbook]) - RISKY
     if playbook == "report":  # it needs these to find the journal of a killed run
         settings |= {"state_dir", "cluster", "endpoint"}
     if playbook != "cluster-up":  # the others start no program, so spare the user a placeholder for its URL
         hidden = (setting_of(name) for name, value in before.without_secrets().variables.items() if value == REMOVED)
         settings -= {"binary", "binary_sha256"} if "binary" in hidden else set()
-    options = [one for one in before.options if not one.startswith(tuple(command_line.TAG_OPTIONS.values()))]
+    options = [option for option in before.options if not option.startswith(tuple(command_line.TAG_OPTIONS.values()))]
     return dataclasses.replace(with_only(before, settings), playbooks=[shell.playbook(playbook)], options=options)
 
 
@@ -100,11 +102,11 @@ def referenced(kept: Mapping[str, object], given: Mapping[str, object]) -> dict[
     Commands end up in the results, and any name may hold a secret. So only paths and short numbers keep their values.
     """
     templates = _TEMPLATE.findall(str([value for name, value in kept.items() if not is_secret(name)]))
-    found = {}
+    variables = {}
     for name in sorted(given.keys() - kept.keys() & set(re.findall(r"\w+", " ".join(templates)))):
         harmless = os.path.exists(str(given[name])) or _SHORT_NUMBER.fullmatch(str(given[name]))
-        found[name] = given[name] if harmless and not is_secret(name) else REMOVED
-    return found
+        variables[name] = given[name] if harmless and not is_secret(name) else REMOVED
+    return variables
 
 
 def setting_of(variable: str) -> str:

@@ -117,12 +117,15 @@ def hosts_to_check(around: Surroundings, include_root: bool = False) -> list[str
 
 def login_errors(around: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str]:
     """Yield one error for each reason why privilege escalation failed, with the affected hosts."""
-    found: dict[tuple[str, ...], list[str]] = {}
+    hosts_by_refusal: dict[tuple[str, ...], list[str]] = {}
     for host in hosts:
-        own = around.variables_of(host)
-        reason = str(login_of(own).get("refused") or "")
+        host_vars = around.variables_of(host)
+        reason = str(login_of(host_vars).get("refused") or "")
         if reason:
-            user, other = own.get("ansible_user") or "the user who logs in", own.get("ansible_become_user") or "root"
-            found.setdefault((str(user), str(other), reason), []).append(host)
-    for (user, other, reason), names in found.items():
+            user, other = (
+                host_vars.get("ansible_user") or "the user who logs in",
+                host_vars.get("ansible_become_user") or "root",
+            )
+            hosts_by_refusal.setdefault((str(user), str(other), reason), []).append(host)
+    for (user, other, reason), names in hosts_by_refusal.items():
         yield f"On {abbreviate_names(names)}, {user} cannot become {other} ({reason}): {remedy_for(reason)}."

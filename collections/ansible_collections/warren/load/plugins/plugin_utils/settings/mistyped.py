@@ -38,7 +38,7 @@ def setting_of(variable: str) -> str:
 
 def wrong_prefixes(variables: Iterable[str], used: Collection[str]) -> Iterator[Problem]:
     """Report variables with a misspelt prefix, such as warren_laod_services or WARREN_LOAD_SERVICES."""
-    for variable in sorted(one for one in variables if not one.startswith(PREFIX)):
+    for variable in sorted(name for name in variables if not name.startswith(PREFIX)):
         words = _words(variable)
         for cut in (1, 2):
             prefixed = closest("".join(words[:cut]), ["warrenload"], 0.88)
@@ -56,7 +56,7 @@ def missing_prefixes(
     ``typed`` holds the -e variables, and ``given`` holds the current values of the settings.
     """
     # Skip misspelt short names of settings, because the `cluster` lookup already rejects them.
-    for variable in sorted(one for one in typed if not (one.startswith(PREFIX) or closest(one, SHORT_NAMES, 0.8))):
+    for variable in sorted(name for name in typed if not (name.startswith(PREFIX) or closest(name, SHORT_NAMES, 0.8))):
         bare = re.sub(r"^(warren|wl)_", "", "_".join(_words(variable)))
         name = bare if bare in SETTINGS else closest(bare, SETTINGS, 0.83)
         if name in used and str(typed[variable]) != str(given[name]):
@@ -69,7 +69,7 @@ def misspelt_arguments(playbook: str, typed: Collection[str], variables: Collect
     candidates = [(variable, ARGUMENTS.get(playbook, ()), 0.65) for variable in typed if not setting_of(variable)]
     for defaults in Path(COLLECTION, "roles").glob("*_hosts/defaults/main.yml") if playbook == "hosts-up" else ():
         names = tuple(re.findall(r"^(\w+):", defaults.read_text(encoding="utf-8"), re.MULTILINE))
-        candidates += [(one, names, 0.92) for one in variables if one.startswith(defaults.parent.parent.name)]
+        candidates += [(name, names, 0.92) for name in variables if name.startswith(defaults.parent.parent.name)]
     for variable, names, cutoff in sorted(candidates):
         if variable not in names and (near := closest(variable.lower().removeprefix(PREFIX), names, cutoff)):
             yield Problem(f"{variable} has no effect: did you mean {near}?", _hides_gate(variable, near, typed))
@@ -95,7 +95,7 @@ def ineffective_settings(typed: Mapping[str, object]) -> Iterator[Problem]:
 
 def dropped_words(options: Iterable[str]) -> Iterator[Problem]:
     """Report words that Ansible silently drops from -e options, such as `30m` in ``-e "hold=1h 30m"``."""
-    for option in (one for one in options if one[:1] not in "@[{"):
+    for option in (text for text in options if text[:1] not in "@[{"):
         variable = ""
         values: dict[str, list[str]] = {}
         for word in filter(None, map(str.strip, split_args(option))):
@@ -106,7 +106,9 @@ def dropped_words(options: Iterable[str]) -> Iterator[Problem]:
             elif variable:
                 values[variable].append(word)
             elif _names_setting(first):
-                names = (one if setting_of(one) else PREFIX + one for one in (first, *filter(_names_setting, others)))
+                names = (
+                    name if setting_of(name) else PREFIX + name for name in (first, *filter(_names_setting, others))
+                )
                 options_meant = " ".join(f"-e {name}=VALUE" for name in names)
                 yield Problem(f"-e {first} sets nothing: write {options_meant}, without spaces.", True)
             elif re.fullmatch(r".+\.(ya?ml|json)", word):

@@ -94,5 +94,5 @@ def _lower(value: object) -> object:
 def _lower_keys(value: object) -> None:
     if isinstance(value, dict):
         user_yaml.match_keys(value, [key.lower() for key in value])
-        for one in value.values():
-            _lower_keys(one)
+        for child in value.values():
+            _lower_keys(child)

@@ -86,8 +86,8 @@ def _folder_remedy(playbook: str, public: Public, cluster: Settings, other: int)
         state = os.path.dirname(cluster["controller_dir"])
         return f"take it back: {shell.program('chown', '-R', str(os.geteuid()), state, sudo=True)}"
     if cluster["_embedded"] and playbook in STARTING:
-        own = folders.controller_state_dir(Public({}), os.environ)
-        return f"use this account's state folder: {command_line.with_settings(warren_load_state_dir=own)}"
+        default_dir = folders.controller_state_dir(Public({}), os.environ)
+        return f"use this account's state folder: {command_line.with_settings(warren_load_state_dir=default_dir)}"
     return f"{_switch(other)}: {_for(other, command_line.repeated())}"
 
 
@@ -96,7 +96,9 @@ def _their_folder(public: Public, cluster: Settings, other: int) -> str:
     running, name = _running_folders(cluster, other), cluster["name"]
     possible = [f"{state}/{name}" for state in _state_dirs(public, other)]
     if other and not public.get("state_dir"):  # sudo hides the caller's HOME and XDG_STATE_HOME
-        possible += sorted(one for one in running if one.endswith(f"/warren-load/{name}") and one.isprintable())
+        possible += sorted(
+            folder for folder in running if folder.endswith(f"/warren-load/{name}") and folder.isprintable()
+        )
     for folder in possible:
         has_nodes = folder in running or (other == 0 and has_network(folder))
         # Root's nodes in a folder of ours were started with `become`, which also stops them.
@@ -126,9 +128,9 @@ def _running_folders(cluster: Settings, uid: int) -> set[str]:
         return set()
     remote = {f"{host}{suffix}" for host in logins for suffix in ("", "-worker", "-hollow-workers")}
     return {
-        found["folder"]
+        match["folder"]
         for pid, line in process_table.command_lines().items()
-        if (found := NODE.search(line)) and found["node"] not in remote and _belongs_to(pid, uid)
+        if (match := NODE.search(line)) and match["node"] not in remote and _belongs_to(pid, uid)
     }
 
 

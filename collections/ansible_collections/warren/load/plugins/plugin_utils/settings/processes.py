@@ -78,7 +78,7 @@ def read_only_samplers(cluster: Cluster) -> list[Sampler]:
     The search is wide, because _run/listed_hosts.py then checks whose each process is. Behind a tunnel, for example, a
     manager may listen only on loopback.
     """
-    found: dict[str, Sampler] = {}
+    by_host: dict[str, Sampler] = {}
     apis = [row["api_address"] for row in cluster.read_managers]
     usual_ports = [cluster.endpoint.rpartition(":")[2], "8080"]
 
@@ -86,7 +86,9 @@ def read_only_samplers(cluster: Cluster) -> list[Sampler]:
         if name == host and (log := cluster.around.variables_of(host).get("warren_load_log_file")):
             locators["log_file"] = str(log)
         locators["api_addresses"] = list(dict.fromkeys(addresses))
-        sampler = found.setdefault(host, {"host": host, "dir": f"{cluster.dir_on(host)}/runs/sampler", "processes": []})
+        sampler = by_host.setdefault(
+            host, {"host": host, "dir": f"{cluster.dir_on(host)}/runs/sampler", "processes": []}
+        )
         sampler["processes"].append({"name": name, "kind": kind, **locators})
 
     for manager in cluster.read_managers:
@@ -99,13 +101,13 @@ def read_only_samplers(cluster: Cluster) -> list[Sampler]:
     ports = [*usual_ports, *(address.rpartition(":")[2] for address in apis)]
     anywhere = [*apis, cluster.endpoint, *(f"{ip}:{port}" for ip in (ANY_HOST, "127.0.0.1") for port in ports)]
     for host in cluster.read_workers:
-        add(host, f"{host}-worker" if host in found else host, "worker", anywhere, {"pprof_url": WORKER_PPROF})
-    return list(found.values())
+        add(host, f"{host}-worker" if host in by_host else host, "worker", anywhere, {"pprof_url": WORKER_PPROF})
+    return list(by_host.values())
 
 
 def profilers(samplers: list[Sampler]) -> list[Profiler]:
     """Return the processes that may serve profiles, grouped by machine, for the `profile` module."""
-    found: list[Profiler] = []
+    machines: list[Profiler] = []
     for sampler in samplers:
         processes = [
             row.copy()
@@ -117,19 +119,19 @@ def profilers(samplers: list[Sampler]) -> list[Profiler]:
         if processes:
             folder = f"{os.path.dirname(sampler['dir'])}/profiles"
             managers = any(row["kind"] == "manager" for row in processes)
-            found.append({"host": sampler["host"], "dir": folder, "processes": processes, "managers": managers})
-    return found
+            machines.append({"host": sampler["host"], "dir": folder, "processes": processes, "managers": managers})
+    return machines
 
 
 def shares_host(cluster: Cluster, samplers: list[Sampler]) -> bool:
     """Return whether the first generator shares a machine with a manager, including through network namespaces."""
     if cluster.endpoint:
         return bool(LOOPBACK.match(cluster.endpoint))
-    own = next(row for row in samplers if row["host"] == cluster.generator)
+    sampler = next(row for row in samplers if row["host"] == cluster.generator)
     inside = any(
         cluster.around.variables_of(host).get("ansible_connection") == NETNS_CONNECTION for host in cluster.hosts
     )
-    beside = any(row["kind"] == "manager" for row in own["processes"])
+    beside = any(row["kind"] == "manager" for row in sampler["processes"])
     return beside or (inside and _on_controller(cluster, cluster.generator))
 
 
@@ -192,7 +194,11 @@ def _worker_match(cluster: Cluster, host: str) -> Locators:
     machine = machine_of(cluster.around, host)
     beside = [row["api_address"] for row in cluster.managers if machine_of(cluster.around, row["name"]) == machine]
     # A manager that the generator reaches on loopback has another address for the workers of other machines.
-    unknown = [f"{ANY_HOST}:{one.rpartition(':')[2]}" for one in addresses if LOOPBACK.match(one) and one not in beside]
+    unknown = [
+        f"{ANY_HOST}:{address.rpartition(':')[2]}"
+        for address in addresses
+        if LOOPBACK.match(address) and address not in beside
+    ]
     return {
         "match": generated(rf"^\S*warren\S* worker start\b{rf'({given}|(?!.* --manager[= ]))' if default else given}"),
         # A worker can reach a manager on its own machine at any of that machine's addresses.

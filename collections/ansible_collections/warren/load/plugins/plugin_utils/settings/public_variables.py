@@ -42,8 +42,8 @@ def known_setting_names() -> frozenset[str]:
 
 def typed_variables(loader: DataLoader, variables: Variables) -> dict[str, object]:
     """Return the variables given with -e. During a series, the arguments of its playbook are excluded."""
-    own = SERIES_ARGUMENTS if "load_series" in variables else ()
-    return {name: value for name, value in load_extra_vars(loader).items() if name not in own}
+    excluded = SERIES_ARGUMENTS if "load_series" in variables else ()
+    return {name: value for name, value in load_extra_vars(loader).items() if name not in excluded}
 
 
 def public_variables(
@@ -62,7 +62,7 @@ def public_variables(
     given, unresolved = {}, []
     # Accept a setting's short name only from -e. In an inventory, the same name may be an unrelated variable.
     # Skip variables that are not our settings, because they may fail to template here.
-    for name in (one for one in variables if one.startswith(PREFIX) or (one in SHORT_NAMES and one in extra_vars)):
+    for name in (name for name in variables if name.startswith(PREFIX) or (name in SHORT_NAMES and name in extra_vars)):
         try:
             given[name] = templar.template(variables[name])
         except AnsibleError as error:
@@ -99,13 +99,13 @@ def public_variables(
 
 def host_settings(raw: Variables, template: t.Callable[[object], object]) -> dict[str, object]:
     """Return a host's non-empty `warren_load_*` variables, templated and without the prefix."""
-    found = {}
-    for name in (one for one in raw if one.startswith(PREFIX)):
+    settings = {}
+    for name in (name for name in raw if name.startswith(PREFIX)):
         try:
-            found[name.removeprefix(PREFIX)] = template(raw[name])
+            settings[name.removeprefix(PREFIX)] = template(raw[name])
         except AnsibleError:
             continue  # skip a value that cannot be templated yet: it may need facts from a later play
-    return {name: value for name, value in found.items() if value not in EMPTY}
+    return {name: value for name, value in settings.items() if value not in EMPTY}
 
 
 # Deprecated aliases

@@ -55,7 +55,7 @@ def read(directory: str, name: str, cluster: str) -> ExistingNetwork | None:
         return None
     hosts = network.hosts.values()
     labels: dict[str, str] = {}
-    for host in hosts if all(one.is_running for one in hosts) else ():
+    for host in hosts if all(host.is_running for host in hosts) else ():
         pid_file = f"{node_dir(directory, name, cluster, host.name)}/pid.json"
         if host.group == "managers" and (record := identity.read_record(pid_file)):
             labels = labels or record.labels
@@ -87,7 +87,7 @@ def inventory_hosts(settings: Settings) -> list[dict[str, object]]:
     planned = netns_hosts.Network("", cidr, gateway=str(ipaddress.ip_network(cidr)[-2]))
     place = {"directory": network["directory"], "network": network["name"], "range": cidr}
     addresses = ip_ranges.assign_addresses(planned, list(groups))
-    return [{"name": name, "groups": groups[name], "address": one, **place} for name, one in addresses.items()]
+    return [{"name": name, "groups": groups[name], "address": address, **place} for name, address in addresses.items()]
 
 
 def _free_range(name: str) -> str:
@@ -98,4 +98,4 @@ def _free_range(name: str) -> str:
         used = iproute.ip_json("address"), iproute.ip_json("route", "show", "table", "all")
     except netns_hosts.NetnsError:
         return ranges[0]
-    return next((one for one in ranges if not ip_ranges.find_conflict(one, *used, f"wl-{name}")), ranges[0])
+    return next((cidr for cidr in ranges if not ip_ranges.find_conflict(cidr, *used, f"wl-{name}")), ranges[0])

@@ -219,7 +219,7 @@ def _boolean(value: object, name: str) -> bool:
 
 
 def _env(value: object, name: str) -> dict[str, str]:
-    if isinstance(value, list) and all(isinstance(one, dict) for one in value):
+    if isinstance(value, list) and all(isinstance(pair, dict) for pair in value):
         value = _env_from_pairs(value)
     if not isinstance(value, dict):
         raise ValueError(
@@ -230,7 +230,7 @@ def _env(value: object, name: str) -> dict[str, str]:
         if not key or "=" in key or not key.isprintable():
             shown = _describe(re.sub(r"(?s)=.+", "=…", key))
             raise ValueError(f"{name} contains {shown}, which is not a valid variable name: correct it.")
-    return {key: _validate_text(one, f"{name}.{key}") for key, one in value.items()}
+    return {key: _validate_text(text, f"{name}.{key}") for key, text in value.items()}
 
 
 def _env_from_pairs(pairs: list[Entry]) -> Entry:

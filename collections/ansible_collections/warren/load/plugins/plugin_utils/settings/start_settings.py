@@ -25,7 +25,7 @@ def requested(public: Public, *, sandbox: bool, simulated: bool) -> dict[str, st
     names = ["managers", *MANAGER_ADDRESS_SETTINGS, *(OF_SIMULATED_MANAGERS if simulated else OF_REAL_NODES)]
     given = (name for name in (*names, *OF_THE_SANDBOX * sandbox) if public.is_from_user(name))
     values = {name: public.get(name) for name in given if public.given(name) != "auto"}
-    return {name: ",".join(one) if isinstance(one, list) else _comparable(one) for name, one in values.items()}
+    return {name: ",".join(value) if isinstance(value, list) else _comparable(value) for name, value in values.items()}
 
 
 def differences(wanted: Mapping[str, str], labels: Mapping[str, str]) -> Iterator[str]:

@@ -43,13 +43,13 @@ def remove_at_exit(cluster_dir: str, sandbox: bool) -> None:
 
 def _hold(state: Path, caller: int) -> int | None:
     """Create and lock the state folder. Return None if it is outside the caller's folders."""
-    if not any(one.exists() and one.stat().st_uid == caller for one in state.parents):
+    if not any(parent.exists() and parent.stat().st_uid == caller for parent in state.parents):
         return None
     while True:
-        missing = [one for one in (state, *state.parents) if not one.exists()]
+        missing = [folder for folder in (state, *state.parents) if not folder.exists()]
         state_folder.make(str(state), marked=False)
-        for one in missing:
-            state_folder.write(str(one / CREATED), "")
+        for folder in missing:
+            state_folder.write(str(folder / CREATED), "")
         handle = os.open(state, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
         fcntl.flock(handle, fcntl.LOCK_SH)
         if state.exists() and os.path.samestat(os.fstat(handle), state.stat()):
@@ -60,9 +60,9 @@ def _hold(state: Path, caller: int) -> int | None:
 def _release(handle: int, state: Path, sandbox: Path | None) -> None:
     with contextlib.suppress(OSError, state_folder.StateFolderError):
         fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        if state_folder.has_file(str(state / CREATED)) and all(_is_idle(one, sandbox) for one in _contents(state)):
-            for one in _contents(state):
-                state_folder.remove(str(one))
+        if state_folder.has_file(str(state / CREATED)) and all(_is_idle(path, sandbox) for path in _contents(state)):
+            for path in _contents(state):
+                state_folder.remove(str(path))
             for folder in itertools.takewhile(_is_ours_and_empty, (state, *state.parents)):
                 (folder / state_folder.MARKER).unlink(missing_ok=True)
                 (folder / CREATED).unlink()
@@ -71,7 +71,7 @@ def _release(handle: int, state: Path, sandbox: Path | None) -> None:
 
 
 def _contents(folder: Path) -> list[Path]:
-    return [one for one in folder.iterdir() if one.name not in (CREATED, state_folder.MARKER)]
+    return [path for path in folder.iterdir() if path.name not in (CREATED, state_folder.MARKER)]
 
 
 def _is_ours_and_empty(folder: Path) -> bool:

@@ -132,8 +132,8 @@ class Cluster:
         if host not in self.fleet_hosts:
             return {"name": name, "first": 1, "count": 0 if self.fleet_hosts else self.hollow}
         place = self.fleet_hosts.index(host)
-        each, rest = divmod(self.hollow, len(self.fleet_hosts))
-        return {"name": name, "first": 1 + place * each + min(place, rest), "count": each + (place < rest)}
+        per_host, rest = divmod(self.hollow, len(self.fleet_hosts))
+        return {"name": name, "first": 1 + place * per_host + min(place, rest), "count": per_host + (place < rest)}
 
     def dir_on(self, host: str) -> str:
         """Return the cluster's folder on a host."""
@@ -176,9 +176,9 @@ class Cluster:
 
     def _labels(self) -> dict[str, str]:
         """Return the labels that record the settings with which the running sandbox was started."""
-        labels = [node["labels"] for node in self.running]
-        manager: dict[str, str] = next((one for one in labels if one.get("role") == "manager"), {})
-        fleet: dict[str, str] = next((one for one in labels if "workers" in one), {})
+        all_labels = [node["labels"] for node in self.running]
+        manager: dict[str, str] = next((labels for labels in all_labels if labels.get("role") == "manager"), {})
+        fleet: dict[str, str] = next((labels for labels in all_labels if "workers" in labels), {})
         if self.network and self.network["labels"] and not manager:
             return self.network["labels"] | {"workers": str(self.network["workers"])}
         of_the_fleet = ("workers", "workers_apart", "heartbeats", "hollow_fixed")
@@ -235,17 +235,17 @@ class Cluster:
         return str(program.get("dialect", "")) if isinstance(program, t.Mapping) else ""
 
     def _manager_count(self) -> int:
-        there = len(self.inventory)
+        available = len(self.inventory)
         if not self.ours:
-            return there
+            return available
         default = int(
             self.found.get("managers", 1 if self.single_manager or self.too_few_cpus else self.default_managers)
         )
         count = self.public.get("managers", max(1, default))
-        if count > there > 0:
-            possible = "1" if self.single_manager or there < 3 else "1 or 3" if there < 5 else "1, 3 or 5"
+        if count > available > 0:
+            possible = "1" if self.single_manager or available < 3 else "1 or 3" if available < 5 else "1, 3 or 5"
             self.public.errors.append(
-                f"warren_load_managers is {count}, but the inventory has {there} managers: ask for {possible}."
+                f"warren_load_managers is {count}, but the inventory has {available} managers: ask for {possible}."
             )
         return count
 
@@ -291,8 +291,8 @@ class Cluster:
         """
         if self.wants_real:
             return []
-        found = self._found_workers_apart()
-        apart = self._wants_workers_apart() if found is None else found
+        running_apart = self._found_workers_apart()
+        apart = self._wants_workers_apart() if running_apart is None else running_apart
         return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
 
     def _wants_workers_apart(self) -> bool:

@@ -93,7 +93,10 @@ def unused_by_playbook(playbook: str, provider: str) -> Reasons:
         if provider != "lima":
             yield SIZING_SETTINGS - {"binary", "worker_kind", "dialect", "fixed"}, f"the provider is {provider}."
     if playbook.startswith("hosts-"):
-        yield [name for name, those in PROVIDERS.items() if provider not in those], f"the provider is {provider}."
+        yield (
+            [name for name, providers in PROVIDERS.items() if provider not in providers],
+            f"the provider is {provider}.",
+        )
 
 
 def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> Reasons:
@@ -161,11 +164,11 @@ def warnings(typed: Mapping[str, str], reasons: Reasons) -> Iterator[str]:
     """
     left = dict(typed)
     for names, why in reasons:
-        found = sorted(left.pop(name) for name in names if name in left)
-        if len(found) == 1:
-            yield f"{found[0]} has no effect: {why}"
-        elif found:
-            yield f"{', '.join(found)} have no effect: {_plural(why)}"
+        variables = sorted(left.pop(name) for name in names if name in left)
+        if len(variables) == 1:
+            yield f"{variables[0]} has no effect: {why}"
+        elif variables:
+            yield f"{', '.join(variables)} have no effect: {_plural(why)}"
 
 
 def _plural(reason: str) -> str:
@@ -180,7 +183,7 @@ def misplaced_warnings(
     ``hosts`` maps each host to its settings. ``reader`` is the host from which cluster-wide settings are read.
     """
     for name in sorted(used):
-        having = [host for host, own in hosts.items() if name in own]
+        having = [host for host, settings in hosts.items() if name in settings]
         if name in MANAGER_ADDRESS_SETTINGS and having and not set(having) & set(managers):
             yield f"{PREFIX}{name} has no effect on {abbreviate_names(having)}: set it for hosts of the group managers."
         # Per-node settings may differ between hosts. So may the Warren binary, because hosts may need different builds.

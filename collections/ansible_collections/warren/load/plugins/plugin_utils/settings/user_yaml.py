@@ -151,11 +151,11 @@ class _Builder:
         self._anchors: dict[str, tuple[object, int]] = {}  # (value, expanded size) by YAML anchor name
 
     def documents(self) -> list[object]:
-        found = []
+        documents = []
         while event := self._next():
             if isinstance(event, yaml.DocumentStartEvent):
-                found.append(self._value(self._next(), 0))
-        return [document for document in found if document not in (None, "")]
+                documents.append(self._value(self._next(), 0))
+        return [document for document in documents if document not in (None, "")]
 
     def _error(self, event: yaml.Event, problem: str) -> YamlError:
         return _error(self._name, _start_line(event), problem)
@@ -211,14 +211,14 @@ class _Builder:
         return _WORDS.get(text.lower(), text)
 
     def _list(self, start: yaml.CollectionStartEvent, depth: int) -> _List:
-        found = _List(self._name, _start_line(start))
+        items = _List(self._name, _start_line(start))
         while not isinstance(event := self._next(), yaml.SequenceEndEvent):
-            found.lines[len(found)] = _start_line(event)
-            found.append(self._value(event, depth))
-        return found
+            items.lines[len(items)] = _start_line(event)
+            items.append(self._value(event, depth))
+        return items
 
     def _mapping(self, start: yaml.CollectionStartEvent, depth: int) -> _Mapping:
-        found = _Mapping(self._name, _start_line(start))
+        mapping = _Mapping(self._name, _start_line(start))
         inherited: list[_Mapping] = []
         while not isinstance(event := self._next(), yaml.MappingEndEvent):
             key, line = self._value(event, depth, is_key=True), _start_line(event)
@@ -226,21 +226,21 @@ class _Builder:
                 raise self._error(
                     event, "a key must be text, and {{ ... }} is not templated here: write the literal value."
                 )
-            if key in found:
-                raise _duplicate(self._name, key, found.lines[key], line)
+            if key in mapping:
+                raise _duplicate(self._name, key, mapping.lines[key], line)
             value = self._value(self._next(), depth)
             if key == "<<":
                 sources = value if isinstance(value, list) else [value]
-                mappings = [one for one in sources if isinstance(one, _Mapping)]
+                mappings = [source for source in sources if isinstance(source, _Mapping)]
                 if len(mappings) < len(sources):
                     raise self._error(
                         event, "`<<` can merge only mappings: write `<<: *name` or `<<: [*first, *second]`."
                     )
                 inherited += mappings
             else:
-                found[key], found.lines[key] = value, line
+                mapping[key], mapping.lines[key] = value, line
         for other in inherited:  # in a `<<` merge, explicit keys override merged ones, and the first merge wins
             for key in other:
-                if key not in found:
-                    found[key], found.lines[key] = other[key], other.lines[key]
-        return found
+                if key not in mapping:
+                    mapping[key], mapping.lines[key] = other[key], other.lines[key]
+        return mapping
