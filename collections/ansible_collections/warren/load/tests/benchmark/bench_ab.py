@@ -151,9 +151,8 @@ def one_after_the_other(chance):
     same = [split(runs, chance) for _trial in range(TRIALS)]
     alarms = sum(any(change.verdict in (SLOWER, FASTER) for change in found) for found in same) / TRIALS
     print(f"one after the other, {len(runs) // 2} runs a side:")
-    print(
-        f"  unchanged: a false change in {alarms:.1%}, red in {sum(not conclude(changes)[1] for changes in same) / TRIALS:.1%}"
-    )
+    red = sum(not conclude(changes)[1] for changes in same) / TRIALS
+    print(f"  unchanged: a false change in {alarms:.1%}, red in {red:.1%}")
     missed = alarms > 0.05
     for name, floor in FLOORS.items():
         found = share_slower((split(runs, chance, name) for _trial in range(TRIALS)), name)

@@ -96,7 +96,7 @@ def main() -> int:
     for correlation in (0, 0.3):
         print(f"correlation {correlation}:")
         rate = found(pick, range(10, 31), trials, correlation)
-        print(f"  step after 10 to 30 of 40 runs: found in {rate:.1f} %" + " (goal 90 %)" * (not correlation))
+        print(f"  step after 10 to 30 of 40 runs: found in {rate:.1f} %" + ("" if correlation else " (goal 90 %)"))
         missed |= rate < 87 and not correlation
         for name, runs in (*((name, 40) for name in NOISES), ("normal, 5 %", 20), ("normal, 5 %", 200)):
             count = min(trials, math.ceil(trials * 40 / runs))

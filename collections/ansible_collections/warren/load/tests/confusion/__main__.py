@@ -91,7 +91,8 @@ def table(done: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[str, bool]:
             goal = ALARMS if case.clean else MISSES
             good = good and missed / runs <= (CEILING if (case.name, scale) in BORDERLINE else goal)
             share = f"{100 * missed / runs:.1f} % ({100 * low:.1f} to {100 * high:.1f})"
-            share += f", {MISSED} of {100 * goal:.0f} %" * (missed / runs > goal)
+            if missed / runs > goal:
+                share += f", {MISSED} of {100 * goal:.0f} %"
             lines.append(f"| {case.name} | {scale} | {right} | {runs} | {missed} | {share} |")
     return "\n".join(lines), good
 

@@ -205,7 +205,7 @@ def test_the_page_fits_and_has_no_serious_accessibility_problem(failing, scheme,
     page, _document, _folder = failing
     page.emulate_media(color_scheme=scheme)
     page.set_viewport_size({"width": width, "height": 900})
-    page.locator("details:not([open])").evaluate_all("all => all.forEach(one => one.open = true)")
+    page.locator("details:not([open])").evaluate_all("all => all.forEach(details => details.open = true)")
     page.wait_for_function(
         "() => [...document.querySelectorAll('.chart')].every(chart => chart.layout.width === chart.clientWidth)"
     )

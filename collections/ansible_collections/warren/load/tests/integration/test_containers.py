@@ -61,7 +61,7 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     play = plays.start("load-small", **SLOWLY)
     plays.until_latency(play)
     ours = f"{CTR} tasks list --quiet | grep -v nobodys"
-    assert hosts.run("worker-1", f"for one in $({ours} | head -3); do {CTR} tasks kill --signal KILL $one; done") == ""
+    assert hosts.run("worker-1", f"for id in $({ours} | head -3); do {CTR} tasks kill --signal KILL $id; done") == ""
     assert "3 containers on worker-1 ended with exit code 137" in plays.end(play, code=2)
     said = plays.report()
     assert "Warren replaced 3 of them" in said

@@ -101,8 +101,9 @@ def test_a_folder_that_cannot_be_used_gets_a_sentence_with_the_remedy(tmp_path: 
 @pytest.mark.parametrize("own_var", [False, True])
 def test_rootless_root_has_roots_folder_only_with_a_var_that_it_owns(own_var: bool) -> None:
     """A rootless container has one. `unshare -r` and rootlesskit see the machine's."""
+    mount = "mount -t tmpfs none /var;" if own_var else ""
     said = subprocess.check_output(
-        ["unshare", "-Urm", "sh", "-c", f"{'mount -t tmpfs none /var;' * own_var} {login_action.COMMAND}; {PYTHON} -"],
+        ["unshare", "-Urm", "sh", "-c", f"{mount} {login_action.COMMAND}; {PYTHON} -"],
         input=f"import os\n{inspect.getsource(state_folder.is_root)}print(os.geteuid(), is_root())",
         user=65534,
         group=65534,

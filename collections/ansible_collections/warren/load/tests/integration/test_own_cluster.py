@@ -47,7 +47,7 @@ class Team:
 
     def __init__(self, hosts, *, hybrid=False):
         self._hosts, self._hybrid = hosts, hybrid
-        self._with_containers = ["worker-1", *["manager-1"] * hybrid]
+        self._with_containers = ["worker-1", "manager-1"] if hybrid else ["worker-1"]
         self._manager = hosts.there().hosts["manager-1"].address
         for name in ("manager-1", "worker-1"):
             shutil.copy(WARREN, self._folder(name) / "warren")

@@ -49,8 +49,8 @@ STAND_INS = {
         "path key restore-keys",
         "cache-primary-key cache-matched-key",
         """echo "cache-primary-key=$key" >>"$GITHUB_OUTPUT"
-        for one in "$STORE/$restore_keys"*; do [ -d "$one" ] || exit 0; done
-        cp -r "$one" "$path"; echo "cache-matched-key=${one##*/}" >>"$GITHUB_OUTPUT" """,
+        for cache in "$STORE/$restore_keys"*; do [ -d "$cache" ] || exit 0; done
+        cp -r "$cache" "$path"; echo "cache-matched-key=${cache##*/}" >>"$GITHUB_OUTPUT" """,
     ),
     "cache/save": ("path key", "", 'cp -r "$path" "$STORE/$key"'),
 }

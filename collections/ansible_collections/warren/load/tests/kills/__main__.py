@@ -97,7 +97,7 @@ def newest(work_dir: Path, status: Row) -> float:
     return float(max([status["updated"], *events]))
 
 
-def one(target: Target, draw: random.Random, folder: Path, world: World | None, lasts: float) -> Row | None:
+def run_and_kill(target: Target, draw: random.Random, folder: Path, world: World | None, lasts: float) -> Row | None:
     """A run in which the target is killed, and what became of it; None where it was over before."""
     inventory, variables = ROOT / "inventories/sandbox", {"warren_load_port_base": free_ports(30), **LATENCY}
     if world is not None:
@@ -175,7 +175,7 @@ def main() -> int:
                 began = time.monotonic()
                 place.mkdir()
                 with (place / "log").open("w", encoding="utf-8") as log, contextlib.redirect_stdout(log):
-                    row = one(target, draw, place, world if target.apart else None, lasts[kind])
+                    row = run_and_kill(target, draw, place, world if target.apart else None, lasts[kind])
                 if row is None:
                     lasts[kind] = time.monotonic() - began
             rows.append(row)

@@ -183,7 +183,7 @@ class Hetzner:
         }
         return {kind: found[(page - 1) * size : page * size], "meta": {"pagination": pagination}}
 
-    def one(self, kind: str, number: int) -> Record:
+    def resource_by_id(self, kind: str, number: int) -> Record:
         if kind in self.there and number not in self.there[kind]:
             raise Refused(404, "not_found", f"{kind} with ID '{number}' not found")
         if kind in self.there:
@@ -308,7 +308,7 @@ class Hetzner:
         return {"ssh_key": self._new("ssh_keys", asked, public_key=asked["public_key"], fingerprint="b7:2f:30")}
 
     def act(self, kind: str, number: int, command: str, asked: Record) -> Record:
-        it = self.one(kind, number)
+        it = self.resource_by_id(kind, number)
         if command == "add_subnet":
             it["subnets"].append({"gateway": "10.77.0.1", "vswitch_id": None, **asked})
         elif command == "set_rules":
@@ -321,7 +321,7 @@ class Hetzner:
         return {"actions": [done]} if kind == "firewalls" else {"action": done}
 
     def remove(self, kind: str, number: int) -> Record | None:
-        if self.one(kind, number).get("protection", {}).get("delete"):
+        if self.resource_by_id(kind, number).get("protection", {}).get("delete"):
             raise Refused(423, "protected", f"{kind[:-1]} is protected")
         in_use = any(
             number in [each["id"] for each in server["public_net"]["firewalls"]]
@@ -343,13 +343,13 @@ def _answer(cloud: Hetzner, method: str, path: str, asked: Record) -> tuple[int,
     if method == "GET" and not rest:
         return 200, cloud.listed(kind, parse_qs(split.query))
     if method == "GET":
-        return 200, {kind[:-1]: cloud.one(kind, int(rest[0]))}
+        return 200, {kind[:-1]: cloud.resource_by_id(kind, int(rest[0]))}
     if method == "POST" and not rest:
         return 201, getattr(cloud, f"make_{kind}")(asked)
     if method == "POST":
         return 201, cloud.act(kind, int(rest[0]), rest[2], asked)
     if method == "PUT":
-        it = cloud.one(kind, int(rest[0]))
+        it = cloud.resource_by_id(kind, int(rest[0]))
         it |= asked
         return 200, {kind[:-1]: it}
     gone = cloud.remove(kind, int(rest[0]))

@@ -37,13 +37,13 @@ def test_what_is_judged_wrongly_misses_the_goal():
 @pytest.mark.parametrize(("errors", "passes"), [(34, True), (35, False)])
 def test_a_known_miss_is_printed_and_fails_only_if_it_gets_worse(errors, passes):
     row = {"case": "0.5 s freeze every 5 s", "scale": "small"}
-    text, good = table([{**row, "wrong": "inconclusive" * (number < errors)} for number in range(1050)])
+    text, good = table([{**row, "wrong": "inconclusive" if number < errors else ""} for number in range(1050)])
     assert (good, "misses the goal of 2 %" in text) == (passes, True)
 
 
 def test_a_ceiling_does_not_apply_to_other_scales():
     row = {"case": "0.5 s freeze every 5 s", "scale": "medium"}
-    assert not table([{**row, "wrong": "inconclusive" * (number < 22)} for number in range(1050)])[1]
+    assert not table([{**row, "wrong": "inconclusive" if number < 22 else ""} for number in range(1050)])[1]
 
 
 def test_a_case_with_a_wrong_verdict_gets_more_runs():

@@ -39,9 +39,8 @@ def test_a_name_says_what_a_task_does() -> None:
     riddle = re.compile(r"(It|They|There|Others|Nothing|Nobody|What|Its|Their|Each)\b")
     paths = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.parent.glob("roles/*/tasks/**/*.yml")]
     names = [(path.name, name) for path in paths for name in named(read_yaml(path))]
-    names = [pair for pair in names if "load_step.title" not in pair[1]] + [
-        ("", phase.title) for phase in PHASES.values()
-    ]
+    names = [(path, name) for path, name in names if "load_step.title" not in name]
+    names += [("", phase.title) for phase in PHASES.values()]
     assert len(names) > 400
     assert [
         (path, name) for path, name in names if not name[:1].isupper() or len(name) > 70 or riddle.match(name)

@@ -95,7 +95,7 @@ def test_the_simulator_goes_into_a_users_folder_with_the_given_mode(run, tmp_pat
     ):
         result = run(simulator_archive, dest=str(dest), content=CONTENT, **({"mode": mode} if mode else {}))
         assert (result["changed"], dest.stat().st_mode & 0o777) == (changed, permissions)
-        assert ["'mode'" in notice for notice in result["notices"]] == [True] * bool(mode)
+        assert ["'mode'" in notice for notice in result["notices"]] == ([True] if mode else [])
     assert (dest.read_bytes(), sorted(os.listdir(tmp_path))) == (b"program", ["simulator.pyz", "thesis.txt"])
     refused = run(simulator_archive, dest=str(dest), content=CONTENT, own_folder=True)
     assert "contains files that warren.load did not create" in refused["msg"]

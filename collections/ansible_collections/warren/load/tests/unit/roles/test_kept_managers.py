@@ -44,7 +44,7 @@ def test_the_role_adds_no_manager_to_a_running_cluster_with_tls(sandbox, size, d
     assert refused is runs(
         "roles/manager/tasks/join.yml",
         "Refuse to add",
-        manager_cluster={"running": [node] * sandbox, "manager_hosts": HOSTS},
+        manager_cluster={"running": [node] if sandbox else [], "manager_hosts": HOSTS},
         manager_running=HOSTS[:1],
         manager_missing=HOSTS[1:],
         hostvars={"m1": {} if sandbox else {"manager_member": node}},

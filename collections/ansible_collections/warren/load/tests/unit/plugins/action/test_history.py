@@ -333,6 +333,6 @@ def test_a_few_megabytes_do_not_split_a_history(shown, tmp_path):
 
 
 def test_a_change_from_zero_has_no_percentage(shown, tmp_path):
-    store(tmp_path, *(objective(run(n), "errors", 7 * (n >= 10), "1") for n in range(20)))
+    store(tmp_path, *(objective(run(n), "errors", 7 if n >= 10 else 0, "1") for n in range(20)))
     (change,) = act(tmp_path)["changes"]
     assert [change[name] for name in ("before", "after", "percent", "worse")] == [0, 7, None, True]

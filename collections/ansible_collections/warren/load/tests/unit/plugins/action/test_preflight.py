@@ -63,7 +63,7 @@ def test_a_run_from_elsewhere_is_over_when_both_clocks_say_so_and_it_is_silent(
     monkeypatch.setattr(owners, "time", Mock(sleep=slept.append))
     action.run(None, {})
     assert asked == tries
-    assert slept == [CLAIM_TIMEOUT] * (len(tries) > 1)
+    assert slept == ([CLAIM_TIMEOUT] if len(tries) > 1 else [])
 
 
 def test_a_playbook_that_was_killed_claims_nothing(monkeypatch, playbook, action):

@@ -79,7 +79,7 @@ def test_wrong_replies_of_any_step_fail_with_an_example_however_busy_the_host():
     ("starved_at", "ahead", "verdict"), [(30, 0.0, "invalid"), (45, 0.0, "fail"), (45, 15.0, "invalid")]
 )
 def test_only_a_wait_at_the_time_of_the_slow_calls_excuses_them(starved_at, ahead, verdict):
-    series = " ".join(f"{now}:{400 * now + 1000 * (now > starved_at)}" for now in range(90))
+    series = " ".join(f"{now}:{400 * now + (1000 if now > starved_at else 0)}" for now in range(90))
     resources = {"managers": converted_rows([{"name": "manager-1", "host": "node-1", "cpu_wait": series}], ahead)}
     slow = {"value": 915.0, "unit": "ms", "low": 700.0, "high": 990.0, "n": 1000}
     latency = {"started": 0, "ended": 60, "slow_spans": [{"start": 30, "end": 31, "calls": 20}]}

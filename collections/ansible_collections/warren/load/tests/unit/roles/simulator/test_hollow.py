@@ -260,20 +260,20 @@ def test_a_container_of_a_failing_service_runs_until_the_monitor_sees_its_exit()
         assert hollow.heartbeats_to_send(quiet=True)[0].states == {"bad": state}
 
 
-@pytest.mark.parametrize("one", [worker(), repaired(defects=frozenset({"leaked-shutdown"}))])
-def test_the_leak_of_real_workers(one):
+@pytest.mark.parametrize("hollow", [worker(), repaired(defects=frozenset({"leaked-shutdown"}))])
+def test_the_leak_of_real_workers(hollow):
     """Forgotten 2 s after the stop, reported or not; what it never knew it leaves alone."""
-    one.observe(reply(("a", "running", "pending")), now=0)
+    hollow.observe(reply(("a", "running", "pending")), now=0)
     stopping = reply(("a", "shutdown", "running"), ("old", "shutdown", "running"))
-    one.observe(stopping, now=3)
-    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("running", "a")}  # the stop takes time
-    one.advance(5)
-    one.mark_acknowledged(one.heartbeats_to_send()[0])
-    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
-    one.advance(5.2)
-    assert one.heartbeats_to_send()[0].states == {}
-    one.observe(stopping, now=6)
-    assert one.heartbeats_to_send()[0].states == {}
+    hollow.observe(stopping, now=3)
+    assert statuses(hollow.heartbeats_to_send()[0]) == {"a": ("running", "a")}  # the stop takes time
+    hollow.advance(5)
+    hollow.mark_acknowledged(hollow.heartbeats_to_send()[0])
+    assert statuses(hollow.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
+    hollow.advance(5.2)
+    assert hollow.heartbeats_to_send()[0].states == {}
+    hollow.observe(stopping, now=6)
+    assert hollow.heartbeats_to_send()[0].states == {}
 
 
 @given(

@@ -63,7 +63,8 @@ class Model:
         busy = commits * self.commit * self.slowness * crowding
         senders = shape.nodes if self.repaired or self.per_node else 1
         self.times.add_many("Heartbeat", 4 * ([5e3 * busy / senders] * senders + [0] * (shape.nodes - senders)), {})
-        self.missed += 4 * (busy > 1)
+        if busy > 1:
+            self.missed += 4
         self.clock += 20
         wait = max(self.period, one_pass) + one_pass * random.Random(shape.services).uniform(0, 0.8)
         median = 1.3e3 * one_list * crowding**3

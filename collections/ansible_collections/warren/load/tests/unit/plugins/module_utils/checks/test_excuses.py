@@ -34,7 +34,9 @@ class Story:
         self.replicas = dict.fromkeys(REPLICATED, 3)
         self.changes = Changes(reporter)
         for name in (*REPLICATED, GLOBAL):
-            self.write("create", service=name, replicas=self.replicas.get(name, 4), mode="global" * (name == GLOBAL))
+            self.write(
+                "create", service=name, replicas=self.replicas.get(name, 4), mode="global" if name == GLOBAL else ""
+            )
             self.write("created", service=name, id=name)
             for node in NODES if name == GLOBAL else self.random.choices(NODES, k=3):
                 self.start(name, node)
@@ -73,7 +75,7 @@ class Story:
         if not others or self.random.random() >= chance:
             return
         victim = self.random.choice(others)
-        how = self.random.choice(["restart", "extra"] + ["move"] * (victim.service_id != GLOBAL))
+        how = self.random.choice(["restart", "extra"] if victim.service_id == GLOBAL else ["restart", "extra", "move"])
         self.wrong.append((victim.service_id, how))
         if how == "move":
             victim.node_id = self.random.choice([node for node in NODES if node not in (victim.node_id, spared)])

@@ -42,7 +42,7 @@ def test_a_users_step_excuses_only_a_service_that_it_changed(
 
     look(ended=False)
     service.replicas += change == "replicas"
-    service.updated_at.seconds += 5 * bool(change)
+    service.updated_at.seconds += 5 if change else 0
     look(ended=True)
     service.updated_at.seconds += 5  # a later step of the run updates it
     cluster.add_container(service)

@@ -327,4 +327,4 @@ def test_a_load_that_fits_five_workers_but_not_one(spread, foreign, machine, ref
         _spread={"trusted": True, "lost": 0} | spread,
     )
     found = refusals(cluster(workers_ready=names, services_foreign=foreign), wanted)
-    assert [refusal in text for text in found] == [True] * bool(refusal)
+    assert [refusal in text for text in found] == ([True] if refusal else [])

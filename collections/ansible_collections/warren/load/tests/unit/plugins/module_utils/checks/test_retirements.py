@@ -78,5 +78,5 @@ def test_nothing_is_deleted_before_the_workers_have_had_their_time(cluster, run_
     del cluster.containers[old.id]
     ran = run_phase(cleanup, cleanup.Options(RUN_ID, claim_only=True, _stop_timeout=timeout))
     found = ran.reporter.returned.get("_retired", {})
-    assert list(found) == [old.id] * bool(timeout)
+    assert list(found) == ([old.id] if timeout else [])
     assert all(entry["since"] + timeout == entry["due"] <= time.time() for entry in found.values())

@@ -206,10 +206,10 @@ def test_a_shim_that_containerd_forgot_is_counted_and_killed(tmp_path, monkeypat
     words = [program, "-c", "sh -c 'echo; read x'; read x", "-namespace", "warren", "-id", name, "-address", address]
     with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as shim:
         shim.stdout.readline()
-        found = clean({"ids": [name] * ours, "known": [], "orphans": True, "patience": 0}, check_mode=False)
+        found = clean({"ids": [name] if ours else [], "known": [], "orphans": True, "patience": 0}, check_mode=False)
         assert (found["running"], found["orphans"]) == ((1, {}) if ours else (0, {name: "running"}))
         assert (found["left"], found["orphans_left"]) == (0, 0)
-        assert list(found["_running_at"]) == [name] * ours
+        assert list(found["_running_at"]) == ([name] if ours else [])
         assert shim.stdout.read() == b""  # the container's process held it open, too
 
 

@@ -33,9 +33,9 @@ def risen(goroutines=lambda _second: 37, files=lambda _second: 12, memory=lambda
 
 def test_a_steady_manager_has_no_rise():
     assert risen() == {}
-    assert risen(goroutines=lambda second: 37 + 200 * (second > 76)) == {}
+    assert risen(goroutines=lambda second: 237 if second > 76 else 37) == {}
     assert risen(memory=lambda second: 30 + 2 * (second % 12)) == {}
-    assert risen(memory=lambda second: 30 + 100 * (second > 20)) == {}
+    assert risen(memory=lambda second: 130 if second > 20 else 30) == {}
     assert risen(memory=lambda second: 60 + second if second < 75 else 17) == {}
 
 

@@ -70,7 +70,7 @@ def judged(measurements, rows=(LATENCY,), *, audit=None, fail_at="missed", marks
     return judge(measurements, audit or {}, load_rows(list(rows)), scale=scale, fail_at=fail_at, marks=marks)
 
 
-def one(*args, **kwargs):
+def judge_one(*args, **kwargs):
     return judged(*args, **kwargs)["judgements"][0]
 
 
@@ -87,7 +87,7 @@ def one(*args, **kwargs):
     ],
 )
 def test_levels_below(value, level):
-    assert one(latency(value))["level"] == level
+    assert judge_one(latency(value))["level"] == level
 
 
 @pytest.mark.parametrize(
@@ -132,7 +132,7 @@ def test_a_worse_value_never_gets_a_better_level(data, direction, first, second,
 )
 def test_pass_and_fail_follow_the_whole_interval(ends, fail_at, count):
     low, value, high = ends
-    judgement = one(latency(value, low, high, count), fail_at=fail_at)
+    judgement = judge_one(latency(value, low, high, count), fail_at=fail_at)
     limit = {"acceptable": 200, "missed": 500, "critical": 1000}[fail_at]
     assert judgement["limit"] == limit
     if fail_at == "critical":
@@ -144,38 +144,38 @@ def test_pass_and_fail_follow_the_whole_interval(ends, fail_at, count):
 
 
 def test_too_few_samples_can_fail_but_never_pass():
-    assert one(latency(10, 5, None, 100))["verdict"] == "inconclusive"
-    assert "needs about 268 more calls" in one(latency(10, 5, None, 100))["note"]
-    assert one(latency(900, 700, None, 100))["verdict"] == "fail"
-    assert one(latency(10, None, None, 0))["verdict"] == "inconclusive"
+    assert judge_one(latency(10, 5, None, 100))["verdict"] == "inconclusive"
+    assert "needs about 268 more calls" in judge_one(latency(10, 5, None, 100))["note"]
+    assert judge_one(latency(900, 700, None, 100))["verdict"] == "fail"
+    assert judge_one(latency(10, None, None, 0))["verdict"] == "inconclusive"
     clumped = latency(10, 5, None, 1000)
     clumped["latency"]["response_time"]["p99"]["effective"] = 200
-    assert one(clumped)["note"] == (
+    assert judge_one(clumped)["note"] == (
         "1000 calls, equivalent to 200 independent samples, are too few to bound p99 against the limit of 500 ms; "
         "needs about 900 more calls"
     )
     exact = {**LATENCY, "exact": True}
-    assert one(latency(10, 5, None, 100), [exact])["verdict"] == "pass"
+    assert judge_one(latency(10, 5, None, 100), [exact])["verdict"] == "pass"
 
 
 @pytest.mark.parametrize(("largest", "verdict"), [(60, "pass"), (499, "pass"), (500, "inconclusive")])
 def test_one_burst_passes_if_it_lies_on_the_good_side(largest, verdict):
     clumped = latency(10, 5, None, 1000)
     clumped["latency"]["response_time"]["p99"] |= {"effective": 66, "largest": largest}
-    assert one(clumped)["verdict"] == verdict
+    assert judge_one(clumped)["verdict"] == verdict
     if verdict == "pass":
         told = (
             "1000 calls, equivalent to 66 independent samples, are too few to bound p99, but the largest is "
             f"{largest} ms"
         )
-        assert one(clumped)["note"] == told
+        assert judge_one(clumped)["note"] == told
 
 
 def test_how_many_more_samples():
-    note = one(latency(450, 400, 520, 1000))["note"]
+    note = judge_one(latency(450, 400, 520, 1000))["note"]
     # The interval has to shrink from 70 to 50 ms, so n grows by (70/50)^2, with 10 % to spare: 2156.
     assert note == "the interval 400 ms to 520 ms spans the limit of 500 ms; needs about 1200 more calls"
-    assert "may not decide it" in one(latency(499.9, 400, 600, 1000))["note"]
+    assert "may not decide it" in judge_one(latency(499.9, 400, 600, 1000))["note"]
 
 
 @pytest.mark.parametrize(
@@ -192,7 +192,7 @@ def test_how_many_more_samples_of_a_rate(value, low, high, limit):
         "direction": "above",
         "limits": {"target": limit},
     }
-    note = one({"create": {"rate": {"value": value, "unit": "1/s", "low": low, "high": high, "n": 1000}}}, [row])[
+    note = judge_one({"create": {"rate": {"value": value, "unit": "1/s", "low": low, "high": high, "n": 1000}}}, [row])[
         "note"
     ]
     more = int(re.search(r"needs about (\d+) more calls", note)[1])
@@ -208,12 +208,12 @@ def test_how_many_more_samples_of_a_rate(value, low, high, limit):
 def test_a_percentile_that_is_to_be_high_needs_samples_below_it():
     """Its lower bound decides. Of a high percentile a few samples give that, of a low one many."""
     row = {**LATENCY, "statistic": "p50", "direction": "above", "limits": {"target": 5}}
-    assert "needs about 3 more calls" in one(latency(10, None, 30, 3), [row])["note"]
+    assert "needs about 3 more calls" in judge_one(latency(10, None, 30, 3), [row])["note"]
     low = {**row, "statistic": "p05"}
-    assert "needs about 42 more calls" in one(latency(10, None, 30, 30), [low])["note"]
+    assert "needs about 42 more calls" in judge_one(latency(10, None, 30, 30), [low])["note"]
     late = latency(10, 4, 30, 100)
     late["latency"]["response_time"]["p99"]["at_least"] = True
-    assert "spans the limit of 5 ms" in one(late, [row])["note"]
+    assert "spans the limit of 5 ms" in judge_one(late, [row])["note"]
 
 
 def test_samples_needed():
@@ -223,9 +223,9 @@ def test_samples_needed():
 
 
 def test_values_are_converted():
-    judgement = one(latency(0.45, 0.4, 0.48, 5000, unit="s"))
+    judgement = judge_one(latency(0.45, 0.4, 0.48, 5000, unit="s"))
     assert (judgement["value"], judgement["high"], judgement["verdict"]) == (450.0, 480.0, "pass")
-    assert "was measured in MB" in one(latency(1, unit="MB"))["note"]
+    assert "was measured in MB" in judge_one(latency(1, unit="MB"))["note"]
 
 
 @pytest.mark.parametrize("wrong", [None, "fast", float("nan"), float("inf"), True, [], {}])
@@ -247,14 +247,14 @@ def test_a_run_that_judged_nothing_is_never_green():
 def test_false_is_no_zero_that_passes():
     row = {**LATENCY, "path": "latency.method == 'GetService' && latency.response_time.p99"}
     measurements = {"latency": {"method": "ListServices", **latency(1)["latency"]}}
-    assert one(measurements, [row])["verdict"] == "not judged"
+    assert judge_one(measurements, [row])["verdict"] == "not judged"
 
 
 def test_a_sum_of_what_was_not_measured_is_not_judged():
     row = {**FAILED, "path": "sum([cleanup.services_left, cleanup.containers_left])", "unit": "records"}
-    assert one({}, [row])["verdict"] == "not judged"
-    assert one({"cleanup": {"services_left": 0, "containers_left": 0}}, [row])["verdict"] == "pass"
-    assert one({"cleanup": {"services_left": 0, "containers_left": 2}}, [row])["verdict"] == "fail"
+    assert judge_one({}, [row])["verdict"] == "not judged"
+    assert judge_one({"cleanup": {"services_left": 0, "containers_left": 0}}, [row])["verdict"] == "pass"
+    assert judge_one({"cleanup": {"services_left": 0, "containers_left": 2}}, [row])["verdict"] == "fail"
 
 
 def test_the_audit_voids_what_went_through_the_generator_s_clock():
@@ -286,7 +286,7 @@ def bounded(response, server, audit=None, fail_at="missed"):
     """The judgement of a p99 of response times, and of the same without the generator's possible delay."""
     measured = latency(*response)
     measured["latency"]["server_time"] = latency(*server)["latency"]["response_time"]
-    return one(measured, [BOUNDED], audit=BUSY if audit is None else audit, fail_at=fail_at)
+    return judge_one(measured, [BOUNDED], audit=BUSY if audit is None else audit, fail_at=fail_at)
 
 
 @pytest.mark.parametrize(
@@ -320,7 +320,7 @@ def test_it_slows_down_what_managers_time_themselves(path, unit, direction, valu
     for name in reversed(path.split(".")):
         measured = {name: measured}
     audit = {"managers": {"disturbed": 0.5, "disturbance": "manager-1 waited"}}
-    assert one(measured, [{**row, "timed": False, "exact": True}], audit=audit)["verdict"] == verdict
+    assert judge_one(measured, [{**row, "timed": False, "exact": True}], audit=audit)["verdict"] == verdict
 
 
 @pytest.mark.parametrize(
@@ -350,7 +350,7 @@ def test_the_audit_bounds_a_value_and_does_not_switch_it_off(response, server, v
 def test_old_results_have_service_times_as_the_bound():
     measured = latency(2987, 2739, 3073, 800)
     measured["latency"]["service_time"] = latency(2984, 2738, 3073, 800)["latency"]["response_time"]
-    assert one(measured, [BOUNDED], audit=BUSY)["verdict"] == "fail"
+    assert judge_one(measured, [BOUNDED], audit=BUSY)["verdict"] == "fail"
 
 
 def test_a_pass_stands_only_if_what_was_planned_was_offered():
@@ -372,18 +372,18 @@ def test_a_count_fails_only_by_what_the_generator_did_not_withhold():
         "limits": {"target": "latency.calls"},
     }
     counts = [(3000, 0), (2900, 100), (2900, 0), (2900, 50)]
-    told = [one({"latency": {"calls": 3000, "ok": ok, "withheld": withheld}}, [row]) for ok, withheld in counts]
+    told = [judge_one({"latency": {"calls": 3000, "ok": ok, "withheld": withheld}}, [row]) for ok, withheld in counts]
     assert [entry["verdict"] for entry in told] == ["pass", "invalid", "fail", "fail"]
 
 
 def test_what_is_only_known_to_be_at_least_so_much_never_passes():
     late = latency(10_000, 10_000, None, 1000)
     late["latency"]["response_time"]["p99"]["at_least"] = True
-    judgement = one(late)
+    judgement = judge_one(late)
     assert (judgement["verdict"], judgement["shown"]) == ("fail", "≥ 10000 ms (10000 to –, worth 1000 calls)")
     assert "P99 is at least 10000 ms" in judged(late)["summary"]
     for exact in (False, True):
-        patient = one(late, [{**LATENCY, "exact": exact, "limits": {"target": 20_000}}])
+        patient = judge_one(late, [{**LATENCY, "exact": exact, "limits": {"target": 20_000}}])
         assert patient["verdict"] == "inconclusive"
         assert "because the run stopped waiting" in patient["note"]
 
@@ -391,24 +391,24 @@ def test_what_is_only_known_to_be_at_least_so_much_never_passes():
 def test_an_incomplete_observation_can_fail_but_not_pass():
     row = {**LATENCY, "statistic": "max", "path": "resources.worker_rss_max", "unit": "MB", "timed": False}
     seen = {"value": 90, "unit": "MB", "n": 1, "coverage": "1 of 100 workers", "complete": False}
-    judgement = one({"resources": {"worker_rss_max": seen}}, [row])
+    judgement = judge_one({"resources": {"worker_rss_max": seen}}, [row])
     assert (judgement["verdict"], judgement["level"]) == ("not judged", None)
     assert judgement["note"] == "90 MB (1 of 100 workers): the data is incomplete, so the true value may be worse"
-    assert one({"resources": {"worker_rss_max": seen | {"value": 900}}}, [row])["verdict"] == "fail"
-    whole = one({"resources": {"worker_rss_max": seen | {"complete": True}}}, [row])
+    assert judge_one({"resources": {"worker_rss_max": seen | {"value": 900}}}, [row])["verdict"] == "fail"
+    whole = judge_one({"resources": {"worker_rss_max": seen | {"complete": True}}}, [row])
     assert (whole["verdict"], whole["by"], whole["shown"]) == ("pass", "point", "90 MB (1 of 100 workers)")
 
 
 @pytest.mark.parametrize("statistic", ["p99", "max", "mean", "count"])
 def test_a_negative_time_is_no_fast_one(statistic):
-    judgement = one(latency(-1e9, None, None, 5), [{**LATENCY, "statistic": statistic, "exact": True}])
+    judgement = judge_one(latency(-1e9, None, None, 5), [{**LATENCY, "statistic": statistic, "exact": True}])
     assert judgement["verdict"] == "not judged"
     assert "is impossible: a clock was adjusted, or two clocks differ" in judgement["note"]
 
 
 def test_a_slope_can_be_negative():
     row = {**LATENCY, "statistic": "slope", "path": "leaks.heap", "unit": "KB", "timed": False}
-    assert one({"leaks": {"heap": {"value": -3.0, "unit": "KB", "low": -5.0, "high": -1.0, "n": 6}}}, [row])[
+    assert judge_one({"leaks": {"heap": {"value": -3.0, "unit": "KB", "low": -5.0, "high": -1.0, "n": 6}}}, [row])[
         "verdict"
     ] == ("pass")
 
@@ -416,11 +416,11 @@ def test_a_slope_can_be_negative():
 def test_each_number_says_what_it_is_worth_and_what_decided():
     clumped = latency(164, 96, None, 1000)
     clumped["latency"]["response_time"]["p99"] |= {"effective": 102, "largest": 190}
-    judgement = one(clumped)
+    judgement = judge_one(clumped)
     assert (judgement["shown"], judgement["by"]) == ("164 ms (96 to –, worth 102 calls)", "point")
     assert judgement["largest"] == 190
-    assert one(latency(10, 9, 11, 5000))["by"] == "interval"
-    assert one(latency(10, 9, 11, 5000), [{**LATENCY, "exact": True}])["shown"] == "10 ms (of 5000 calls)"
+    assert judge_one(latency(10, 9, 11, 5000))["by"] == "interval"
+    assert judge_one(latency(10, 9, 11, 5000), [{**LATENCY, "exact": True}])["shown"] == "10 ms (of 5000 calls)"
 
 
 def test_objectives_that_are_switched_off_are_named():
@@ -470,42 +470,42 @@ def test_overall_order_and_green():
 
 def test_fail_at_levels():
     value = latency(300, 290, 310, 5000)
-    assert [one(value, fail_at=fail_at)["verdict"] for fail_at in FAIL_AT] == ["fail", "pass", "pass"]
+    assert [judge_one(value, fail_at=fail_at)["verdict"] for fail_at in FAIL_AT] == ["fail", "pass", "pass"]
     for fail_at in FAIL_AT:
-        assert one({"create": {"failed": 1}}, [FAILED], fail_at=fail_at)["verdict"] == "fail"
-        assert one({"create": {"failed": 0}}, [FAILED], fail_at=fail_at)["verdict"] == "pass"
+        assert judge_one({"create": {"failed": 1}}, [FAILED], fail_at=fail_at)["verdict"] == "fail"
+        assert judge_one({"create": {"failed": 0}}, [FAILED], fail_at=fail_at)["verdict"] == "pass"
 
 
 def test_without_a_critical_limit_a_row_fails_when_it_is_missed():
     endless = {**LATENCY, "limits": {"target": 200, "acceptable": 500}}
-    bad = one(latency(900, 800, 950, 5000), [endless], fail_at="critical")
+    bad = judge_one(latency(900, 800, 950, 5000), [endless], fail_at="critical")
     assert (bad["verdict"], bad["level"], bad["limit"]) == ("fail", "missed", 500)
-    assert one(latency(300, 290, 310, 5000), [endless], fail_at="critical")["verdict"] == "pass"
+    assert judge_one(latency(300, 290, 310, 5000), [endless], fail_at="critical")["verdict"] == "pass"
     open_ = judged({**latency(510, 450, 600, 1000), "create": {"failed": 0}}, [endless, FAILED], fail_at="critical")
     assert (open_["verdict"], open_["green"]) == ("inconclusive", False)
 
 
 def test_advice_is_given_where_it_is_missed_only():
-    assert one(latency(900, 800, 950, 5000))["advice"] == ["Profile the manager's CPU."]
-    assert one(latency(10, 9, 11, 5000))["advice"] == []
+    assert judge_one(latency(900, 800, 950, 5000))["advice"] == ["Profile the manager's CPU."]
+    assert judge_one(latency(10, 9, 11, 5000))["advice"] == []
 
 
 def test_limits_can_be_measured_values():
     row = {**FAILED, "path": "await.running", "unit": "containers", "limits": {"target": "await.expected"}}
-    assert one({"await": {"running": 150, "expected": 150}}, [row])["verdict"] == "pass"
-    assert one({"await": {"running": 149, "expected": 150}}, [row])["verdict"] == "fail"
-    assert "its limit, await.expected, was not measured" in one({"await": {"running": 149}}, [row])["note"]
+    assert judge_one({"await": {"running": 150, "expected": 150}}, [row])["verdict"] == "pass"
+    assert judge_one({"await": {"running": 149, "expected": 150}}, [row])["verdict"] == "fail"
+    assert "its limit, await.expected, was not measured" in judge_one({"await": {"running": 149}}, [row])["note"]
 
 
 def test_marks_touch_rows_and_can_void_them():
     row = {**LATENCY, "marks": ["hollow"], "not_judged_with": {"hollow": "not Warren's"}}
     value = latency(10, 9, 11, 5000)
-    assert one(value, [row], marks=["simulator"])["marks"] == ["simulator"]
-    assert one(value, [row], marks=["simulator"])["verdict"] == "pass"
-    void = one(value, [row], marks=["simulator", "hollow", "shared-host"])
+    assert judge_one(value, [row], marks=["simulator"])["marks"] == ["simulator"]
+    assert judge_one(value, [row], marks=["simulator"])["verdict"] == "pass"
+    void = judge_one(value, [row], marks=["simulator", "hollow", "shared-host"])
     assert (void["verdict"], void["note"]) == ("not judged", "not Warren's")
     assert void["marks"] == ["simulator", "hollow", "shared-host"]
-    assert one(value, [{**LATENCY, "timed": False}], marks=["hollow", "shared-host"])["marks"] == []
+    assert judge_one(value, [{**LATENCY, "timed": False}], marks=["hollow", "shared-host"])["marks"] == []
 
 
 @pytest.mark.parametrize(
@@ -783,7 +783,7 @@ def test_a_busy_host_does_not_lengthen_timers(seconds, verdict):
 
 
 def test_a_value_without_an_interval_fails_by_its_point():
-    judgement = one(latency(600, n=2))
+    judgement = judge_one(latency(600, n=2))
     assert (judgement["verdict"], judgement["by"]) == ("fail", "point")
 
 
@@ -804,4 +804,4 @@ def test_waiting_for_a_cpu_cannot_explain_a_sleep(state, verdict):
     measured["latency"]["mix"] = {"ListServices": 1}
     measured["sites"] = [{"kind": "calls", "rpc": "ListServices", "state": state, "share": 95.0}]
     audit = {"managers": {"disturbed": 0.9, "disturbance": "manager-1 waited for a CPU"}}
-    assert one(measured, [LATENCY | {"id": "api-latency-p99"}], audit=audit)["verdict"] == verdict
+    assert judge_one(measured, [LATENCY | {"id": "api-latency-p99"}], audit=audit)["verdict"] == verdict

@@ -47,7 +47,7 @@ def placing(placed):
 
 
 HEALTHY = {
-    "one pass": placing(lambda now: 1000 * (now >= 5)),
+    "one pass": placing(lambda now: 1000 if now >= 5 else 0),
     "slow but steady": placing(lambda now: now // 5 * 18),
     "a long pull": lambda now: (0, 1000, 1000) if now < 200 else (1 + 15 * (now - 200), 1000, 0),
     "one worker pulls longer": lambda now: (900, 1000, 100) if now < 250 else (1000, 1000, 0),
@@ -96,7 +96,7 @@ def test_a_judged_burst_is_profiled_once_it_has_missed_its_limit(monkeypatch):
 
 @pytest.mark.parametrize(("limits", "ends"), [(None, 34), ({}, 22)])
 def test_a_capture_ends_before_the_next_measurement(monkeypatch, limits, ends):
-    wait = Wait(monkeypatch, lambda now: (1000 * (now >= 22), 1000 * (now >= 22), 0), limits=limits)
+    wait = Wait(monkeypatch, lambda now: (1000, 1000, 0) if now >= 22 else (0, 0, 0), limits=limits)
     asyncio.run(wait.pace.wait_for_capture())
     assert wait.now == ends
 

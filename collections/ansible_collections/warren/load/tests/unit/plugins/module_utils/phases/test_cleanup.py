@@ -257,7 +257,7 @@ def test_where_no_manager_answers_any_more_it_gives_up(run_phase, cluster, monke
     monkeypatch.setattr(retries, "GONE_TIMEOUT", 0.05)
     fill(cluster)
     cluster.on_look = lambda looks: cluster.failing.extend(
-        [Unreachable("Connection refused", refused=True)] * 9999 * (looks == 3)
+        [Unreachable("Connection refused", refused=True)] * 9999 if looks == 3 else []
     )
     ran = run_phase(cleanup, OPTIONS)
     assert ran.measurements["containers_left"] == 12

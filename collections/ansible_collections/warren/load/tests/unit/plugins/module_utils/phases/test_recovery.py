@@ -116,9 +116,8 @@ def test_a_worker_that_comes_back(look, cluster):
         if looks == 8:
             seen["restored"] = time.time()
             cluster.nodes[0].status = "ready"
-            for container in [
-                container for container in cluster.containers.values() if container.node_id == "worker-1"
-            ]:
+            lost = [container for container in cluster.containers.values() if container.node_id == "worker-1"]
+            for container in lost:
                 del cluster.containers[container.id]
         if looks == 20:
             for container in cluster.containers.values():

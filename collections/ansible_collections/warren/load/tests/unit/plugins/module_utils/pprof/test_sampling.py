@@ -41,7 +41,7 @@ def sample(name, size, live_now, allocated=None, period=COARSE):
     return Sample((place(name),), values, (("bytes", size, ""),))
 
 
-def one(before, after, period=COARSE):
+def growth_of(before, after, period=COARSE):
     (found,) = growth(heap(before, period), heap(after, period))
     return found
 
@@ -114,7 +114,7 @@ def test_growth_is_that_of_the_difference():
 
 
 def test_stacks_that_look_the_same_are_added_up():
-    found = one([sample("f", 4096, 30), sample("f", 4096, 40)], [sample("f", 4096, 45), sample("f", 4096, 40)])
+    found = growth_of([sample("f", 4096, 30), sample("f", 4096, 40)], [sample("f", 4096, 45), sample("f", 4096, 40)])
     assert (found.born, found.died) == (15, 0)
 
 
@@ -129,40 +129,40 @@ def test_a_large_object_is_nearly_certain():
 def test_with_every_allocation_noted_there_is_no_doubt():
     found = estimate_heap_use(heap([sample("f", 512, 40, period=1)], period=1))["f"]
     assert (found.low, found.value, found.high) == (20480, 20480, 20480)
-    grown = one([sample("f", 512, 40, period=1)], [sample("f", 512, 41, period=1)], period=1)
+    grown = growth_of([sample("f", 512, 40, period=1)], [sample("f", 512, 41, period=1)], period=1)
     assert (grown.low, grown.value, grown.high, grown.significant) == (512, 512, 512, True)
 
 
 def test_a_cache_that_nobody_touches_has_no_error():
     still = [sample("f", 4096, 100)]
-    found = one(still, still)
+    found = growth_of(still, still)
     assert (found.value, found.born, found.died, found.chance) == (0, 0, 0, 1.0)
     assert found.high < 4 * COARSE
 
 
 def test_only_what_was_born_or_died_in_between_counts():
-    leak = one([sample("f", 4096, 100)], [sample("f", 4096, 120)])
+    leak = growth_of([sample("f", 4096, 100)], [sample("f", 4096, 120)])
     assert (leak.born, leak.died, leak.significant) == (20, 0, True)
-    busy = one([sample("f", 4096, 100, 100)], [sample("f", 4096, 120, 220)])
+    busy = growth_of([sample("f", 4096, 100, 100)], [sample("f", 4096, 120, 220)])
     assert (busy.born, busy.died, busy.significant) == (120, 100, False)
     assert busy.value == leak.value
     assert busy.low < 0 < leak.low
 
 
 def test_what_passes_by_hides_at_most_what_lived_before():
-    found = one([sample("f", 4096, 3, 3)], [sample("f", 4096, 30, 100_000)])
+    found = growth_of([sample("f", 4096, 3, 3)], [sample("f", 4096, 30, 100_000)])
     assert (found.born, found.died) == (30, 3)
 
 
 def test_after_a_restart_nothing_is_left_of_before():
-    found = one([sample("f", 4096, 100, 5000)], [sample("f", 4096, 20, 30)])
+    found = growth_of([sample("f", 4096, 100, 5000)], [sample("f", 4096, 20, 30)])
     assert (found.born, found.died) == (20, 100)
 
 
 @pytest.mark.parametrize(("born", "died"), [(5, 0), (12, 0), (30, 10), (200, 150)])
 def test_the_chance_is_never_understated(born, died):
     """By the exact binomial distribution of so many signs."""
-    found = one([sample("f", 48, died, died)], [sample("f", 48, born, died + born)])
+    found = growth_of([sample("f", 48, died, died)], [sample("f", 48, born, died + born)])
     count = born + died
     exact = sum(math.comb(count, births) for births in range(born, count + 1)) / 2**count
     assert exact <= found.chance * 1.000001
@@ -170,8 +170,8 @@ def test_the_chance_is_never_understated(born, died):
 
 
 def test_few_large_objects_are_growth_but_not_one():
-    assert not one([], [sample("f", 2 << 20, 1)]).chance < 0.01
-    assert one([], [sample("f", 2 << 20, 5)]).significant
+    assert not growth_of([], [sample("f", 2 << 20, 1)]).chance < 0.01
+    assert growth_of([], [sample("f", 2 << 20, 5)]).significant
 
 
 @pytest.mark.slow
@@ -193,7 +193,7 @@ def test_the_chance_of_large_objects_is_never_understated(size):
 
 def test_more_places_take_more_evidence():
     grown = [sample("leak", 48, 8)]
-    assert one([], grown).significant
+    assert growth_of([], grown).significant
     busy = [sample(f"busy{index}", 48, 20) for index in range(40)]
     later = [sample(f"busy{index}", 48, 20, 40) for index in range(40)]
     found = {each.place: each for each in growth(heap(busy), heap([*later, *grown]))}
@@ -263,7 +263,7 @@ def test_a_cache_that_fills_once_is_no_leak():
 
 
 def test_a_shrinking_place_is_not_growing():
-    found = one([sample("f", 4096, 100)], [sample("f", 4096, 10)])
+    found = growth_of([sample("f", 4096, 100)], [sample("f", 4096, 10)])
     assert found.value < 0
     assert found.high < 0
     assert (found.chance, found.significant) == (1.0, False)

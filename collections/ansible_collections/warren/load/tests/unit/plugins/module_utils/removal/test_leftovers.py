@@ -168,7 +168,7 @@ def test_warren_gets_time_to_remove_what_it_marked(run_phase, cluster, monkeypat
     marking(cluster, monkeypatch, seconds)
     measured = run_phase(phase, given, deadline=120).measurements
     assert fates(measured) == {fate: 12}
-    assert measured["orphans" if phase is settle else "containers_left_behind"] == 12 * (fate == "marked")
+    assert measured["orphans" if phase is settle else "containers_left_behind"] == (12 if fate == "marked" else 0)
     assert measured["duration"] < min(seconds, leftovers.MAX_REMOVAL_TIME) + 6
 
 

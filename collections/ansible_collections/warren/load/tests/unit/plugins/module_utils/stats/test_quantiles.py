@@ -193,10 +193,10 @@ def test_the_interval_encloses_the_value(values, q):
     assert 1 <= effective <= len(values)
 
 
-@pytest.mark.parametrize(("q", "both", "one"), [(0.95, 72, 59), (0.99, 368, 299), (0.999, 3688, 2995)])
-def test_samples_to_bound(q, both, one):
-    assert quantiles.samples_to_bound(q) == both
-    assert quantiles.samples_to_bound(q, one_sided=True) == one
+@pytest.mark.parametrize(("q", "two_sided", "one_sided"), [(0.95, 72, 59), (0.99, 368, 299), (0.999, 3688, 2995)])
+def test_samples_to_bound(q, two_sided, one_sided):
+    assert quantiles.samples_to_bound(q) == two_sided
+    assert quantiles.samples_to_bound(q, one_sided=True) == one_sided
 
 
 @given(QUANTILES)

@@ -34,9 +34,8 @@ MODULE = {"module_name": "state_folder", "module_args": {}, "task_vars": {}}
 
 def test_the_file_can_be_imported_without_any_private_module(monkeypatch):
     with monkeypatch.context() as patch:
-        for name in [
-            name for name in sys.modules if name.startswith(tuple(f"ansible.{package}" for package in PRIVATE))
-        ]:
+        prefixes = tuple(f"ansible.{package}" for package in PRIVATE)
+        for name in [name for name in sys.modules if name.startswith(prefixes)]:
             patch.setitem(sys.modules, name, None)
         spec = importlib.util.spec_from_file_location(compat.__name__, compat.__file__)
         spec.loader.exec_module(importlib.util.module_from_spec(spec))

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import notes
 def test_the_plan_warns_of_a_disk_that_is_too_slow_for_the_load(sync, containers, warned):
     state = types.SimpleNamespace(watched={"edge-1": {"samplers": [{"sync_times": {"manager-1": sync}}]}})
     run = types.SimpleNamespace(state=state, settings={"containers": containers, "simulated": False})
-    assert ["above 2.08 ms" in note for note in notes.slow_disk_notes(run)] == [True] * warned
+    assert ["above 2.08 ms" in note for note in notes.slow_disk_notes(run)] == ([True] if warned else [])
 
 
 @pytest.mark.parametrize(("sync", "warned"), [(3.0, False), (4.0, True)])
@@ -26,7 +26,7 @@ def test_workers_share_the_syncs_of_the_raft_log(sync, warned):
     state = types.SimpleNamespace(watched={"edge-1": {"samplers": [{"sync_times": {"manager-1": sync}}]}})
     settings = {"containers": 600, "nodes": 100, "per_node": 6, "simulated": False}
     found = notes.slow_disk_notes(types.SimpleNamespace(state=state, settings=settings))
-    assert ["above 3.57 ms" in note for note in found] == [True] * warned
+    assert ["above 3.57 ms" in note for note in found] == ([True] if warned else [])
 
 
 def test_a_cluster_that_could_not_be_restored_is_taken_down_first():

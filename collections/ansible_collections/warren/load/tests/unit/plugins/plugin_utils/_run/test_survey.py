@@ -198,7 +198,7 @@ def test_the_plan_warns_only_of_what_it_assumes(run, binary, fixed, named):
     tasks("begin")
     tasks("prepare")
     warnings = [note for note in tasks.run().state.plan["notes"] if "may time out" in note]
-    assert [note.endswith(f"add {named} to warren_load_fixed.") for note in warnings] == [True] * bool(named)
+    assert [note.endswith(f"add {named} to warren_load_fixed.") for note in warnings] == ([True] if named else [])
 
 
 @pytest.mark.parametrize("current", [True, False])

@@ -295,7 +295,9 @@ def slow_disks(measurements, sync, commits="0:0 60:6000"):
 )
 def test_the_containers_of_all_workers_count_for_the_disk(late, sync, named):
     found = slow_disks({"await": {"placement": {f"worker-{n}": 6 for n in range(100)}}, **late}, sync)
-    assert ["(for 600 containers and 100 workers, limit 3.57 ms)" in sentence for sentence in found] == [True] * named
+    assert ["(for 600 containers and 100 workers, limit 3.57 ms)" in sentence for sentence in found] == (
+        [True] if named else []
+    )
 
 
 @pytest.mark.parametrize(("cause", "named"), [("heartbeats", True), ("memory", False)])
@@ -303,7 +305,7 @@ def test_a_capacity_search_names_the_disk_for_the_size_that_failed(cause, named)
     held = {"size": 5, "containers": 500, "nodes": 100, "per_node": 5, "recovery": False, "failures": []}
     failed = held | {"size": 6, "containers": 600, "per_node": 6, "failures": [{"cause": cause}]}
     found = slow_disks({"capacity": {"sizes": [held, failed]}}, 5.0)
-    assert ["600 containers and 100 workers" in sentence for sentence in found] == [True] * named
+    assert ["600 containers and 100 workers" in sentence for sentence in found] == ([True] if named else [])
 
 
 @pytest.mark.parametrize("commits", ["0:0 5:600 60:700", ""])

@@ -422,4 +422,4 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, wo
 )
 def test_hetzner_must_still_offer_the_image(images, error):
     errors = plan("hetzner", account={"images": images})["errors"]
-    assert [error in text and "warren_load_machine_image" in text for text in errors] == [True] * bool(error)
+    assert [error in text and "warren_load_machine_image" in text for text in errors] == ([True] if error else [])

@@ -36,7 +36,7 @@ def test_updates_are_turned_off_without_waiting_for_the_boot(tmp_path, user_data
     timers = {"apt-daily.timer", "apt-daily-upgrade.timer", "dnf-automatic.timer"}
     assert mask >= {"mask", *timers}
     assert stop >= {"stop", "--no-block", *timers}
-    assert [hold >= {"systemd-run", "--no-block", "--hold"} for hold in holds] == [True] * snap
+    assert [hold >= {"systemd-run", "--no-block", "--hold"} for hold in holds] == ([True] if snap else [])
     assert last == {"next", "command"}
 
 

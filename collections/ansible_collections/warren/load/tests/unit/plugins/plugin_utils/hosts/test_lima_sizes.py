@@ -140,9 +140,9 @@ def test_only_vms_beyond_the_physical_memory_are_refused(monkeypatch, total, fre
     maker = Mock(mine=list, up=lambda wanted, before: lima_hosts.Change(failed=before(wanted, wanted)))
     options = {"vms": [vars(each) for each in sized.requested], "disk_each": "3GiB", "emulation": False}
     change = lima_vms.ActionModule._up(Mock(_intended_use=lambda _: sized.use), maker, options, {})
-    assert [refusal in text for text in change.failed] == [True] * bool(refusal)
+    assert [refusal in text for text in change.failed] == ([True] if refusal else [])
     if not refusal:
-        assert [warning in text for text in change.warnings] == [True] * bool(warning)
+        assert [warning in text for text in change.warnings] == ([True] if warning else [])
 
 
 def test_with_placement_fixed_the_workers_share_the_load():

@@ -215,7 +215,8 @@ def test_the_user_s_profile_stands_in_for_one_that_it_prevented(tmp_path, began,
     )
     own = {"process": "manager-1", "profile": "cpu", "file": "cpu.pb.gz", "began": began, "seconds": 30.0}
     found, errors = captured.with_shared_profiles(rows, [own], tmp_path)
-    assert [(site["function"], site["families"]) for site in found] == [("api.(*Server).List", ["calls"])] * named
+    expected = [("api.(*Server).List", ["calls"])] if named else []
+    assert [(site["function"], site["families"]) for site in found] == expected
     assert bool(errors) != named
 
 

@@ -158,7 +158,8 @@ def test_missed_deadlines_are_shown_by_node_only_if_they_add_up(spread):
 
 def test_a_hundred_real_workers_take_a_few_lines(spread):
     spread["measurements"]["resources"]["workers"] = [
-        {"name": name, "cpu_share": 2.0 + 10 * (name == "worker-5"), "rss_peak": 20.0, "ended": True} for name in NAMES
+        {"name": name, "cpu_share": 12.0 if name == "worker-5" else 2.0, "rss_peak": 20.0, "ended": True}
+        for name in NAMES
     ]
     assert facts(spread)["Worker CPU"] == "median 2% of a core, most 12% of a core (worker-5)"
     ended = [finding.sentence for finding in content(assemble(spread)).findings if finding.id == "process-ended"]

@@ -115,7 +115,7 @@ def test_a_service_counts_from_when_it_ran_until_it_is_deleted(scenario, phases,
     both = run(*"abc", deleted=45.0, counts=[(20.0, 3), (50.0, 0)], records={"ended": ended})
     both["services"] += run(*"def", counts=[(60.0, 1), (65.0, 3), (80.0, 3 - (dies and not watched))])["services"]
     seen = host("w1", *living("abc", end=47.0), *living("de", 58.0), *living("f", 62.0, 75.0 if dies else None))
-    found = container_metrics([seen] * watched, both, phases)
+    found = container_metrics([seen] if watched else [], both, phases)
     assert verdicts(phases, found, scenario) == ("fail" if dies else "pass",) * 2
 
 

@@ -210,13 +210,13 @@ def test_warrens_records_stand_in_for_missing_events(gap, ended, verdict):
     }
     assert verdicts(measured, "containers-died", "containers-running") == [verdict] * 2
     sentence = "2 records of ctr events could not be parsed (w1); the first: what is this."
-    assert findings(measured) == [sentence] * ("unreadable" in gap)
+    assert findings(measured) == ([sentence] if "unreadable" in gap else [])
 
 
 @pytest.mark.parametrize("watched", [True, False])
 def test_a_damaged_journal_may_lack_containers(watched):
     found = container_lives.container_metrics(
-        [host("w1", *living("abc"))] * watched, run(*"abc") | {"unreadable": [GAP]}, AWAITED
+        [host("w1", *living("abc"))] if watched else [], run(*"abc") | {"unreadable": [GAP]}, AWAITED
     )
     assert verdicts(AWAITED | {"containers": found}, "containers-died") == ["not judged"]
     assert len(findings({"containers": found})) == 1
@@ -288,4 +288,4 @@ def test_steal_time_on_a_manager_is_not_blamed_on_warren(tmp_path, monkeypatch, 
     slow = {"await": {"scheduling_latency": {"p99": {"value": 12.0, "unit": "s"}}}}
     assert verdicts(slow, "scheduler-latency", audit=audit) == [verdict]
     said = [f"{finding.sentence} {finding.because}" for finding in find({"audit": audit})]
-    assert ["(steal time)" in text and "dedicated" in text for text in said] == [True] * (steal == 50)
+    assert ["(steal time)" in text and "dedicated" in text for text in said] == ([True] if steal == 50 else [])

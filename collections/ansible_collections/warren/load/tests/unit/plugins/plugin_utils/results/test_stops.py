@@ -74,4 +74,4 @@ def test_the_objective(small, samplers, verdict):
     assert (judgement["judgements"][-1]["verdict"], judgement["green"]) == (verdict, verdict != "fail")
     findings = assemble(small | {"measurements": measured, "judgement": judgement})["findings"]
     told = [finding["because"] for finding in findings if finding["id"] == "containers-not-stopped"]
-    assert told == ["For example, c of web on worker-1."] * (verdict == "fail")
+    assert told == (["For example, c of web on worker-1."] if verdict == "fail" else [])

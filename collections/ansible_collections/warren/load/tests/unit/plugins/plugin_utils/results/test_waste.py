@@ -103,9 +103,8 @@ def test_commits_count_while_a_busy_manager_answers_no_scrapes(unanswered, extra
     """100 workers with two containers each. ``extra`` is written once, without a commit."""
     times = range(START - 5, START + SECONDS + 1, 5)
     commits = {at: 60 * (at - times[0]) for at in times}
-    written = {
-        at: 70_000 * count + extra * (at >= (1050 if 1010 in unanswered else 1010)) for at, count in commits.items()
-    }
+    extra_at = 1050 if 1010 in unanswered else 1010
+    written = {at: 70_000 * count + (extra if at >= extra_at else 0) for at, count in commits.items()}
     series = {
         "cpu": counter(0.1, 0.1),
         "commits": counters.encode({at: count for at, count in commits.items() if at not in unanswered}, []),

@@ -24,7 +24,8 @@ WORKER = "fault_target: worker, fault: pause"
 
 
 def fault(more="", beside="hold"):
-    return f"- {{phase: faults, {f'beside: {beside}, ' * bool(beside)}with: {{{WORKER}{more}}}}}\n"
+    beside_entry = f"beside: {beside}, " if beside else ""
+    return f"- {{phase: faults, {beside_entry}with: {{{WORKER}{more}}}}}\n"
 
 
 def test_one_step_brings_the_other_two_and_leaves_the_creates_alone(run):

@@ -141,10 +141,8 @@ def test_a_size_is_red_only_if_a_loss_is_large_and_certain(compare, factors, lin
     assert lines(report)[0].startswith(f"With 1000 services, {line}")
     assert (report.verdict, report.green) == (("slower", False) if red else ("no change", True))
     assert (report.sentence == lines(report)[0]) == red
-    assert [case.name for case in report.suite.cases if case.state == "failure"] == [
-        "many services: not worse than the base",
-        "The new program passes",
-    ] * red
+    failed = [case.name for case in report.suite.cases if case.state == "failure"]
+    assert failed == (["many services: not worse than the base", "The new program passes"] if red else [])
 
 
 @pytest.mark.parametrize(

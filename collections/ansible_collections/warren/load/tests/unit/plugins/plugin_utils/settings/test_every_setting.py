@@ -152,7 +152,7 @@ def test_modules_have_the_defaults_of_the_settings(module: str) -> None:
         names = (
             f"{module}_{option}",
             option,
-            f"churn_{option}" if option == "purge" else module * (option == "seconds"),
+            {"purge": "churn_purge", "seconds": module}.get(option, ""),
         )
         name = next((candidate for candidate in names if candidate in SETTINGS), "")
         if name and "default" in spec and SETTINGS[name].default is not None:

@@ -77,7 +77,8 @@ def test_errors_name_the_file_and_the_line(text, says):
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16-le", "utf-16-be"])
 def test_files_from_windows(tmp_path, encoding):
     path = tmp_path / "mine.yml"
-    path.write_bytes(("\ufeff" * ("16" in encoding) + "a: ä\r\nb: |\r\n  c\r\n").encode(encoding))
+    bom = "\ufeff" if "16" in encoding else ""
+    path.write_bytes((bom + "a: ä\r\nb: |\r\n  c\r\n").encode(encoding))
     assert parse(read(str(path), str), "f") == [{"a": "ä", "b": "c\n"}]
 
 

@@ -121,7 +121,7 @@ def test_one_process_may_be_manager_and_worker(folder, tmp_path, flag, given, hy
         supervision.stop(pid_file, 0.0)
     assert [row["name"] for row in told["rows"]] == ["m"]
     assert (sampler.IN_MANAGER.format("m-worker") in told["unavailable"]) is hybrid
-    assert told.get("_in_manager", []) == ["m-worker"] * hybrid
+    assert told.get("_in_manager", []) == (["m-worker"] if hybrid else [])
 
 
 def test_nothing_was_started(folder):
