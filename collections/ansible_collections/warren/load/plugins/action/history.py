@@ -31,7 +31,8 @@ class ActionModule(ControllerAction):
         home = run_folder(str(options["results_dir"] or results_home()), "")
         runs = read_runs(home)
         if not runs.records:
-            reasons = [wording.describe_unfinished(runs)] * bool(runs.unfinished) + [text[:-1] for text in runs.skipped]
+            reasons = [wording.describe_unfinished(runs)] if runs.unfinished else []
+            reasons += [text[:-1] for text in runs.skipped]
             raise ResultsError(
                 f"There is no usable run in {home}{f' ({some(reasons, 3)})' if reasons else ''}: run a load test "
                 "first, or set warren_load_results_dir to a folder of runs."

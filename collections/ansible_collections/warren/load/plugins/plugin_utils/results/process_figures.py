@@ -260,7 +260,8 @@ def disturbance(resources: Measurements) -> Measurements:
     sentence = starvation.describe_wait(name, waits[name] / 1e3, by_run="small_host" in resources)
     fractions = {"disturbed": waits[name] / 1e3}
     if stolen[name] >= 1:
-        sentence += ", mostly in other virtual machines (steal time)" * (2 * stolen[name] > waits[name])
+        if 2 * stolen[name] > waits[name]:
+            sentence += ", mostly in other virtual machines (steal time)"
         fractions["stolen"] = stolen[name] / 1e3
     return {**fractions, "disturbance": sentence}
 

@@ -57,7 +57,8 @@ def _nodes(crashes: Sequence[Crash]) -> str:
 def title(crash: Crash) -> str:
     code, start = crash["code"], f"{crash['node']} crashed at start-up"
     if crash["stack"]:
-        return f"{start}{' in every attempt (start-panic)' * crash['known']}: {crash['stack'][0]}"
+        known = " in every attempt (start-panic)" if crash["known"] else ""
+        return f"{start}{known}: {crash['stack'][0]}"
     return start if code is None else f"{start}, with {'signal' if code < 0 else 'exit code'} {abs(code)}"
 
 

@@ -263,10 +263,11 @@ def _sandbox_ca(cluster: Cluster) -> str:
 def _processes(cluster: Cluster) -> MonitoringSettings:
     samplers = processes.samplers(cluster)
     shares_host = processes.shares_host(cluster, samplers)
+    first_generator = [cluster.generator] if shares_host else []
     return {
         "samplers": samplers,
         "shares_host": shares_host,
-        "generators_beside_managers": [cluster.generator] * shares_host + processes.colocated_extra_generators(cluster),
+        "generators_beside_managers": first_generator + processes.colocated_extra_generators(cluster),
         "container_hosts": [
             sampler["host"] for sampler in samplers if any(row["kind"] == "worker" for row in sampler["processes"])
         ],

@@ -115,7 +115,9 @@ def _state_dirs(public: Public, other: int) -> list[str]:
     homes = [os.path.expanduser("~")]
     with contextlib.suppress(KeyError, OverflowError):
         homes.insert(0, pwd.getpwuid(other).pw_dir)
-    defaults = [*[state_folder.ROOT_STATE_DIR] * (other == 0), former_state.ROOT_STATE_DIR]
+    defaults = [former_state.ROOT_STATE_DIR]
+    if other == 0:
+        defaults.insert(0, state_folder.ROOT_STATE_DIR)
     paths = [given] if (given := public.get("state_dir")) else [*defaults, folders.home_state_dir(os.environ)]
     expanded = (home + path[1:] if path.partition("/")[0] == "~" else path for path in paths for home in homes)
     return [os.path.abspath(os.path.expanduser(path)) for path in expanded]

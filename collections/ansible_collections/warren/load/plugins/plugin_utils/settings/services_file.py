@@ -111,7 +111,9 @@ def _error(path: str, line: int, problem: str) -> ServicesFileError:
 
 
 def _line_list(lines: Sequence[int]) -> str:
-    return f"line{'s' * (len(lines) > 1)} {', '.join(map(str, lines[:5]))}{', ...' * (len(lines) > 5)}"
+    noun = "lines" if len(lines) > 1 else "line"
+    more = ", ..." if len(lines) > 5 else ""
+    return f"{noun} {', '.join(map(str, lines[:5]))}{more}"
 
 
 @functools.lru_cache(maxsize=4)  # one task parses the same file several times

@@ -23,7 +23,9 @@ OF_THE_SANDBOX = ("port_base", "heartbeats", *OF_SIMULATED_MANAGERS)
 def requested(public: Public, *, sandbox: bool, simulated: bool) -> dict[str, str]:
     """Return the start settings that the user gave, in the form of labels. A scenario's defaults are left out."""
     names = ["managers", *MANAGER_ADDRESS_SETTINGS, *(OF_SIMULATED_MANAGERS if simulated else OF_REAL_NODES)]
-    given = (name for name in (*names, *OF_THE_SANDBOX * sandbox) if public.is_from_user(name))
+    if sandbox:
+        names += OF_THE_SANDBOX
+    given = (name for name in names if public.is_from_user(name))
     values = {name: public.get(name) for name in given if public.given(name) != "auto"}
     return {name: ",".join(value) if isinstance(value, list) else _comparable(value) for name, value in values.items()}
 

@@ -135,7 +135,7 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         yield ["worker_kind"], f"the simulator has only hollow workers. Give a Warren program in {PREFIX}binary."
     if not cluster["worker_hosts"]:
         yield (
-            ["missing_workers", *["worker_kind"] * (not cluster["sandbox"])],
+            ["missing_workers"] if cluster["sandbox"] else ["missing_workers", "worker_kind"],
             "no host of the group workers takes part.",
         )
     # Any host of a cluster that we did not start may turn out to run containers.
