@@ -115,7 +115,7 @@ class _Check:
         return problems
 
     def account_problems(self) -> list[Problem]:
-        """Return what this playbook meets of a run with sudo if it runs without, or the other way round."""
+        """Return the problems caused by an earlier run with sudo if this one has none, or the other way round."""
         other = other_account.other_uid()
         # An interrupted run must always be able to clean up after itself.
         if other is None or self.playbook in READ_ONLY_PLAYBOOKS or "load_only_run" in self.variables:

@@ -138,7 +138,7 @@ class ActionModule(ControllerAction):
                 host.refuse_running_nodes()
             if not (obstacles or cluster["resume"] or runs or method.given_sizes(public)):
                 series.sizes = list(SIZES)
-        # Rounds use this playbook's connection, so for them it may have asked for a password.
+        # Side-by-side rounds reuse this playbook's connection, so they also work if it prompted for a password.
         children = self._children(cluster, task_vars) if series.method != SIDE_BY_SIDE or left_behind else None
         for line in _plan(series, scenario or cluster["scenario_file"] or playbook, obstacles):
             display.say(line)
@@ -290,7 +290,7 @@ def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterat
 def _verifier(
     children: Children | None, playbook: str, variables_of: Callable[[str], Mapping[str, object]]
 ) -> Callable[[RunSpec, Results], str] | None:
-    """Return what compares a run with its plan. ``variables_of`` gives the variables of a side or a part."""
+    """Return a function that checks a run against its plan. ``variables_of`` gives a side's or a part's variables."""
     if children is None:
         return None
     return lambda spec, results: children.mismatch(playbook, {**variables_of(spec.side), **spec.variables}, results)
@@ -305,7 +305,7 @@ def _launcher(
     children: Children | None,
     variables: dict[str, object],
 ) -> Iterator[Launcher]:
-    """Store and lock a series, and yield what starts its runs."""
+    """Store and lock a series, and yield the launcher for its runs."""
     arguments, inherited = (children.arguments, children.variables) if children else ([], {})
     disposable = cluster["sandbox"] and not (cluster["kept_nodes"] or cluster["_network"]["kept"])
     if not cluster["resume"]:

@@ -104,7 +104,7 @@ class ActionModule(ControllerAction):
             try:
                 return self._low_level_execute_command(command, in_data=data)
             except AnsibleConnectionFailure as error:
-                if data and "Broken pipe" in str(error):  # it hides why ssh ended
+                if data and "Broken pipe" in str(error):  # a broken pipe hides why ssh exited
                     command, data = script, None
                 elif not is_prompt_timeout(str(error)) or tries >= TRIES:
                     raise

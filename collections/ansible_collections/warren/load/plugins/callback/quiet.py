@@ -265,7 +265,7 @@ class CallbackModule(Default):
     def _report(self, word: str, host: str, task: Any, details: Sequence[str] = ()) -> None:
         """Print a change or a failure, or keep it until the task has ended on all hosts that may share its line."""
         at_once = MAX_LISTED_HOSTS if details or word == "retrying" else 1  # trouble should not wait for a slow host
-        # The play loses each host that fails, so only the task's first report can tell.
+        # Failed hosts drop out of the play, so the host count is only reliable at the task's first report.
         many = bool(self._groups) or self._count_play_hosts() > at_once
         self._groups.add(word, host, task, details)
         if not many:

@@ -65,7 +65,7 @@ class LookupModule(LookupBase):
         return [_cache[host]]
 
     def _hold_state_folder(self, variables: Variables) -> None:
-        """Only the main process sees the playbook end. Its variables lack those of the inventory."""
+        """Register the cleanup in the main process, which alone sees the playbook end but lacks inventory variables."""
         if sudo_owner.caller() and (hostvars := magic_variables(variables).get("hostvars")):
             merged_vars = {**raw_host_vars(hostvars, "localhost")[0], **variables}
             cluster = cluster_lookup.derive(

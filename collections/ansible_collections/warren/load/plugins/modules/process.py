@@ -445,7 +445,7 @@ def start(params: _Params, check_mode: bool, starts: start_crash.Starts) -> _Res
     record, seconds = supervision.start_retrying(program, params["_panic_retries"], starts)
     if program.labels.get("role") == "manager":  # a fault may restart it
         supervision.save_command(program)
-    if not (program.confirmed_later and seconds > program.ready_timeout):  # or else nobody saw when it was ready
+    if not (program.confirmed_later and seconds > program.ready_timeout):  # otherwise the ready time is unknown
         result["ready_seconds"] = round(seconds, 3)
     return {**result, "changed": True, "started": True, "pid": record.pid, "labels": record.labels}
 

@@ -90,7 +90,7 @@ class Joins:
             if seconds is not None:
                 progress["seconds"].append(seconds)
             if began < progress["halved"]:
-                return  # this join shared the manager with the one that caused the last halving
+                return  # this join overlapped the one that caused the last halving
             if timed_out or (seconds or 0) > SLOW:
                 progress["window"], progress["halved"] = max(1, progress["window"] // 2), time.monotonic()
             elif seconds is not None and seconds < QUICK and len(progress["running"]) >= progress["window"] - 1:

@@ -108,7 +108,7 @@ def has_rpc(source: str, digests: object, folder: Path, method: str) -> bool:
 
 
 def _readable_copy(source: str, digests: object, folder: Path | None) -> tuple[Path, str] | None:
-    """Return a file of the binary on this machine that shows its dialect, and that dialect."""
+    """Return (path, dialect) of a local copy of the binary whose dialect can be detected, or None."""
     with contextlib.suppress(SourceError, OSError):  # find() reports these errors
         if not is_url(source):
             paths = [_local_path(source, name) for name in ARCHITECTURES]

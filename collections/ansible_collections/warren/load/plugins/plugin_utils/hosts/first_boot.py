@@ -41,8 +41,8 @@ if [ -w "$limit" ] && [ "$(cat "$limit")" -lt {INOTIFY_INSTANCES} ]; then
 fi
 """
 
-# Lima gives a provisioning script the controller's proxy, but in plain mode no login. Debian's sudo does not read
-# /etc/environment, so it has to keep the variables.
+# Lima passes the controller's proxy variables to provisioning scripts, but in plain mode not to login sessions.
+# Debian's sudo does not read /etc/environment, so it must be told to keep the variables.
 PASS_PROXY_TO_LOGINS = """\
 #!/bin/sh
 set -eu

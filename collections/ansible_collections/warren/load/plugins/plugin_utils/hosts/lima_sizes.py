@@ -40,7 +40,7 @@ class Sizing:
         ]
 
     def grown(self) -> list[Wanted]:
-        """Return the VMs to which the load gives more memory than they have, or would have by default."""
+        """Return the auto-sized VMs for which the load needs more memory than they have, or would have by default."""
         return [
             vm
             for vm in self.requested
@@ -48,7 +48,7 @@ class Sizing:
         ]
 
     def notes(self) -> list[str]:
-        """Return a line for each size that the load sets."""
+        """Return a line for each memory size that was raised to fit the load."""
         lines: dict[str, list[str]] = {}
         for vm in self.grown():
             lines.setdefault(f"{gib(self._memory(vm))} of memory for {self._load_on(vm)}", []).append(vm.name)
@@ -81,7 +81,7 @@ class Sizing:
         return self._to_allocate(self.requested)
 
     def shortage(self, machine: Machine) -> str:
-        """Return an error message if the VMs, as the load sizes them, cannot run on the machine."""
+        """Return an error message if the VMs do not fit on the machine once they are sized for the load."""
         grown, limit = self.grown(), machine.memory_limit(self.added_memory)
         if not (grown and limit):
             return ""
@@ -116,7 +116,7 @@ class Sizing:
         return placement_assumption(self.use, len(self._workers))
 
     def _containers(self, vm: Wanted) -> int:
-        """Unless placement is repaired, only the worker whose name sorts first gets replicas."""
+        """Return a VM's container count. Unless placement is fixed, only the first worker by name gets replicas."""
         if vm.role != "worker" or not (self.use["real_workers"] and self.use["container_memory"]):
             return 0
         gets_replicas = vm.name == self._workers[0] or PLACEMENT.id in self.use["fixed"]

@@ -66,7 +66,7 @@ def on_fullest_worker(use: IntendedUse, workers: int) -> int:
 
 
 def placement_assumption(use: IntendedUse, workers: int) -> str:
-    """Return the sentences that follow a message about memory, with a space before them, if placement matters."""
+    """Return the note on placement to append to a message about memory, with a leading space, or "" if irrelevant."""
     return f" {PLACEMENT.assumption}" if use["containers"] and _sharing(use, workers) < workers else ""
 
 

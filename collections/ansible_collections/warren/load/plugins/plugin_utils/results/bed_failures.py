@@ -32,7 +32,7 @@ def find_failure(
     A full disk also has the ``nodes`` on its hosts, and the ``roles`` of those hosts.
     """
     disk, process = _full_disk(measurements, records, generator or "the generator"), _exited_process(measurements)
-    # No objective may be left to fail for a crash at start-up, so an unrelated failure would make its run `invalid`.
+    # A start-up crash may fail no objective, so reporting an unrelated failure would hide it behind `invalid`.
     crashed = frozenset(text_at(crash, "node") for crash in rows_at(measurements, "start_crashes"))
     if crashed and not Causes(measurements).explains(FULL_DISK, Miss("", "crash", nodes=crashed), disk):
         return {}

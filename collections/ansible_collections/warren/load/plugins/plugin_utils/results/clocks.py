@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Convert the times that hosts record to the generator's clock. PRIVATE to the collection.
 
-The steps are timed on the first generator. A result from any other host is converted here before it meets them, so
-later code compares times directly, and needs at most their uncertainty.
+The steps are timed on the first generator. Results from all other hosts are converted here first, so later code can
+compare times directly, and only has to allow for their uncertainty.
 """
 
 from __future__ import annotations

@@ -166,7 +166,7 @@ def from_converted(
         life
         for life in lives
         if life.end is not None and life.end < (services[life.service]["deleted"] or math.inf)
-        # Warren may give up a container during a fault, and the worker stop it only afterwards.
+        # Warren may mark a container as ended during a fault, although the worker stops it only afterwards.
         if not _is_excused(life.id, min(life.end, ended.get(life.id, math.inf)), known)
         if life.id not in services[life.service].get("retired", ())
     ]
@@ -227,7 +227,7 @@ def from_converted(
 
 
 def _end_after_its_cause(life: Life, run: RunContainers, within: float) -> Life:
-    """Move a container's end to the delete, rollout or fault that it precedes by less than its clock's uncertainty."""
+    """If a container ended just before a delete, rollout or fault (within clock uncertainty), use that time instead."""
     service, end = run["services"][life.service], life.end
     if end is None:
         return life

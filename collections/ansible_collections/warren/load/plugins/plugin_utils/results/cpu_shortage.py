@@ -25,7 +25,7 @@ from .measurement import (
 )
 from .model import Measurements
 
-# If the run had this percentage of the saturated CPUs, an idle host would not help. Ansible has some of the rest.
+# If the run itself used this percentage of the saturated CPUs, an idle host would not help. Ansible uses some more.
 MIN_OWN_CPU = 70.0
 
 

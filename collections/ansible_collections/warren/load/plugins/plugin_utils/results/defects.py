@@ -71,7 +71,7 @@ def _row(defect: Defect, run: Run) -> DefectRow:
 def judge(rows: Mapping[str, DefectRow], fixed: Iterable[str]) -> list[Judgement]:
     """Return a judgement for each defect that is listed as fixed. It fails if the defect was seen.
 
-    A doubtful sighting leaves a required verdict open, or more trouble would turn a failed run green.
+    A doubtful sighting is `not judged` but required. Otherwise a crash or overload could turn a failed run green.
     """
     return [_judgement(DEFECTS[name], rows[name]) for name in dict.fromkeys(fixed) if name in DEFECTS]
 

@@ -28,7 +28,7 @@ class DamageError(ValueError):
 
 @contextlib.contextmanager
 def reporting_damaged_results(*paths: Path) -> t.Iterator[None]:
-    """Turn an exception while using stored files into a ResultsError that blames a damaged one, or else our code."""
+    """Turn an exception while using stored files into a ResultsError that names the damaged file, or reports a bug."""
     try:
         yield
     except DamageError as error:

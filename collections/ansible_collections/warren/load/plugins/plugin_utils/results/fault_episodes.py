@@ -54,7 +54,7 @@ def measure(
 
 
 def without_aftermath(steps: Sequence[Row], records: Mapping[str, Record]) -> Mapping[str, Record]:
-    """Drop what the watchers of a final power loss saw of the cluster, because its outage and its end were planned."""
+    """Drop the `probe` and `recovery` observations of a final power loss, where the cluster is meant to stay down."""
     last = {step["phase"]: str(step["key"]) for step in steps}
     injected = rows_at(records.get(last.get("faults", "")), "measurements.rows")
     if not any(lookup(fault, "evidence.final") for fault in injected):

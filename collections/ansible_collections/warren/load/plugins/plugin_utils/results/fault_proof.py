@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide whether a run's faults happened as planned. PRIVATE to the collection.
 
-One rule holds for every kind: the watchdog must have seen the fault in effect for its planned time, and reach Warren.
+For every kind, the watchdog must have seen that the fault lasted for its planned time and that it affected Warren.
 What that means for a kind is in module_utils/faults/. The faults of releases up to 0.4 have no evidence, and pass.
 """
 

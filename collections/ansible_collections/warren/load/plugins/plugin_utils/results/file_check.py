@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The write check without a manager: each acknowledged id must be in the files that a power cut leaves."""
+"""Check writes without a running manager: each acknowledged id must be in the files that survive a power cut."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.power_cut impor
 
 from .model import Measurements
 
-MIN_ID_LENGTH = 8  # a shorter id, such as a counter, is in any database by chance
+MIN_ID_LENGTH = 8  # a shorter id, such as a counter, could match any database by chance
 
 
 class FileCheck(t.NamedTuple):

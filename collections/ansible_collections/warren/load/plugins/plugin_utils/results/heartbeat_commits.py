@@ -98,7 +98,7 @@ def _calls(record: Record, method: str) -> int:
 
 
 def _new_containers(record: Record, measurements: Measurements) -> int:
-    """Return how many containers can have come during a step: those of probe services, and replacements."""
+    """Return how many containers may have been created during a step: those of probe services, and replacements."""
     return _calls(record, "CreateService") + (
         count_at(measurements, "failing.ended", "invariants.containers_changed") or 0
     )

@@ -68,7 +68,7 @@ class PhaseRow(t.TypedDict):
     status: t.Literal["ok", "failed", "skipped"]
     duration: t.NotRequired[float | None]
     error: t.NotRequired[str | None]
-    family: t.NotRequired[str]  # of a failed phase: that of the objectives which it misses
+    family: t.NotRequired[str]  # for a failed phase, the family of the objectives that it misses
     retries: t.NotRequired[dict[str, int]]
 
 

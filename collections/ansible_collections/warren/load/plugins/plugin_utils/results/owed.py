@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Hold a run to the verdicts that its plan lists, so that lost evidence is never green.
+"""Require every verdict that a run's plan lists, so that a run with missing measurements cannot pass.
 
 The list comes from scenario/owed.py. The absence of a measurement excuses nothing: only an observation can, such as
 that a killed worker had no container to restore.
@@ -98,7 +98,7 @@ def _processes(measurements: Measurements) -> list[Measurements]:
 
 
 def _too_short_for_a_trend(measurements: Measurements) -> bool:
-    """Return whether the steady load was too short for every process. The short samples of one are lost evidence."""
+    """Return whether the steady load was too short for every process. If only some lack samples, data was lost."""
     processes = _processes(measurements)
     return bool(processes) and all(value_at(row, "growth.needs") for row in processes)
 
@@ -107,7 +107,7 @@ def _unreported_at_start(resource: str, measurements: Measurements) -> bool:
     return resource in texts_at(measurements, "leaks.unreported")
 
 
-# The observations that show that an owed objective had nothing to judge. Each gets the measurements of its step.
+# Checks that waive a planned objective because it had nothing to judge. Each gets the measurements of its step.
 _WAIVERS: dict[str, Callable[[Measurements], bool]] = {
     **dict.fromkeys(("memory-bounded", "memory-plateau"), _too_short_for_a_trend),
     "leaked-heap": functools.partial(_unreported_at_start, "heap"),

@@ -15,7 +15,7 @@ from .model import Measurements
 
 
 def without_own_kills(samplers: Sequence[Measurements], removals: Sequence[Measurements]) -> Iterator[Measurements]:
-    """Yield the samplers' results, in which a container that the run had to kill has not ended.
+    """Yield the samplers' results, with each container that the run had to kill recorded as still running.
 
     A sampler keeps recording during the removal, because that first waits for Warren to stop the containers.
     """

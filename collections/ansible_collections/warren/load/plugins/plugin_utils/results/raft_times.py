@@ -20,7 +20,7 @@ SYNCS_PER_COMMIT = 4  # at most: two for the Raft log, and two for the database
 
 
 def seconds_syncing(manager: Measurements) -> float:
-    """Return for how long the syncs of a manager's commits could fill half of the time. It must have its counters."""
+    """Return the seconds in which a manager may have spent at least half its time on syncs. Needs its ``counters``."""
     per_commit = SYNCS_PER_COMMIT * (value_at(manager, "disk.sync_p50") or 0.0) / 1e3
     steps = (pair for part in counters.decode(text_at(manager, "counters.commits")) for pair in pairwise(part))
     return sum(

@@ -18,7 +18,7 @@ class Fates(t.NamedTuple):
     marked: int  # without those in ``forgotten``
     undecided: int
     removed: int
-    forgotten: int  # the marked records that the stops which hollow workers forgot can explain
+    forgotten: int  # marked records that may remain because a hollow worker forgot to report the stop
 
 
 def record_fates(measurements: Measurements, phase: t.Literal["cleanup", "settle", "hold.churn"]) -> Fates:

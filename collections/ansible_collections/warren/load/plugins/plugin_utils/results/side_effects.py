@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Give each step that changed some services its side effects, which only the final checks can count."""
+"""Attach the side effects, which only the final checks can count, to each step that changed services."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ KEY = "side_effects"
 
 
 def with_side_effects(measurements: Measurements, records: Iterable[Record]) -> Measurements:
-    """Add them to the measurements of each step, and those of the worst step to the run's."""
+    """Add each step's side effects to its measurements, and those of the worst step to the run's."""
     by_step: dict[str, Measurements] = {}
     for record in records:
         damaged = tree_at(record, "measurements.invariants").get("unreadable")

@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""For each known defect that a run can show, what its measurements say. PRIVATE to the collection.
+"""Detect the known defects in a run's measurements. PRIVATE to the collection.
 
 A rule returns a Sighting with a count if the defect showed, one without if the run would have shown it, and None if
 the measurements cannot tell. The rules and their thresholds are stated here. docs/known-defects.md tells users what
 each defect is, and what `seen`, `absent` and `not tested` mean.
 
-What has another explanation is subtracted from the count. It can prevent `absent`, but does not undo the rest.
+Cases with another explanation are subtracted from the count. They can prevent `absent`, but the others still count.
 """
 
 from __future__ import annotations
@@ -34,9 +34,9 @@ if t.TYPE_CHECKING:
 
     from .model import Measurements
 
-# The chances, under random placement, up to which a spread is the defect, and from which it rules the defect out.
+# Probabilities of a spread under random placement: at most CROWDED shows the defect, and at least EVEN rules it out.
 CROWDED, EVEN = 0.001, 0.01
-# A worker has about nine heartbeats to report a stop, so the loss of one in ten holds up no record.
+# A worker has about nine heartbeats to report a stop, so losing one in ten does not keep a record from being removed.
 MAX_FAILED_HEARTBEATS = 0.1
 MIN_REPORTS = 10
 # v1.6.0 replaces a container that exits at once every 15 to 20 s. Any back-off shows within this many replacements.
@@ -74,7 +74,7 @@ class Run(t.NamedTuple):
 
     @property
     def trouble(self) -> str:
-        """What kept Warren from its usual pace, or ""."""
+        """The crash or heartbeat failures that may have delayed Warren, or ""."""
         if self.total("resources.ended"):
             return "a process of Warren ended"
         failed = failed_heartbeat_share(self.measurements)
@@ -85,7 +85,7 @@ class Run(t.NamedTuple):
         return not (self.total("faults.count") or self.trouble)
 
     def at_usual_pace(self, sighting: Sighting | None) -> Sighting | None:
-        """Qualify a sighting that a delay could also cause. Our fault voids it; Warren's trouble only casts doubt."""
+        """Discard a sighting that a delay could explain after an injected fault; mark it doubtful after ``trouble``."""
         if sighting is None or self.undisturbed:
             return sighting
         return sighting._replace(doubt=self.trouble) if sighting.times and not self.total("faults.count") else None
@@ -118,7 +118,7 @@ def _placement(run: Run) -> Sighting | None:
         run.total(f"defect_signs.placement.{name}") for name in ("services", "spread", "unequal")
     )
     workers = (count_at(run.environment, "workers_ready") or 0) - unequal
-    # Workers that joined during the run had fewer chances, so as many of the emptiest are left out.
+    # Workers that joined during the run had fewer chances to get containers, so ignore that many of the emptiest.
     counts = sorted(_placed_by_node(run), reverse=True)[:workers]
     placed = sum(counts)
     if workers < 2 or not placed or chance_of_crowding([placed], workers) > CROWDED:
@@ -197,7 +197,7 @@ def _orphans(run: Run) -> Sighting | None:
     never_ended = count_at(run.measurements, "containers.never_ended")  # without probes; None after a gap in the events
     if 0 in (running, never_ended):
         return None if fates.undecided else run.at_usual_pace(_share(0, sum(fates), "container", "ran on"))
-    # A probe service is deleted while its container starts, so if that runs on, it is an early stop.
+    # A probe service is deleted while its container starts, so if that keeps running, it is an early stop.
     ran_on = running - run.total("containers.probes") if never_ended is None else min(running, never_ended)
     ran_on -= run.total("retired.exempt.early-stops.not_stopped") + fates.undecided
     return run.at_usual_pace(_share(min(ran_on, sum(fates)), sum(fates), "container", "ran on")) if ran_on > 0 else None
@@ -239,7 +239,7 @@ def _stop_reports(run: Run) -> Sighting | None:
         pending = math.ceil(step.total("before") * step.total("unconverged") / max(1, step.total("services")))
         unreported += max(0, step.total("not_stopped") - pending)
         retired += max(0, step.total("retired") - pending)
-    # A container that ran on had no stop to report.
+    # A container that kept running had no stop to report.
     unreported = max(0, unreported - run.total("retired.not_stopped")) + run.total("failing.unreported")
     return run.at_usual_pace(_share(unreported, retired + run.total("failing.leak_rate.n"), "stop", "went unreported"))
 
@@ -277,7 +277,7 @@ def _rolling_update(run: Run) -> Sighting | None:
     for update in rollouts(run.measurements).values():
         services, replicas, lost = (count_at(update, name) or 0 for name in ("services", "before", "services_down"))
         if "images" in update and update["retired"] and replicas > services:
-            # Any update may take a service's only replica down. Below two on average, all but one may be such services.
+            # Any update may stop a service's only replica. With a mean below two, all services but one may have one.
             single = services - 1 if replicas < 2 * services else 0
             down, tested = down + max(0, lost - single), tested + services - single
             certain = certain and not (update["unconverged"] or value_at(update, "services_down.high"))
@@ -311,7 +311,7 @@ def _manager_restart(run: Run) -> Sighting | None:
         full_disk = all(lookup(restart.crash, "full_disk") for restart in failed)
         note = f"{len(failed)} of {many(len(restarts), 'restart')} failed"
         return Sighting(len(failed), len(restarts), note, "the disk was full" if full_disk else "")
-    # A process that exits later may have done so over its data.
+    # If a manager exits later, its stored data may be the cause.
     crashed = texts_at(run.measurements, "resources.crashed_nodes")
     if not restarts or not all(restart.served and restart.manager not in crashed for restart in restarts):
         return None
@@ -343,7 +343,7 @@ def _manager_outage(run: Run) -> Sighting | None:
         promptly = (value_at(episode.measurements, "loss.detection.low") or 0.0) <= held + RECONCILER_TICK
         long_cut = kind == "cut" and held * run.clock_factor >= NODE_DOWN_WITHIN
         outlasted = long_cut and lookup(episode.measurements, "failover.recovered")
-        # Workers can be back before the first poll. What then shows is that their containers were given up.
+        # Workers can be back before the first poll. The only sign is then that Warren gave up their containers.
         stopped, expected = episode.total("loss.bystanders"), episode.total("recovery.expected")
         gave_up = stopped * max(2, episode.total("loss.workers")) >= expected > 0
         if outlasted and not marked and gave_up and lookup(episode.measurements, "failover.imposed"):
@@ -361,7 +361,7 @@ def _failover(run: Run) -> Sighting | None:
             episode.total("loss.workers") - episode.total("loss.ready_end"),
             tree_at(episode.measurements, "recovery.back"),
         )
-        # A hybrid manager takes its own worker along. One that returns may forward the workers' calls.
+        # A hybrid manager's worker goes down with it. A manager that comes back may forward the workers' calls.
         gone -= text_at(episode.measurements, "failover.was") in back and gone > 0
         followed = kind in FATAL and back and all(back.values())
         if lookup(episode.measurements, "failover.leader") and (gone or followed):

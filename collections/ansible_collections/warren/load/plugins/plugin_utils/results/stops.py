@@ -4,7 +4,7 @@
 """Build ``measurements.retired``: whether the containers that Warren retired have stopped. PRIVATE to the collection.
 
 Warren's records cannot tell, because v1.6.0 keeps most stopped containers on record as running. So containerd's events
-decide, and for hollow workers their own log. A container of which neither knows is left out.
+decide, and for hollow workers their own log. A container that appears in neither is left out.
 """
 
 from __future__ import annotations

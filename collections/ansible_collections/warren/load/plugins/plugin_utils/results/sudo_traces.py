@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import C
 
 from . import sudo_owner
 
-BYTECODE = re.compile(r".+\.cpython-\d+.*\.pyc(\.\d+)?")  # the number ends a file that was still being written
+BYTECODE = re.compile(r".+\.cpython-\d+.*\.pyc(\.\d+)?")  # a partly written file ends in a number
 RUN_OR_SERIES = re.compile(r"(ab-|repeat-)?\d{8}-\d{6}-[0-9a-f]{4}")
 
 

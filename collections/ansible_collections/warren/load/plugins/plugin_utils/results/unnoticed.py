@@ -32,7 +32,7 @@ MIN_TIMEOUT = 5.0  # on hollow workers whose clock is sped up
 class Exit(t.NamedTuple):
     container: str
     at: float
-    missed_heartbeats: Sequence[float]  # when those of its worker failed
+    missed_heartbeats: Sequence[float]  # the times at which its worker's heartbeats failed
     speed_up: float = 1.0
 
 
@@ -68,7 +68,7 @@ def _exits(result: Mapping[str, object], hollow_speed_up: float) -> Iterator[Exi
         logs = (counters.decode(text_at(row, "counters.heartbeats_failed")) for row in rows_at(result, "rows"))
         failed = [at for log in logs for series in log for at, _count in series]
         for name, start, end, _code, _out_of_memory in watch["lives"]:
-            if end is not None and end >= (start or 0.0):  # or else the worker started it again
+            if end is not None and end >= (start or 0.0):  # otherwise the worker has restarted it
                 yield Exit(name, end, failed)
 
 

@@ -4,7 +4,7 @@
 
 """Compare what Warren's processes cost with what the run's calls and records justify. PRIVATE to the collection.
 
-The allowances are generous prices for units of work on a slow machine. They scale with the work that this run counted.
+The allowances are generous costs per unit of work on a slow machine. They scale with the work that this run counted.
 """
 
 from __future__ import annotations
@@ -175,7 +175,7 @@ def _intervals(row: Measurements) -> list[_Interval]:
 def _usual_write(row: Measurements, start: float) -> float:
     """Return the bytes that a commit usually wrote. That depends on the file system, so it is measured.
 
-    What the process wrote each second before the load, beyond its commits, is no part of that.
+    The background write rate, as measured before the load without the commits, is subtracted.
     """
     intervals = _intervals(row)
     before = (

@@ -22,7 +22,7 @@ AB_ARGUMENTS = (
     *(f"{side}_binary{suffix}" for side in ("base", "new") for suffix in ("", "_sha256")),
     *("runs", "threshold", "playbook"),
 )
-# The variables that a playbook takes without the prefix, and that are no settings.
+# The variables that a playbook takes without the prefix, and that are not settings.
 ARGUMENTS = {
     "report": ("run",),
     "compare": ("base", "new", "threshold"),

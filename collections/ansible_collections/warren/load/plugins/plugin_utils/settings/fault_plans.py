@@ -157,7 +157,7 @@ def restart_errors(fault: FaultPlan, fixed: t.Collection[str], managers: int, *,
 
 
 def pacing_error(fault: FaultPlan, services: int) -> str:
-    """Return an error if the creates beside a fault would be over before the fault is, or else ""."""
+    """Return an error if the creates that run during a fault would finish before it ends, or else ""."""
     seconds = (services - 1) / fault["create_rate"]
     if seconds > fault["last"]:
         return ""
@@ -172,7 +172,7 @@ def pacing_error(fault: FaultPlan, services: int) -> str:
 
 
 def deadline_error(fault: FaultPlan, services: int, deadline: float) -> str:
-    """Return an error if the creates beside a fault would not be over by their deadline, or else ""."""
+    """Return an error if the creates that run during a fault would miss their deadline, or else ""."""
     seconds = (services - 1) / fault["create_rate"]
     if deadline > seconds:
         return ""
@@ -183,7 +183,7 @@ def deadline_error(fault: FaultPlan, services: int, deadline: float) -> str:
 
 
 def count_error(fault: FaultPlan) -> str:
-    """Return an error if the faults beside the creates, which each hit another node, lack targets. Else return ""."""
+    """Return an error if there are more faults than targets, or else "". Each fault hits a different node."""
     targets = len(fault["candidates"]) - (fault["role"] == "follower")
     if not fault["candidates"] or fault["count"] <= targets:
         return ""

@@ -93,7 +93,7 @@ def home_state_dir(environment: t.Mapping[str, str]) -> str:
 
 
 def _has_own_state_home(around: Surroundings) -> bool:
-    """Return whether root has an XDG_STATE_HOME of its own. Its files would lock the caller of `sudo -E` out."""
+    """Return whether root has an XDG_STATE_HOME of its own. Using the `sudo -E` caller's would lock them out."""
     state, caller = around.environment.get("XDG_STATE_HOME"), around.environment.get("SUDO_UID", "0")
     if not state or caller == "0":
         return bool(state)

@@ -56,9 +56,9 @@ def journal_warnings(work_dir: str) -> list[str]:
 
 
 def cluster_problems(playbook: str, public: Public, cluster: Settings, other: int) -> Iterator[Problem]:
-    """Report a cluster that the other account runs, or else a folder that it has left in the place of ours."""
+    """Report a cluster that the other account runs, or else a folder that it owns at the path that we need."""
     ours = cluster["controller_dir"]
-    # Anybody can test a cluster that is no sandbox. Only stopping its nodes takes their account.
+    # Any account can test a cluster that is not a sandbox, but only the owner of its nodes can stop them.
     if (cluster["_embedded"] or playbook in STOPPING) and (theirs := _their_folder(public, cluster, other)):
         # If both accounts run one, each must still be able to use and stop its own.
         both = cluster["_network"]["running"] or ours in _running_folders(cluster, os.geteuid())

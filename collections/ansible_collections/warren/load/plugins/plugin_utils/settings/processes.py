@@ -75,8 +75,8 @@ def samplers(cluster: Cluster) -> list[Sampler]:
 def read_only_samplers(cluster: Cluster) -> list[Sampler]:
     """Return a sampler for each host that is listed beside an endpoint.
 
-    The search is wide, because _run/listed_hosts.py then checks whose each process is. Behind a tunnel, for example, a
-    manager may listen only on loopback.
+    The search is wide, because _run/listed_hosts.py then checks which cluster each process belongs to. Behind a
+    tunnel, for example, a manager may listen only on loopback.
     """
     by_host: dict[str, Sampler] = {}
     apis = [row["api_address"] for row in cluster.read_managers]

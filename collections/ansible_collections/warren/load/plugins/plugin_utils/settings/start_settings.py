@@ -16,7 +16,7 @@ from .values import Public
 
 OF_REAL_NODES = ("memory_profile_rate",)
 OF_SIMULATED_MANAGERS = ("dialect", "costs", "clock_factor", "defects", "repairs")
-# Elsewhere, hollow workers are restarted with other settings.
+# Outside the sandbox, hollow workers are restarted if their settings change.
 OF_THE_SANDBOX = ("port_base", "heartbeats", *OF_SIMULATED_MANAGERS)
 
 

@@ -32,7 +32,7 @@ _NEEDED = ("locks/*.json", "*/pid.json", "*/data", "faults/*/fault.json")
 
 @functools.cache
 def remove_at_exit(cluster_dir: str, sandbox: bool) -> None:
-    """Use a cluster's state folder until ansible-playbook ends. Does nothing in a worker process or without sudo."""
+    """Lock the state folder, and remove it at exit if idle. Does nothing in a worker process or without sudo."""
     if multiprocessing.parent_process() or context.CLIARGS.get("check") or not (caller := other_uid()):
         return
     state = Path(cluster_dir).parent
