@@ -30,6 +30,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report i
     printed_lines,
     write_all,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import (
+    overall_verdict,
+    part_namespaces,
+    parts,
+    scorecard,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
@@ -42,15 +48,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     write,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
-from ansible_collections.warren.load.plugins.plugin_utils.series import (
-    launch,
-    method,
-    outcome,
-    part_namespaces,
-    parts,
-    request,
-    scorecard,
-)
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch, method, request
 from ansible_collections.warren.load.plugins.plugin_utils.series.children import SCENARIO, Children, planned_variables
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress, RunSpec
@@ -192,7 +190,7 @@ class ActionModule(ControllerAction):
             part_vars[name] = {**part_vars[name], "warren_load_cluster": isolation.cluster}
 
         def judge(attempt: Attempt) -> str:
-            return outcome.outcome_text(outcome.read_part(series, attempt))
+            return overall_verdict.outcome_text(overall_verdict.read_part(series, attempt))
 
         with _launcher(SCENARIO, series, cluster, display, children, {}) as launcher:
             if left_behind:

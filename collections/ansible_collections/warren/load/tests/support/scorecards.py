@@ -11,8 +11,8 @@ from __future__ import annotations
 import json
 import tarfile
 
-from ansible_collections.warren.load.plugins.plugin_utils.series import scorecard
-from ansible_collections.warren.load.plugins.plugin_utils.series.parts import Part, Qualification
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import scorecard
+from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import Part, Qualification
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
 
 from .worlds import COLLECTION

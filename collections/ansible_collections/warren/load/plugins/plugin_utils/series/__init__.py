@@ -2,4 +2,4 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run one load test several times, for ab.yml and repeat.yml."""
+"""Execute the runs of ab.yml, repeat.yml and qualify.yml."""

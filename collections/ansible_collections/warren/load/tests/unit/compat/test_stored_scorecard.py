@@ -13,7 +13,8 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import _series
-from ansible_collections.warren.load.plugins.plugin_utils.series import launch, parts
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import parts
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss
 from ansible_collections.warren.load.tests.support.runs import make_run
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED

@@ -23,9 +23,10 @@ from ansible.vars.manager import VariableManager
 
 from ansible_collections.warren.load.plugins.action import _check_settings, _series
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
-from ansible_collections.warren.load.plugins.plugin_utils.series import driver, launch, method, parts
+from ansible_collections.warren.load.plugins.plugin_utils.series import driver, launch, method
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 SECRETS = [("default", VaultSecret(b"password"))]

@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     rolling_update,
     scale,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.series.parts import KINDS
+from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import KINDS
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID, DoubleCluster
 

@@ -16,9 +16,9 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude, judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict
 from ansible_collections.warren.load.plugins.plugin_utils.results import owed
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
-from ansible_collections.warren.load.plugins.plugin_utils.series import outcome
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.replayed_runs import set_value
 from ansible_collections.warren.load.tests.support.scorecards import Stored
@@ -59,8 +59,8 @@ class ChangedPart:
         judgement = {**conclude(objectives), "objectives": [*objectives, *others]}
         runs = self.card.runs | {self.name: self.results | {"measurements": measurements, "judgement": judgement}}
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(outcome, "load", lambda path: runs[path.parents[1].name])
-            return outcome.judge(self.card.series, self.card.plan).green
+            patch.setattr(overall_verdict, "load", lambda path: runs[path.parents[1].name])
+            return overall_verdict.judge(self.card.series, self.card.plan).green
 
 
 def lose(path, measurements):

@@ -15,10 +15,10 @@ import pytest
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.findings.power_rules import untested_cut
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import scorecard
+from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import Part, Qualification
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.results import defects
-from ansible_collections.warren.load.plugins.plugin_utils.series import scorecard
-from ansible_collections.warren.load.plugins.plugin_utils.series.parts import Part, Qualification
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt
 from ansible_collections.warren.load.tests.support.scorecards import CASES, OBSTACLES, Stored
 

@@ -35,8 +35,9 @@ from .scores import (
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
+
     from .parts import Qualification
-    from .record import Attempt, Series
 
 _WORST_FIRST = ("fail", "invalid", "error", "not judged", "inconclusive", "pass")
 

@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text im
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, write
 
 from . import part_warnings
-from .outcome import judge, of_part, outcome_text, untested_ids
+from .overall_verdict import judge, of_part, outcome_text, untested_ids
 from .parts import LOAD
 from .scores import FAILED, GUIDE, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, Score, untested_defects
 
@@ -41,8 +41,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
     from pathlib import Path
 
+    from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
+
     from .parts import Qualification
-    from .record import Series
 
 ROWS = "warren.load.scorecard"  # the JUnit class of the rows
 _SIGNS = {PASSED: "✓", FAILED: "✗", KNOWN_DEFECT: "~", NOT_TESTED: "–"}

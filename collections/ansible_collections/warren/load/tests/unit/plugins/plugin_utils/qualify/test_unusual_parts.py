@@ -8,7 +8,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.series import outcome
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 
@@ -20,14 +20,14 @@ def stored(tmp_path):
 def test_a_part_with_damaged_results_is_an_error(stored):
     attempt = stored.series.attempts[0]
     (stored.series.folder / attempt.side / attempt.run / "results.json").write_text("{")
-    part = outcome.read_part(stored.series, attempt)
+    part = overall_verdict.read_part(stored.series, attempt)
     assert (part.verdict, part.green, "results.json" in part.problems[0].title) == ("error", False, True)
 
 
 def test_a_refused_part_offers_the_command_of_its_refusal(stored):
     error = "It needs root:\nsudo ansible-playbook qualify.yml"
     stored.series.attempts[0] = attempt = dataclasses.replace(stored.series.attempts[0], run="", error=error)
-    (problem,) = outcome.read_part(stored.series, attempt).problems
+    (problem,) = overall_verdict.read_part(stored.series, attempt).problems
     assert (problem.advice, problem.command) == ("Run", "sudo ansible-playbook qualify.yml")
 
 

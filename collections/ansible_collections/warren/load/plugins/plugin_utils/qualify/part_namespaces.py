@@ -20,13 +20,13 @@ from ansible_collections.warren.load.plugins.module_utils.node import host, stat
 from ansible_collections.warren.load.plugins.module_utils.paired import namespaces
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch
 
-from . import launch, parts
+from . import parts
 
 if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.plugin_utils.series.children import Children
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
-
-    from .children import Children
 
 MIN_FREE_MB = 2000  # for four playbooks with their clusters
 
