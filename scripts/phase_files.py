@@ -16,7 +16,7 @@ sys.path.insert(0, str(ROOT / "collections"))
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE, PHASES
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import PASS_THROUGH
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 
@@ -50,10 +50,12 @@ def settings(names: t.Iterable[str]) -> Schema:
 def schema() -> Schema:
     repeat = {
         "description": "How many times to run. `rounds` takes the number from warren_load_rounds.",
-        "anyOf": [{"type": "integer", "minimum": 1}, {"const": files.ROUNDS}],
+        "anyOf": [{"type": "integer", "minimum": 1}, {"const": scenario_files.ROUNDS}],
     }
     shared = {
-        "id": text("The step's name in the results. By default its phase.", pattern=f"^{files.STEP_ID.pattern}$"),
+        "id": text(
+            "The step's name in the results. By default its phase.", pattern=f"^{scenario_files.STEP_ID.pattern}$"
+        ),
         "repeat": repeat,
         "beside": text("The id of another step that starts together with this one."),
     }
@@ -71,10 +73,10 @@ def schema() -> Schema:
     steps = {"$ref": "#/$defs/steps"}
     kinds = [*phases, mapping(tasks | shared, "tasks"), mapping({"repeat": repeat, "steps": steps}, "steps")]
     top = {
-        "name": text("The scenario's name. By default the file's name.", pattern=f"^{files.NAME.pattern}$"),
+        "name": text("The scenario's name. By default the file's name.", pattern=f"^{scenario_files.NAME.pattern}$"),
         "description": text("What the scenario is for."),
         "judge_as": text("The built-in scenario whose objectives apply.", enum=list(SCENARIOS)),
-        "settings": {"description": "Default settings for the whole run.", **settings(files.SETTINGS)},
+        "settings": {"description": "Default settings for the whole run.", **settings(scenario_files.SETTINGS)},
         "steps": steps,
         "objectives": {
             "description": "Changes to the built-in objectives, and new ones.",

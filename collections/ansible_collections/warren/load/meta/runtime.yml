@@ -152,7 +152,7 @@ import_redirection:
   ansible_collections.warren.load.plugins.plugin_utils.lima_records: {redirect: ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_records}
   ansible_collections.warren.load.plugins.plugin_utils.limactl: {redirect: ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl}
   ansible_collections.warren.load.plugins.plugin_utils.markdown: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.markdown}
-  ansible_collections.warren.load.plugins.plugin_utils.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome}
+  ansible_collections.warren.load.plugins.plugin_utils.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter}
   ansible_collections.warren.load.plugins.plugin_utils.own_host: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.own_host}
   ansible_collections.warren.load.plugins.plugin_utils.owners: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.owners}
   ansible_collections.warren.load.plugins.plugin_utils.places: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.paths}
@@ -167,7 +167,7 @@ import_redirection:
   ansible_collections.warren.load.plugins.plugin_utils.report.comparison: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.comparison}
   ansible_collections.warren.load.plugins.plugin_utils.reports: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.reports}
   ansible_collections.warren.load.plugins.plugin_utils.results.document: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.document}
-  ansible_collections.warren.load.plugins.plugin_utils.results.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome}
+  ansible_collections.warren.load.plugins.plugin_utils.results.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter}
   ansible_collections.warren.load.plugins.plugin_utils.results.places: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.paths}
   ansible_collections.warren.load.plugins.plugin_utils.results.sampled: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.sampled}
   ansible_collections.warren.load.plugins.plugin_utils.results.timeline: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.timeline}

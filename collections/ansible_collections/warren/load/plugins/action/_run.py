@@ -18,11 +18,11 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 from ansible_collections.warren.load.plugins.plugin_utils._run import stages, steps
-from ansible_collections.warren.load.plugins.plugin_utils._run.host import Arguments, Call, StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
+from ansible_collections.warren.load.plugins.plugin_utils._run.stage_host import Arguments, Call, StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
 from ansible_collections.warren.load.plugins.plugin_utils._run.task_host import TaskHost
-from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils._run.task_variables import Variables
 from ansible_collections.warren.load.plugins.plugin_utils.actions import nested
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction, playbook_pid

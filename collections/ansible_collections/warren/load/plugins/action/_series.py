@@ -47,7 +47,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     reporting_damaged_results,
     write,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, method, request
 from ansible_collections.warren.load.plugins.plugin_utils.series.children import SCENARIO, Children, planned_variables
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
@@ -67,7 +67,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
     Series,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.series.round_host import Result, RoundHost
-from ansible_collections.warren.load.plugins.plugin_utils.series.rounds import DEFAULTS, TRACES, Rounds
+from ansible_collections.warren.load.plugins.plugin_utils.series.round_runner import DEFAULTS, TRACES, Rounds
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import SideBySide, has_pending_rounds
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.lanes import MAIN
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import lanes_of
 from ansible_collections.warren.load.plugins.plugin_utils._run.task_host import TaskHost
-from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils._run.task_variables import Variables
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction, playbook_pid
 
 

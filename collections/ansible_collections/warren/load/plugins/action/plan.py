@@ -16,9 +16,9 @@ from ansible_collections.warren.load.plugins.plugin_utils._released.planning imp
     plan_of,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._run import planning
-from ansible_collections.warren.load.plugins.plugin_utils._run.host import StageError
+from ansible_collections.warren.load.plugins.plugin_utils._run.stage_host import StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Identity
-from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils._run.task_variables import Variables
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render

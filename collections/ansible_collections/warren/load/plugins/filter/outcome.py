@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter import outcome
 
 
 class FilterModule:

@@ -37,7 +37,7 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.plugin_utils._released import run_variables
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import for_lookup
-from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils._run.task_variables import Variables
 
 
 class LookupModule(LookupBase):

@@ -49,7 +49,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import (
     worker_hosts,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run, for_lookup
-from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils._run.task_variables import Variables
 from ansible_collections.warren.load.plugins.plugin_utils.settings import addresses
 
 

@@ -68,7 +68,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.paired import launch, work_folder
+from ansible_collections.warren.load.plugins.module_utils.paired import round_process, work_folder
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "spec": {"type": "dict", "required": True},
@@ -84,8 +84,8 @@ def main() -> None:
     params = module.params
     spec = params["spec"] | {"kinds": params["kinds"]}
     try:
-        sides = launch.run(spec, Path(params["work_dir"]), params["lock_file"], params["deadline"])
-    except (launch.RoundError, state_folder.StateFolderError, OSError) as error:
+        sides = round_process.run(spec, Path(params["work_dir"]), params["lock_file"], params["deadline"])
+    except (round_process.RoundError, state_folder.StateFolderError, OSError) as error:
         module.fail_json(msg=untrusted.sanitise_line(work_folder.error_text(error)))
     module.exit_json(changed=False, sides=sides)
 

@@ -74,7 +74,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.node import evidence
+from ansible_collections.warren.load.plugins.module_utils.node import diagnostics
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "processes": {"type": "list", "elements": "dict", "required": True},
@@ -89,12 +89,12 @@ def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     params = module.params
     try:
-        seen = evidence.inspect_host(params["processes"], params["path"], params["_cluster"])
+        seen = diagnostics.inspect_host(params["processes"], params["path"], params["_cluster"])
         result: dict[str, t.Any] = {"changed": False, "seen": seen}
         if params["fetch_to"] and not module.check_mode:
             descriptor, result["archive"] = tempfile.mkstemp(prefix="warren-load-", suffix=".tar.gz")
             os.close(descriptor)
-            evidence.pack(params["processes"], seen, result["archive"], params["only_logs"])
+            diagnostics.pack(params["processes"], seen, result["archive"], params["only_logs"])
     except (OSError, TypeError, ValueError) as error:
         module.fail_json(msg=f"This host cannot be inspected: {error}.")
     module.exit_json(**untrusted.clean(result))

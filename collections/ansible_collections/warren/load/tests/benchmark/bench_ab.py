@@ -29,8 +29,8 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FASTER, SLOWER, compute_changes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.compared_measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.series import large_rounds as large
 

@@ -27,7 +27,7 @@ import urllib.request
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiling
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import parse
 from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import (
     estimate_heap_use,
@@ -193,7 +193,9 @@ def costs(rounds: int) -> None:
             try:
                 assert program.stdout is not None
                 address = program.stdout.readline().strip()
-                target = sampling.Target("program", pid=program.pid, pprof_url=f"http://{address}/debug/pprof/")
+                target = resource_sampling.Target(
+                    "program", pid=program.pid, pprof_url=f"http://{address}/debug/pprof/"
+                )
                 taker = profiling.ProfileCapturer([target], name, PROFILED)
                 for moment in ("during", "now"):
                     _memory(taker, moment, rounds)

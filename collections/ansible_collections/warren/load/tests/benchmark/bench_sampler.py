@@ -13,7 +13,7 @@ import time
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
 from ansible_collections.warren.load.tests.benchmark.releases import Figures, compare
 from ansible_collections.warren.load.tests.support.worlds import World, simulator
 

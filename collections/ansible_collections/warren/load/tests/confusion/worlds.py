@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import MEGABYTE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.process_rows import row_from_samples
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import Series
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row, load_rows

@@ -12,7 +12,7 @@ import gzip
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE, UPDATE, is_implemented
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import SCALE, UPDATE, is_implemented
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.phases import (
     await_containers,

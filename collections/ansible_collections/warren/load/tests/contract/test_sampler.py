@@ -12,7 +12,12 @@ import typing as t
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
+    log_lines,
+    metrics_page,
+    resource_sampling,
+    sampler,
+)
 from ansible_collections.warren.load.tests.support.worlds import World
 
 if t.TYPE_CHECKING:
@@ -40,9 +45,9 @@ def test_goroutines_are_in_the_first_line(world: World) -> None:
     assert metrics_page.parse_goroutine_count(text) >= 1
 
 
-def targets(world: World) -> list[sampling.Target]:
+def targets(world: World) -> list[resource_sampling.Target]:
     return [
-        sampling.Target(name, pid=node.process.pid, log_file=str(node.folder / "stderr"))
+        resource_sampling.Target(name, pid=node.process.pid, log_file=str(node.folder / "stderr"))
         for name, node in world.nodes.items()
     ]
 

@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulato
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import SIDE_BY_SIDE, Series
 from ansible_collections.warren.load.plugins.plugin_utils.series.request import Program
 from ansible_collections.warren.load.plugins.plugin_utils.series.round_host import RoundHost
-from ansible_collections.warren.load.plugins.plugin_utils.series.rounds import Batch, Rounds
+from ansible_collections.warren.load.plugins.plugin_utils.series.round_runner import Batch, Rounds
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import SideBySide
 
 from .runs import make_run

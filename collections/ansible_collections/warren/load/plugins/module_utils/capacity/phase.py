@@ -33,7 +33,6 @@ from .answer import (
     searched_target,
 )
 from .fleets import WorkerProcesses
-from .load import LeftoversError, Load, LoadSize
 from .options import Options
 from .room import NextStep, next_step
 from .search import (
@@ -44,6 +43,7 @@ from .search import (
     next_size,
     sizes_after_doubling,
 )
+from .sized_load import LeftoversError, Load, LoadSize
 from .trial import TrialRunner
 from .vitals import ResourceMonitor
 

@@ -38,8 +38,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
     from .fleets import Snapshot, WorkerProcesses
-    from .load import Load, LoadSize
     from .options import Options
+    from .sized_load import Load, LoadSize
     from .vitals import ResourceMonitor, ResourceUsage
 
 Data = dict[str, t.Any]

@@ -12,7 +12,7 @@ import math
 import typing as t
 from collections import Counter
 
-from .excuses import History
+from .container_history import History
 from .expected_services import FAULT_PHASES, ExpectedServices
 
 if t.TYPE_CHECKING:

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.worker_limits impo
 from ansible_collections.warren.load.plugins.module_utils.common.record_watch import REMOVED
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
-from .excuses import History
+from .container_history import History
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -38,8 +38,8 @@ from . import (
     retirements,
     side_effects,
 )
+from .container_history import History
 from .events import read_intact
-from .excuses import History
 from .placement import Spread
 
 if t.TYPE_CHECKING:

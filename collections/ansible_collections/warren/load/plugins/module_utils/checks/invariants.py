@@ -4,7 +4,7 @@
 """Check the invariants that hold in every run, from the events in its journal. PRIVATE to the collection.
 
 - Each service has exactly its replicas, or one container on each ready node if it is global.
-- They stay the same containers, unless the run's own actions excuse a change (see excuses.py).
+- They stay the same containers, unless the run's own actions excuse a change (see container_history.py).
 - An acknowledged create or delete takes effect.
 
 The containers of a service that is expected to fail are not checked.
@@ -18,8 +18,8 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
+from .container_history import History, Service
 from .events import LOST, UNDELETED
-from .excuses import History, Service
 from .placement import MAX_NODES, Slot, describe_skipped_nodes
 
 if t.TYPE_CHECKING:

@@ -38,7 +38,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.common.messages import ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
-    from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
+    from ansible_collections.warren.load.plugins.module_utils.engine.reply_store import Reply
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 CLOCK_SLACK = 0.05  # allowed difference between the journal's timestamps and the calls' timestamps, in seconds

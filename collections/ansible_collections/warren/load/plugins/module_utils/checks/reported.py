@@ -14,7 +14,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.common.observing import is_running
 from ansible_collections.warren.load.plugins.module_utils.common.record_watch import container_times
 
-from .excuses import History
+from .container_history import History
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

@@ -16,7 +16,7 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
-    from .excuses import History, Period
+    from .container_history import History, Period
 
 
 class Retired(t.TypedDict):

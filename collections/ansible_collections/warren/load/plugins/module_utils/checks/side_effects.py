@@ -17,8 +17,8 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 
+from .container_history import History
 from .events import COMPARED
-from .excuses import History
 from .invariants import MOST_EXAMPLES, extra_containers
 
 if t.TYPE_CHECKING:

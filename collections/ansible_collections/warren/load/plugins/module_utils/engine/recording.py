@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     facts_of,
 )
 
-from .replies import Replies
+from .reply_store import Replies
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence

@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Erro
 
 from .calls import Recording
 from .generator_audit import Stalls
-from .replies import Reply
+from .reply_store import Reply
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

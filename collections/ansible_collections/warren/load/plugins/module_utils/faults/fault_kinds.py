@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from .host import ClockStep, MemoryPressure, SlowDisk
+from .host_faults import ClockStep, MemoryPressure, SlowDisk
 from .kind import Kind
 from .network import Cut, PacketLoss
 from .power_loss import PowerLoss

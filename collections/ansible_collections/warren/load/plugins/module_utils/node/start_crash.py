@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import TypedDict
 
-from .sampler.crashes import CrashParser
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.crash_output import CrashParser
 
 MAX_FRAMES = 12
 # Other goroutines log at any time, even in the middle of a line of the panic.

@@ -48,7 +48,7 @@ A measurement marked ``complete: false`` can fail but not pass; its ``coverage``
 is ``not judged`` if its value is missing or impossible. The run is then not green if the objective is mandatory,
 either always (``required``) or for this run (``promised``). An objective is also ``not judged`` if its measurement
 says why no limit applies (``unjudged``). That keeps the run from being green only if the objective is ``required``.
-The controller also requires the verdicts that the run's plan lists (plugin_utils/results/owed.py).
+The controller also requires the verdicts that the run's plan lists (plugin_utils/results/missing_verdicts.py).
 
 An objective with the key ``each`` is judged separately for each measured RPC, so that a fast read cannot hide a slow
 write.

@@ -24,9 +24,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder, supervision
 
-from . import namespaces, records, trace, work_folder
-from .load import Load, each
-from .profiler import Profiler
+from . import namespaces, side_records, trace, work_folder
+from .round_load import Load, each
+from .round_profiler import Profiler
 from .side import BrokeOffError, Side
 from .spec import CHECKS, SideResult, Spec
 from .turns import Turns
@@ -42,7 +42,7 @@ class Round:
         self._spec, self._sides, self._say = spec, sides, say
         self._profilers = {side.name: Profiler(side) for side in sides}
         self._load: Load | None = None
-        self._usage: dict[str, records.Usage] = {}
+        self._usage: dict[str, side_records.Usage] = {}
 
     async def run(self) -> dict[str, SideResult]:
         """Return the results of both sides, or only of those that aborted the round."""
@@ -95,7 +95,7 @@ class Round:
         await each(profiled, lambda side: profilers[side.name].heap("after", "allocs"))
         for at, side in enumerate(sides):
             before, after = allocated_before[at], allocated_after[at]
-            self._usage[side.name] = records.Usage(
+            self._usage[side.name] = side_records.Usage(
                 seconds=seconds,
                 calls=len(side.methods) - calls_before,
                 cpu_seconds=cpu_after[at] - cpu_before[at],
@@ -113,8 +113,8 @@ class Round:
         if self._load and not self._spec["trace"]:
             with contextlib.suppress(WarrenError):
                 phase_records[CHECKS] = await self._load.check(side)
-            phase_records |= records.phase_records(self._spec, side, self._load, usage)
-            records.add_samples(side)
+            phase_records |= side_records.phase_records(self._spec, side, self._load, usage)
+            side_records.add_samples(side)
         if usage and usage.peak_memory:
             # The kernel's peak covers the time between samples, and was read before profiling used any memory.
             for row in (row for row in sampled["rows"] if row["kind"] == "manager"):

@@ -19,8 +19,8 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 
-from .load import NEED_CONTAINERS, Load, blaming, delete_request
-from .profiler import Profiler
+from .round_load import NEED_CONTAINERS, Load, blaming, delete_request
+from .round_profiler import Profiler
 from .spec import TRACE_FILE, Trace
 
 if t.TYPE_CHECKING:

@@ -22,8 +22,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     run_id_of_node,
 )
 from ansible_collections.warren.load.plugins.module_utils.checks import read_back
+from ansible_collections.warren.load.plugins.module_utils.checks.container_history import History
 from ansible_collections.warren.load.plugins.module_utils.checks.events import read_intact
-from ansible_collections.warren.load.plugins.module_utils.checks.excuses import History
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
 from ansible_collections.warren.load.plugins.module_utils.common import canaries, withdrawal
 from ansible_collections.warren.load.plugins.module_utils.common.container_ids import service_histories

@@ -11,7 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, UnlistedLeader, Unreachable
 from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes import WITHDRAWN, displaced_services
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import is_implemented, unsupported_message
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import is_implemented, unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks import (
     Requirements,
     findings,

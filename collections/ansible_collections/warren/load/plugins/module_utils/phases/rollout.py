@@ -11,7 +11,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import OutcomeUnknown, Unimplemented, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE, unsupported_message
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import SCALE, unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import size_of

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import SCALE
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.common.observing import check_positive, check_run_id
 from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL

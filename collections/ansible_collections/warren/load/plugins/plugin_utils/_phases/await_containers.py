@@ -34,7 +34,7 @@ from . import probe_services, timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .create import Create
 from .folding import FoldInput
-from .load import Batch, Load
+from .planned_load import Batch, Load
 
 MAX_TICKS_SHOWN = 20  # the maximum number of scheduler ticks in the report's table
 

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from .folding import FoldInput, InterruptedStep
-from .load import Batch, Demand, Load
+from .planned_load import Batch, Demand, Load
 from .step import Options, Step, StepOutline
 
 __all__ = ["NOTE", "Arguments", "Lines", "Options", "Phase", "Remark", "Span", "Step", "StepOutline"]

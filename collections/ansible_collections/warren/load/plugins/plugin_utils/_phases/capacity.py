@@ -62,7 +62,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .folding import FoldInput
-from .load import Demand, Load, SettingsError
+from .planned_load import Demand, Load, SettingsError
 
 OVERRUN = 180.0  # seconds allowed beyond the search's time budget, to finish pending calls and stop added nodes
 MEMORY_SHARE = 0.8  # the fraction of a real worker's free memory that containers may use

@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .folding import FoldInput, InterruptedStep
-from .load import Demand, Load
+from .planned_load import Demand, Load
 
 # If an await step comes next, the create step keeps polling the containers for up to this many seconds.
 # Most containers are running within this time after the last service is created.

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import timing
 from .base import Arguments, Lines, Options, Phase, Span, Step
-from .load import Load, StepError
+from .planned_load import Load, StepError
 
 WATCH_SECONDS = RECONCILER_TICK + 2.0  # Warren may act on a delete only in its reconciler's next pass
 

@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 from .audit_writes import write_entries
 from .base import NOTE, Lines, Options, Phase, Remark, Step
 from .folding import FoldInput
-from .load import Load, StepError
+from .planned_load import Load, StepError
 
 _SETTINGS = ("after", "seconds", "count", "loss", "offset", "memory", "disk_rate", "disk_iops", "interface")
 

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from .base import Phase, Step
 from .folding import FoldInput
-from .load import Load, SettingsError
+from .planned_load import Load, SettingsError
 from .settle import Settle
 
 MAX_PROCESSES = 8  # in the report

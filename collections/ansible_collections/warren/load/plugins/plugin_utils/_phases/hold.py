@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Remark, Span, Step
-from .load import Demand, Load, StepError
+from .planned_load import Demand, Load, StepError
 
 MIN_STEADY_SECONDS = 300.0  # the load must be steady for at least this many seconds for memory growth to be judged
 

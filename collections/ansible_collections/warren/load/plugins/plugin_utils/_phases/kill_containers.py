@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results import side_effects
 from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import STATUS_CHECK
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, main_fact
-from ansible_collections.warren.load.plugins.plugin_utils.results.kills import kills
+from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, read
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import timing
 from .base import Arguments, Lines, Options, Phase, Span, Step
-from .load import Load, StepError
+from .planned_load import Load, StepError
 
 POLL, MIN_POLL = 0.25, 0.05  # seconds between polls; the first shrinks when the simulator's clock is sped up
 

@@ -27,9 +27,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
-from . import calls, timing
+from . import timed_calls, timing
 from .base import NOTE, Arguments, Lines, Options, Span
-from .load import Demand
+from .planned_load import Demand
 
 
 def _rates_section(document: Results) -> Iterator[Entry]:
@@ -102,10 +102,10 @@ _CPU_PER_CALL = ("latency.turns.cpu_per_call", "cost.cpu_per_call")
 _BACKGROUND_CPU = ("latency.turns.background_cpu",)
 
 
-class Latency(calls.Calls):
+class Latency(timed_calls.Calls):
     name = module = "latency"
     title = "Measure latency"
-    settings = (*calls.Calls.settings, "latency_concurrency")
+    settings = (*timed_calls.Calls.settings, "latency_concurrency")
     begins = (name, "started")
     sections = {"rates": _rates_section, "generators": _generators_section}
     comparable = (
@@ -146,10 +146,10 @@ class Latency(calls.Calls):
         demand.calls += options["latency_calls"]
 
     def estimate(self, options: Options) -> Span:
-        low = high = calls.sending_seconds(options)
+        low = high = timed_calls.sending_seconds(options)
         if options["latency_concurrency"]:
             low, high = timing.estimate_calls(options["latency_calls"])
-        return low + calls.warm_up(options), high + calls.warm_up(options)
+        return low + timed_calls.warm_up(options), high + timed_calls.warm_up(options)
 
     def samples(self, options: Options) -> int:
         judged = not options["latency_concurrency"] and options["latency_arrivals"] not in RISING
@@ -158,7 +158,7 @@ class Latency(calls.Calls):
     def describe(self, options: Options) -> Lines:
         closed, what = (
             options["latency_concurrency"],
-            f"{options['latency_calls']} calls of {calls.methods_text(options)}",
+            f"{options['latency_calls']} calls of {timed_calls.methods_text(options)}",
         )
         pace = (
             f", {closed} at a time" if closed else f" {rate_text(options['latency_arrivals'], options['latency_rate'])}"

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE, unsupported_message
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE, unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.phases.rolling_update import SUFFIX, has_second_tag
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Span
-from .load import Load, StepError
+from .planned_load import Load, StepError
 from .rollout import STOP_TIMEOUT, Rollout, max_stop_seconds, rollout_options
 
 

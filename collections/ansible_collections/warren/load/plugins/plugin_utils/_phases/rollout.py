@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import timing
 from .base import Arguments, Options, Phase, Step
-from .load import Load, StepError
+from .planned_load import Load, StepError
 
 # Seconds allowed for a container to stop: one worker poll, Warren's 10 s grace period, one heartbeat and a margin.
 STOP_TIMEOUT = 30.0

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import SCALE
 from ansible_collections.warren.load.plugins.module_utils.phases.scale import DOUBLE, MAX_REPLICAS, target_replicas
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import timing
 from .base import Arguments, Lines, Options, Span
-from .load import Demand, Load, StepError
+from .planned_load import Demand, Load, StepError
 from .rollout import Rollout, max_stop_seconds, rollout_options
 
 

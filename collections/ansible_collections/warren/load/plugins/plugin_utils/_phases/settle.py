@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .folding import FoldInput
-from .load import Demand, Load
+from .planned_load import Demand, Load
 
 
 class Settle(Phase):

@@ -27,10 +27,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measures impor
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-from . import calls, timing
+from . import timed_calls, timing
 from .base import Arguments, Lines, Options, Span
 from .folding import FoldInput, InterruptedStep
-from .load import Demand
+from .planned_load import Demand
 
 # The numbers of calls and clients come from the API Throughput Test in Warren's load testing guide.
 AB_CALLS, AB_CONCURRENCY, CLIENTS, CALLS_EACH = 1000, 10, 10, 100
@@ -64,7 +64,7 @@ def _format_rate(loop: Measurements, path: str) -> str:
     return (f"{rate:.0f} calls/s" if rate else "no answer") + f", {loop['error_count']} errors"
 
 
-class Throughput(calls.Calls):
+class Throughput(timed_calls.Calls):
     name = module = "throughput"
     title = "Measure throughput"
     yields = ("latency",)
@@ -102,13 +102,13 @@ class Throughput(calls.Calls):
         # The test is repeated once or twice with more clients. Each repetition lasts one scheduler tick.
         tick = SCHEDULER_TICK / timing.speed_up(options)
         # The step warms up twice, so latency_warm_up is added a second time.
-        planned = calls.sending_seconds(options) + calls.warm_up(options) + options["latency_warm_up"]
+        planned = timed_calls.sending_seconds(options) + timed_calls.warm_up(options) + options["latency_warm_up"]
         return low + tick + planned, high + 2 * tick + planned
 
     def describe(self, options: Options) -> Lines:
         return self.describe_calls(
             options,
-            f"{AB_CALLS} calls of {calls.methods_text(options)}, {AB_CONCURRENCY} at a time on one connection; "
+            f"{AB_CALLS} calls of {timed_calls.methods_text(options)}, {AB_CONCURRENCY} at a time on one connection; "
             f"{CLIENTS} clients x {CALLS_EACH} calls on separate connections; then open-loop calls at half of the "
             "sustained rate",
         )

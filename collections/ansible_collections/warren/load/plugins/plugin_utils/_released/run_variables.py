@@ -10,8 +10,8 @@ from collections.abc import Callable
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options
-from ansible_collections.warren.load.plugins.plugin_utils._run import faults, notes
-from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run import faults, run_notes
+from ansible_collections.warren.load.plugins.plugin_utils._run.collected_measurements import Outcome
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import COMPANIONS, Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
 
@@ -112,7 +112,7 @@ DERIVED: dict[str, Callable[[Run], object]] = {
     "fault_done": faults.was_attempted,
     "fault_refusals": faults.refusals,
     "killed": faults.killed,
-    "resumed_notes": notes.resume_notes,
+    "resumed_notes": run_notes.resume_notes,
     "fault_deadline": _deadline("faults"),
     **{f"{phase}_deadline": _deadline(phase) for phase in ("latency", "throughput", "hold", "settle")},
 }

@@ -4,5 +4,5 @@
 """The code that runs one load test, from the initial checks to the verdict.
 
 The Run class in run.py holds the test's state and errors. Each task of the `load` role calls one stage: a function
-that takes the Run and is listed in stages.py. Stages access the task's host through host.py.
+that takes the Run and is listed in stages.py. Stages access the task's host through stage_host.py.
 """

@@ -18,9 +18,9 @@ from ansible.errors import AnsibleError
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import is_disk_full
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import FULL_DISK
 
-from .host import Host, StageError
 from .reserve import NO_SPACE
 from .run import Run
+from .stage_host import Host, StageError
 from .state import AbortCause, Result
 
 CHECK_INTERVAL = 1.0  # seconds between checks during a long sleep

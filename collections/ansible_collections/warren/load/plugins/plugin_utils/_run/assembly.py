@@ -20,7 +20,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import offered
 from ansible_collections.warren.load.plugins.plugin_utils.report.problems import problems, verdict_reason
-from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage, defects, failed_starts, owed
+from ansible_collections.warren.load.plugins.plugin_utils.results import (
+    cpu_shortage,
+    defects,
+    failed_starts,
+    missing_verdicts,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
 from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -98,7 +103,9 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     judged = options["judgement"] or {}
     measurements["defects"] = known_defects = defects.observe(measurements, options["environment"], options["marks"])
     if judgements := judged.get("judgements", []):
-        judgements = owed.enforce(t.cast("list[owed.Owed]", rows_at(options["plan"], "owed")), judgements, measurements)
+        judgements = missing_verdicts.enforce(
+            t.cast("list[missing_verdicts.Owed]", rows_at(options["plan"], "owed")), judgements, measurements
+        )
     listed, taken = defects.judge(known_defects, texts_at(run, "fixed")), {row["id"] for row in judgements}
     for row in listed:
         row["id"] = unused_id(row["id"], taken)

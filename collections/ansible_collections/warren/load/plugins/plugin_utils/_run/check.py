@@ -12,14 +12,14 @@ import secrets
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import Scenario, ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import Scenario, ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
-from . import abort, captures, cluster_lookup, listed_hosts, recorded
-from .host import Host, StageError, require_success
+from . import abort, capture_requests, cluster_lookup, listed_hosts, recorded
 from .run import Run, merge_objectives
+from .stage_host import Host, StageError, require_success
 from .state import Lifetime
 
 LINEAR_STRATEGY_MODULES = ("pause", "add_host")  # modules that Ansible's free strategy refuses to run
@@ -139,7 +139,7 @@ def begin(run: Run, host: Host) -> None:
             )
     if settings["allow_foreign"] and not (settings["keep"] or run.check_mode):
         state.to_clean_up = run.id
-    state.memory_limits = captures.memory_limits(run)
+    state.memory_limits = capture_requests.memory_limits(run)
     state.generators_to_prepare = settings["generators"][1:] if run.shared_steps else []
     if not (run.check_mode and settings["ours"]):
         state.hosts_to_watch = list(dict.fromkeys(run.hosts_to_inspect + run.sampler_hosts))

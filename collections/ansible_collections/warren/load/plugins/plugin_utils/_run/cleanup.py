@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.rollout import stop_timeout
 
-from . import captures, faults, power_cut
-from .host import Host, require_success
+from . import after_power_cut, capture_requests, faults
 from .run import Run
+from .stage_host import Host, require_success
 from .state import Result
 
 JOB = "the cleanup"  # the cleanup's key in state.jobs; it contains a space, so it cannot clash with a step's key
@@ -23,7 +23,7 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
     playbook must then capture the profile and call this function again.
     """
     state, settings = run.state, run.settings
-    if run.check_mode or power_cut.fatal_cut(run):
+    if run.check_mode or after_power_cut.fatal_cut(run):
         return {}
     arguments = {
         **settings["connection"],
@@ -40,12 +40,15 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
         if state.plan and not settings["keep"]:
             with run.phase("cleanup"):
                 options: Result = {"hollow_workers": run.hollow_pid_file, "deadline": _deadline(run)}
-                job, limits = state.jobs.pop(JOB, None), captures.profiling_thresholds(run) if may_capture else {}
+                job, limits = (
+                    state.jobs.pop(JOB, None),
+                    capture_requests.profiling_thresholds(run) if may_capture else {},
+                )
                 options |= {"discard": run.discards_cluster, "limits": limits or None, **(job or {})}
                 result = host.call("cleanup", {**arguments, **options})
                 if "job" in result:
-                    state.jobs[JOB] = captures.job_of(result, job)
-                    return captures.relay(run, result["capture"], then="run/cleanup.yml")
+                    state.jobs[JOB] = capture_requests.job_of(result, job)
+                    return capture_requests.relay(run, result["capture"], then="run/cleanup.yml")
                 state.cleanup = result
                 require_success(result)
     finally:

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import FROM_PARENT
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder, results_home
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import fault_steps, files
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import fault_steps, scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.settings import (
     cluster_facts,
     former_state,
@@ -198,20 +198,22 @@ def extra_var_settings(variables: Variables, templar: Templar, loader: DataLoade
     return {name.removeprefix("warren_load_") for name in names if name.startswith("warren_load_")}
 
 
-def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> files.Scenario:
+def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> scenario_files.Scenario:
     """Load the scenario to run. Raises ScenarioError.
 
     The variable load_scenario selects a built-in scenario. If it is empty, the setting scenario_file is used instead.
     """
-    if name := templar.template(variables.get("load_scenario", files.DEFAULT)):
-        return files.built_in(str(name))
+    if name := templar.template(variables.get("load_scenario", scenario_files.DEFAULT)):
+        return scenario_files.built_in(str(name))
     given = public_variables(templar, loader, variables).get("scenario_file")
     if not given:
-        raise files.ScenarioError("This playbook needs a scenario: name its file with -e scenario_file=mine.yml.")
-    if given in files.built_in_names():
-        return files.built_in(given)
+        raise scenario_files.ScenarioError(
+            "This playbook needs a scenario: name its file with -e scenario_file=mine.yml."
+        )
+    if given in scenario_files.built_in_names():
+        return scenario_files.built_in(given)
     path = os.path.normpath(os.path.join(caller_folder(), os.path.expanduser(given)))
-    return files.load(path, loader.get_text_file_contents)
+    return scenario_files.load(path, loader.get_text_file_contents)
 
 
 def _scenario_settings(
@@ -222,7 +224,7 @@ def _scenario_settings(
         return {}, [], False
     try:
         loaded = scenario(variables, templar, loader)
-    except files.ScenarioError as error:
+    except scenario_files.ScenarioError as error:
         return {}, [str(error)], False
     kinds = (
         public_variables(templar, loader, variables, loaded.settings, fault.given).get("fault")

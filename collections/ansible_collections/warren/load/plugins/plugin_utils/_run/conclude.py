@@ -13,10 +13,10 @@ from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
 from . import abort
-from .host import Host, StageError, require_success
-from .outcome import Outcome
+from .collected_measurements import Outcome
 from .prepare import identity_of
 from .run import Run
+from .stage_host import Host, StageError, require_success
 from .state import Written
 
 MAX_HOST_ERRORS = 3  # the maximum number of hosts whose errors from stopping the nodes are quoted

@@ -26,8 +26,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.fault_exits im
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, FaultTarget
 
 from . import abort
-from .host import Host, StageError, require_success
 from .run import Run
+from .stage_host import Host, StageError, require_success
 from .state import Fault, Result
 
 MIN_SETUP_SECONDS = 1.0  # the minimum seconds needed to choose a target and inject a fault

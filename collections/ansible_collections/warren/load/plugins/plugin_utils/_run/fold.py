@@ -32,7 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     fault_proof,
     heartbeat_commits,
     invariants,
-    kills,
+    kill_steps,
     own_kills,
     process_figures,
     published_targets,
@@ -139,7 +139,7 @@ def fold(
     }
     measurements |= {name: value for name, value in sections.items() if value}
     measurements = side_effects.with_side_effects(measurements, records.values())
-    measurements = kills.with_exit_codes(measurements, observations.samplers)
+    measurements = kill_steps.with_exit_codes(measurements, observations.samplers)
     real_workers = observations.has_both_kinds or not (observations.has_hollow_workers or observations.simulated)
     if starts := failed_starts.failed_start_metrics(
         observations.samplers, observations.containers, measurements, real_workers=real_workers

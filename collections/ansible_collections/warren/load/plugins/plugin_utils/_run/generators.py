@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from .host import Host, require_success
 from .run import Run
+from .stage_host import Host, require_success
 
 
 def prepare_generator(run: Run, host: Host) -> None:

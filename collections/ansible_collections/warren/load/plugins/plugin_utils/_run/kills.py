@@ -14,8 +14,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.step import St
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
 from . import steps
-from .host import Host, StageError, require_success
 from .run import Run
+from .stage_host import Host, StageError, require_success
 from .state import Result
 from .watch import sockets_on
 

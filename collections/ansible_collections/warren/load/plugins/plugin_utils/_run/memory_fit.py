@@ -24,12 +24,12 @@ from ansible_collections.warren.load.plugins.module_utils.node.host_report impor
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_settings
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings, WorkloadSettings
 
 from . import cluster_lookup
 from .run import Run
-from .variables import Variables
+from .task_variables import Variables
 
 WORKER_MB = 64  # the least that a worker and its containerd take, if they are yet to start
 HEADROOM = 0.9  # the share of the free memory that a suggested load takes, because free memory varies

@@ -14,8 +14,8 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, rows_at, texts_at
 
-from .host import Host, StageError
 from .run import Run
+from .stage_host import Host, StageError
 from .state import Result
 
 # The variables in which the roles register the start of each kind of node.

@@ -10,10 +10,14 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row, parse_rows
-from ansible_collections.warren.load.plugins.plugin_utils.results.owed import Owed
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.owed import Readable, Share, owed_verdicts
+from ansible_collections.warren.load.plugins.plugin_utils.results.missing_verdicts import Owed
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.required_objectives import (
+    Readable,
+    Share,
+    owed_verdicts,
+)
 
-from .outcome import Outcome
+from .collected_measurements import Outcome
 from .run import Run, merge_objectives
 from .state import Result
 

@@ -24,9 +24,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule impo
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import overflow_warnings, short_plan
 
 from . import unfinished
-from .host import StageError
+from .stage_host import StageError
 from .state import Identity
-from .variables import Variables
+from .task_variables import Variables
 
 
 def with_earlier_runs(plan: Plan) -> Plan:

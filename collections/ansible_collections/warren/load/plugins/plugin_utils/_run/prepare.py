@@ -22,10 +22,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, Profiling
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 
-from . import faults, generators, guards, memory_fit, notes, owed, planning, survey
-from .host import Host, StageError, require_success
-from .outcome import Outcome
+from . import faults, generators, guards, memory_fit, owed, planning, run_notes, survey
+from .collected_measurements import Outcome
 from .run import Run, merge_objectives
+from .stage_host import Host, StageError, require_success
 from .state import Identity, Lifetime
 
 
@@ -203,9 +203,9 @@ def _notes(run: Run) -> list[str]:
     settings, preflight = run.settings, run.state.preflight
     plan_notes = [
         *settings.get("_notes", []),
-        *notes.foreign_service_notes(run),
-        *notes.resume_notes(run),
-        *notes.slow_disk_notes(run),
+        *run_notes.foreign_service_notes(run),
+        *run_notes.resume_notes(run),
+        *run_notes.slow_disk_notes(run),
         *(run.listed.notes if run.listed else ()),
         *guards.warnings(run),
         *owed.warnings(run),

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.untrusted import displ
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS, SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
     host_settings,
@@ -50,9 +50,11 @@ def settings_and_digests(
     scenario = cluster_lookup.scenario(variables, templar, loader)
     public = public_variables(templar, loader, variables, scenario.settings)
     paths = {name: str(cluster[name]) for name in PATHS if cluster[name]}
-    from_file = not templar.template(variables.get("load_scenario", files.DEFAULT))
+    from_file = not templar.template(variables.get("load_scenario", scenario_files.DEFAULT))
     read = paths | ({"scenario_file": scenario.path} if from_file else {})
-    built_in = public.get("scenario_file") in files.built_in_names()  # record a built-in scenario by name, not by path
+    built_in = (
+        public.get("scenario_file") in scenario_files.built_in_names()
+    )  # record a built-in scenario by name, not by path
     settings = changed_settings(public, _vaulted(variables), paths if built_in else read)
     digests = digests_of({name: read[name] for name in DIGESTED if name in read})
     if "scenario_file" in digests and (tasks := digests_of({step.tasks: step.tasks for step in scenario.each_step()})):

@@ -31,10 +31,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import object
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, Settings
 
 from . import cluster_lookup, node_map
-from .host import StageError
 from .listed_hosts import ListedHosts
+from .stage_host import StageError
 from .state import Error, Result, State
-from .variables import Variables, overridable
+from .task_variables import Variables, overridable
 from .worker_kinds import WorkerCounts, count_workers, for_real_workers
 
 MARGIN = 600.0  # seconds added to the cluster lock's lifetime, to cover the work outside the steps

@@ -14,8 +14,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import sandbo
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import SLEEP_IMAGE
 
 from . import cluster_lookup
-from .host import Host, StageError, require_success
 from .run import Run
+from .stage_host import Host, StageError, require_success
 from .state import Result
 
 STARTING_PLAYBOOKS = ("run", "cluster-up")

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.step import St
 
 from . import (
     abort,
-    captures,
+    capture_requests,
     check,
     cleanup,
     conclude,
@@ -28,9 +28,9 @@ from . import (
     watch,
     worker_hosts,
 )
-from .host import Host, StageError
 from .reserve import NO_SPACE
 from .run import Run
+from .stage_host import Host, StageError
 from .state import Result
 
 PROCESS_AGE_MARGIN = 10.0  # margin in seconds, added to a task's timeout when looking for its leftover processes
@@ -154,8 +154,8 @@ HOST_STAGES: dict[str, Callable[[Run, Host, str], None]] = {
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,
     "kill_victims": kills.kill,
-    "request_capture": captures.request_capture,
-    "signal_steady_load": captures.signal_steady_load,
+    "request_capture": capture_requests.request_capture,
+    "signal_steady_load": capture_requests.signal_steady_load,
     "collect": collect,
 }
 # No rescue section catches a failure of these stages, so Ansible would skip the cleanup and leave the nodes running.

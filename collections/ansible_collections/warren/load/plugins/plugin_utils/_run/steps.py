@@ -29,11 +29,11 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.audit_writes import WriteCheck
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
-from . import abort, captures, faults, power_cut
-from .host import Host, StageError, require_success
+from . import abort, after_power_cut, capture_requests, faults
 from .lanes import MAIN, Lanes
 from .relay import FirstGeneratorRelay
 from .run import BYSTANDERS, COMPANIONS, SHARERS, Run
+from .stage_host import Host, StageError, require_success
 from .state import Lifetime, Result
 from .watch import sockets_on
 
@@ -94,7 +94,7 @@ def arguments(run: Run, step: Step) -> dict[str, object]:
         "run_dir": run.work_dir,
         "step": step["key"],
         "deadline": run.deadline(step),
-        "limits": captures.profiling_thresholds(run) or None,
+        "limits": capture_requests.profiling_thresholds(run) or None,
         "generators": run.generators if run.is_shared(step) else None,
         **phase_of(step).arguments(run.schedule.options(step)),
     }
@@ -107,7 +107,7 @@ def start(run: Run, host: Host, step: Step) -> Result:
     If the result has the key "next", its value is the task file that the role must include next.
     """
     job = run.state.jobs.pop(step["key"], None)
-    if not job and (request := captures.steady_load_request(run, step)):
+    if not job and (request := capture_requests.steady_load_request(run, step)):
         return request
     if not (job or _begin(run, host, step)):
         return {}
@@ -117,15 +117,15 @@ def start(run: Run, host: Host, step: Step) -> Result:
         return {"next": "run/task_file.yml"}
     _show_worker_answers(run, host, step)
     with run.phase(step["id"]):
-        if step["phase"] == WriteCheck.name and (cut := power_cut.fatal_cut(run)):
-            result = power_cut.check_files(run, step, cut)
+        if step["phase"] == WriteCheck.name and (cut := after_power_cut.fatal_cut(run)):
+            result = after_power_cut.check_files(run, step, cut)
         else:
             result = _follow(run, host, step, {**arguments(run, step), **(job or {})})
         if "job" in result:
-            run.state.jobs[step["key"]] = captures.job_of(result, job)
+            run.state.jobs[step["key"]] = capture_requests.job_of(result, job)
             if "capture" in result:
-                return captures.relay(run, result["capture"])
-            return dict(captures.ask("ask_worker", captures.first_workers(run)))
+                return capture_requests.relay(run, result["capture"])
+            return dict(capture_requests.ask("ask_worker", capture_requests.first_workers(run)))
         result = keep_result(run, step, result)
         if bed := result.get("audit", {}).get("test_bed"):
             raise StageError(f"The run was ended, because {bed['failure']}.")

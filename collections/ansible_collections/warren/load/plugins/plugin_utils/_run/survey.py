@@ -22,8 +22,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import power_
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise, follow_up, set_by_play
 
 from . import builds, memory_fit, sandbox_hosts, watch, worker_hosts
-from .host import Host, StageError, require_success
 from .run import Run
+from .stage_host import Host, StageError, require_success
 from .state import Difference, Lifetime, Result
 
 _REPLACE = "To replace it, which deletes its services and data, run"

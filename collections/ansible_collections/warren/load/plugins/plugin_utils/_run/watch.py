@@ -15,10 +15,10 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_o
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process, Profiler, Sampler
 
-from . import captures
+from . import capture_requests
 from .cleanup import retired_containers
-from .host import Call, Host, require_success
 from .run import Run
+from .stage_host import Call, Host, require_success
 from .state import CollectionResults, MonitoringResults, Result
 
 MAX_SIGNALLED_HOSTS = 10  # if more hosts are profiled, only managers are notified that the load starts
@@ -137,7 +137,9 @@ def _sampler_arguments(run: Run, sampler: Sampler, images: list[str]) -> dict[st
         manager for manager in run.settings["managers"] if local_managers and manager["name"] not in local_managers
     )
     return {
-        "memory_limits": captures.memory_limits(run) if run.state.memory_limits is None else run.state.memory_limits,
+        "memory_limits": capture_requests.memory_limits(run)
+        if run.state.memory_limits is None
+        else run.state.memory_limits,
         "peers": {peer["name"]: peer["raft_address"] for peer in peers if peer["raft_address"]},
         "dir": sampler["dir"],
         "run_id": run.id,

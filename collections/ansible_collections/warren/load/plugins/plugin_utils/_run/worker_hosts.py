@@ -20,8 +20,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process
 
 from . import node_starts, watch
-from .host import Host, StageError
 from .run import Run
+from .stage_host import Host, StageError
 from .state import MissingWorker, Result
 
 REGISTRY = "registry of the image archive"

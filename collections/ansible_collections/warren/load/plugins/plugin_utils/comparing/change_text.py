@@ -12,7 +12,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line
 
-from .causes import Block, at_size
+from .cause_blocks import Block, at_size
 from .changes import MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, is_ratio_comparable
 from .sizes import PROFILE_OF_MEASURE, improvements, main_loss
 

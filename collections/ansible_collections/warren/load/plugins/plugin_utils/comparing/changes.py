@@ -17,7 +17,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, mean, student_critical_value, welch
 
-from .measures import SEND_LAG
+from .compared_measures import SEND_LAG
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Mapping, Sequence

@@ -11,7 +11,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case
 
-from .causes import Block, at_size
+from .cause_blocks import Block, at_size
 from .defects import NOT_FIXED, NOT_RULED_OUT, RARER, RELAPSED, REPAIRED, UNDECIDED, DefectChange
 from .set_report import with_blocks
 

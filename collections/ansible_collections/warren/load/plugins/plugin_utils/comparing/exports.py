@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import convert
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import prepare, write
 
-from .records import Record, measures_of, record
+from .run_summaries import Record, measures_of, record
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

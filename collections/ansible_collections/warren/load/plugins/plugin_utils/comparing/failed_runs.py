@@ -18,8 +18,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import start_c
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at, value_at
 
 from . import crashes
-from .causes import Block, at_size
-from .measures import derives_from
+from .cause_blocks import Block, at_size
+from .compared_measures import derives_from
 from .outcomes import CERTAIN_FAILURES, Excess, failed_objectives
 from .sets import RunSet, abort_reason
 

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case, objective_case
 
-from .causes import merged, named
+from .cause_blocks import merged, named
 from .changes import is_ratio_comparable
 from .conditions import changed_settings_error
 from .failed_runs import all_failures

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fi
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 from .changes import MIN_RUNS, Change
-from .measures import SEND_LAG, compared_objectives, derives_from, target_deviations
+from .compared_measures import SEND_LAG, compared_objectives, derives_from, target_deviations
 from .sets import RunSet
 
 if t.TYPE_CHECKING:

@@ -15,7 +15,6 @@ from dataclasses import dataclass
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading, views
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.model import Capture
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.summary import FILE, LOOKING
-from ansible_collections.warren.load.plugins.plugin_utils.results.errors import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
@@ -23,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import ResultsError
 
 from .answered_calls import answered_calls
 

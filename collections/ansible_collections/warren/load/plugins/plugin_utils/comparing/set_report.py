@@ -37,10 +37,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import R
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, prepare, write
 
 from . import crashes
-from .causes import named
+from .cause_blocks import named
+from .compared_measures import compared_objectives
 from .conditions import differences
 from .exports import write_exports
-from .measures import compared_objectives
 from .outcomes import failed_objectives
 from .sets import RunSet
 

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     runs_in,
 )
 
-from .measures import readings
+from .compared_measures import readings
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable

@@ -11,7 +11,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.wording import
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import follow_up
 
 from . import change_text, defect_report, failed_runs
-from .causes import Block, named
+from .cause_blocks import Block, named
 from .changes import FASTER, SLOWER
 from .gate import BROKEN, INVALID
 from .outcomes import missing_measures

@@ -10,10 +10,10 @@ import typing as t
 
 from .call_traces import trace_gains
 from .changes import FASTER, NO_CHANGE, SLOWER, Change, compute_changes
+from .compared_measures import compared_objectives, derives_from
 from .crashes import crashed_at_start
 from .defects import DefectChange, compare_defects
 from .gate import BROKEN, INVALID
-from .measures import compared_objectives, derives_from
 from .outcomes import CERTAIN_FAILURES, Excess, lost_verdicts, missing_measures
 from .profile_gains import Gain, profile_gains
 from .profile_usage import ALLOCATIONS, CPU, HEAP

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import sentence
 
 from . import change_text, crashes, defect_report, failed_runs, size_report
-from .causes import at_size, merged, named
+from .cause_blocks import at_size, merged, named
 from .changes import FASTER, SLOWER, UNKNOWN
 from .gate import ERROR, Gate
 from .outcomes import failed_objectives, missing_measures

@@ -29,9 +29,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
+from .compared_measures import compared_objectives
 from .conditions import differences, hollow_worker_notes
 from .defects import state_in
-from .measures import compared_objectives
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator

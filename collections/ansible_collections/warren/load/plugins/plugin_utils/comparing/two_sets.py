@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 
 from . import defect_report, size_report
 from .call_traces import trace_gains, worth_tracing
-from .causes import Block
+from .cause_blocks import Block
 from .change_text import bound_text, mean_text, percent_text, size_text
 from .changes import (
     FASTER,

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import UNRESPONSIVE_KINDS
 from ansible_collections.warren.load.plugins.module_utils.phases.victims import SIGTERM
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
-from ansible_collections.warren.load.plugins.plugin_utils.results.kills import kills
+from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
     read,

@@ -10,7 +10,7 @@ import statistics
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.run_summaries import measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts_base import (
     BLUE,
     GRAY,

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clip
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.run_summaries import measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
 
 from . import charts, wording

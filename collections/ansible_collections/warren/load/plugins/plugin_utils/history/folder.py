@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import (
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.run_summaries import (
     Record,
     merge_equivalent_hosts,
     record,

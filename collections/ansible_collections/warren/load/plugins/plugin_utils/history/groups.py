@@ -18,8 +18,8 @@ from ansible_collections.warren.load.plugins.module_utils.stats.change_points im
     serial_correlation,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import is_ratio_comparable
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.compared_measures import SEND_LAG
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.run_summaries import Record, measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 if t.TYPE_CHECKING:

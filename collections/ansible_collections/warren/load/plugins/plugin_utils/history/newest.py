@@ -15,11 +15,11 @@ import statistics
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.causes import Block, merged, named
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.cause_blocks import Block, merged, named
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import tolerance_of
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.compared_measures import SEND_LAG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.run_summaries import Record, measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import sentence
 from ansible_collections.warren.load.plugins.plugin_utils.results import storage

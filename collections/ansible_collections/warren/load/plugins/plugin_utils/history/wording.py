@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, qua
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record
+    from ansible_collections.warren.load.plugins.plugin_utils.comparing.run_summaries import Record
 
     from .folder import Runs
     from .groups import Change, Group

@@ -14,14 +14,14 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
 from ansible_collections.warren.load.plugins.module_utils.faults import network
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import span_text
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
-from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils._run.task_variables import Variables
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan

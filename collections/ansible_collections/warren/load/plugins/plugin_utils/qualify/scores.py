@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, rows_at, value_at

@@ -26,7 +26,7 @@ from .junit import render as render_junit
 from .markdown import report_markdown
 from .model import Report
 from .screen import COLUMNS, verbose, warn
-from .summary import summary
+from .terminal_summary import summary
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line

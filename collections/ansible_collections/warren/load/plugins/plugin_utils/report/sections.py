@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
     main_fact,
     percentiles,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.kills import kills
+from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     lookup,

@@ -6,7 +6,7 @@
 
 If no host was monitored, only Warren's records are used, and each number is labelled accordingly.
 A container has died if it ended before its service was deleted, and the run itself did not cause that (see
-module_utils/checks/excuses.py).
+module_utils/checks/container_history.py).
 The containers of probe services (extra services that time the scheduler) and of services that are expected to fail are
 ignored, unless the cleanup leaves them behind.
 """

@@ -6,13 +6,13 @@
 
 from __future__ import annotations
 
-from .errors import ResultsError
 from .loader import load
 from .measurement import (
     lookup,
     value_at,
 )
 from .model import Results
+from .results_error import ResultsError
 from .rounds import in_rounds
 from .run_folders import run_folder, runs_in
 

@@ -13,10 +13,10 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.errors import is_stored_timeout
 
-from .errors import ResultsError
-from .masking import plain
 from .measurement import rows_at, text_at
 from .model import Results
+from .plain_data import plain
+from .results_error import ResultsError
 
 SCHEMA = 1
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, LOG_SOURCE
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.stats import starvation
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded

@@ -17,8 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 
 from . import sudo_owner
-from .errors import ResultsError
 from .loader import load, parse_timestamp
+from .results_error import ResultsError
 
 RUN_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
 

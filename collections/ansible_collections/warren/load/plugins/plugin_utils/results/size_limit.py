@@ -10,9 +10,9 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import some
 
-from .errors import ResultsError
-from .masking import encode
 from .model import FindingRow, Results, Truncation
+from .plain_data import encode
+from .results_error import ResultsError
 
 LIMIT = 1_000_000  # the maximum size of results.json, in bytes
 

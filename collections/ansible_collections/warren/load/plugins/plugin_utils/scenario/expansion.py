@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import Phase, Step
-from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Load, SettingsError, StepError
+from ansible_collections.warren.load.plugins.plugin_utils._phases.planned_load import Load, SettingsError, StepError
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import FaultSteps
 from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_plans
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 
 from . import fault_steps, power_steps
 from .fault_steps import Planned
-from .files import MOST_STEPS, ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
+from .scenario_files import MOST_STEPS, ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
 
 TIMEOUT = 600.0  # default timeout in seconds for a step that runs the user's own tasks
 

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.recovery impor
 from ansible_collections.warren.load.plugins.plugin_utils.settings.fault_plans import STEADY_DELAY
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-from .files import Entry, Scenario
+from .scenario_files import Entry, Scenario
 
 WATCHERS = (OutagePolls.name, Recovery.name)
 JUDGE_AS = {"leader": "leader-loss", "follower": "leader-loss", "worker": "worker-loss"}

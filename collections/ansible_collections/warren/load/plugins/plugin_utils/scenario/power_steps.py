@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.audit_writes i
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan
 
 from .fault_steps import WATCHERS, Planned, beside_create, moved_after_create
-from .files import Entry, Scenario
+from .scenario_files import Entry, Scenario
 
 PlanOf = Callable[[Entry], FaultPlan]
 

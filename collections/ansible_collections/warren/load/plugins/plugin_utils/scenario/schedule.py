@@ -14,7 +14,7 @@ from collections.abc import Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.checks import read_back
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
-from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Demand
+from ansible_collections.warren.load.plugins.plugin_utils._phases.planned_load import Demand
 from ansible_collections.warren.load.plugins.plugin_utils._phases.probe import puts_writes_at_risk
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options, RunOptions, Step
 

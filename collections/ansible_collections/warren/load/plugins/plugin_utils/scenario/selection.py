@@ -17,9 +17,9 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES,
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-from . import fault_steps, files
+from . import fault_steps, scenario_files
 from .expansion import Derive, expand
-from .files import Scenario
+from .scenario_files import Scenario
 
 # The settings that size the latency test. Any two of them determine the third.
 LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}
@@ -82,7 +82,7 @@ def unused_setting_warnings(scenario: Scenario, typed: t.Collection[str], *, fro
         group = LATENCY_PLAN if name in LATENCY_PLAN else {name}
         if name == "scenario_file" and not from_file:
             yield f"warren_load_{name} has no effect: this playbook runs scenario {scenario.name}. Use scenario.yml."
-        elif name == files.ROUNDS and not _repeats(scenario.steps):
+        elif name == scenario_files.ROUNDS and not _repeats(scenario.steps):
             yield f"warren_load_{name} has no effect: no step of scenario {scenario.name} has `repeat: {name}`."
         elif phases and not readers:
             yield f"warren_load_{name} has no effect: scenario {scenario.name} has no {' or '.join(phases)} step."
@@ -90,7 +90,7 @@ def unused_setting_warnings(scenario: Scenario, typed: t.Collection[str], *, fro
             yield f"warren_load_{name} has no effect: {scenario.place(readers[0].source)} sets it in `with`."
 
 
-def _ignored_repeats(scenario: Scenario, entries: list[files.Entry]) -> Iterator[str]:
+def _ignored_repeats(scenario: Scenario, entries: list[scenario_files.Entry]) -> Iterator[str]:
     """Yield a warning for each step that ignores the `repeat` key of its group.
 
     A step with a `beside` key runs in parallel with another step, and repeats only when that other step does.
@@ -106,8 +106,8 @@ def _ignored_repeats(scenario: Scenario, entries: list[files.Entry]) -> Iterator
         yield from _ignored_repeats(scenario, group.steps)
 
 
-def _repeats(entries: list[files.Entry]) -> bool:
-    return any(entry.source.get("repeat") == files.ROUNDS or _repeats(entry.steps) for entry in entries)
+def _repeats(entries: list[scenario_files.Entry]) -> bool:
+    return any(entry.source.get("repeat") == scenario_files.ROUNDS or _repeats(entry.steps) for entry in entries)
 
 
 def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.Any]]:
@@ -139,5 +139,5 @@ def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.A
         try:
             merge(built_in, changes)
         except ObjectiveError as error:
-            raise files.ScenarioError(str(error)) from error
+            raise scenario_files.ScenarioError(str(error)) from error
     return changes

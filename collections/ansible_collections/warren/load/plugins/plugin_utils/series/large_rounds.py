@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes
 
-from .rounds import TRACES, Batch
+from .round_runner import TRACES, Batch
 from .sides import RoundLoad
 
 if t.TYPE_CHECKING:

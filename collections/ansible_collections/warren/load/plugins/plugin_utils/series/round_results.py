@@ -15,9 +15,9 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import
 from ansible_collections.warren.load.plugins.plugin_utils._run import fold
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
-from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, process_figures
+from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, texts_at
-from ansible_collections.warren.load.plugins.plugin_utils.results.owed import Owed
+from ansible_collections.warren.load.plugins.plugin_utils.results.missing_verdicts import Owed
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     encode,
     mask_file_content,
@@ -66,7 +66,7 @@ def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], se
     samplers = [{**side["sampler"], "item": {"host": host}}] if side["sampler"] else []
     seen = Observations(
         resources=process_figures.merge_sampler_results(samplers, managers=1),
-        hollow=fleets.merge_stats(rows_at(side["sampler"], "hollow")),
+        hollow=fleet_stats.merge_stats(rows_at(side["sampler"], "hollow")),
         profiles={"profiles": side["profiles"]},
         hosts=rows_at(known.environment, "hosts"),
         generator=host,

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 
 from .driver import Driver, InProcess, Progress, RunSpec
 from .large_rounds import LargeRounds
-from .rounds import TRACES, Batch, Rounds
+from .round_runner import TRACES, Batch, Rounds
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

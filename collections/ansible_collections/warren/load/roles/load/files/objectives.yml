@@ -4,7 +4,7 @@
 # The other rows are the guide's "Key Metrics", and further checks that a trustworthy test needs.
 # To change, add or disable rows, put only the differences in your own file (warren_load_objectives_file): see docs/objectives.md.
 # The keys of a row are explained in plugins/module_utils/objectives/rows.py.
-# The plan of a run says which rows it owes (plugins/plugin_utils/scenario/owed.py).
+# The plan of a run says which rows it owes (plugins/plugin_utils/scenario/required_objectives.py).
 # `promised` can only add to those, and serves callers of module judge, who have no plan.
 # `label` and `sentence` also explain a row in docs/objectives.md. Reword `sentence` freely, but never `junit_name`: CI servers track test cases by it.
 

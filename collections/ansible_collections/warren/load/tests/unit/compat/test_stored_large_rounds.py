@@ -17,7 +17,7 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import _series, compare, history, render
-from ansible_collections.warren.load.plugins.plugin_utils.series.rounds import Rounds
+from ansible_collections.warren.load.plugins.plugin_utils.series.round_runner import Rounds
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 

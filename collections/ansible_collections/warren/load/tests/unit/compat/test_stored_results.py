@@ -19,11 +19,11 @@ from ansible_collections.warren.load.plugins.action import compare, history, ren
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.module_utils.node import containerd_events
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging, merging, rows
 from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, create, probe
 from ansible_collections.warren.load.plugins.module_utils.timing import calling
-from ansible_collections.warren.load.plugins.plugin_utils._released import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._released import outcome_filter
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.results import document as results
@@ -130,8 +130,8 @@ def test_stored_samples_are_read_whole(release):
         ),
         (calling.COLUMNS, "origin_unix_s,intended_s,sent_s,done_s,error,method"),
         (probe.COLUMNS, "origin_unix_s,intended_s,sent_s,done_s,error,manager,method"),
-        (sampling.COLUMNS.split(","), "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"),
-        (sampling.METRIC_COLUMNS.split(","), "time,name,metric,value"),
+        (resource_sampling.COLUMNS.split(","), "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"),
+        (resource_sampling.METRIC_COLUMNS.split(","), "time,name,metric,value"),
         (containerd_events.EventRecorder.COLUMNS.split(","), "time,what,container,value"),
     ],
 )
@@ -143,7 +143,7 @@ def case_names(objectives, scenario, measurements=None):
     """The JUnit cases of a run, by class, after a round trip through results.json."""
     judged = judging.judge(measurements or {}, {}, rows.load_rows(objectives), scale="small", scenario=scenario)
     options = {
-        **outcome.outcome({}, scenario),
+        **outcome_filter.outcome({}, scenario),
         "run": {"id": "20261123-120102-4f1a", "scale": "small", "scenario": scenario},
         "judgement": judged,
         "environment": {},

@@ -12,8 +12,8 @@ import random
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import record
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.compared_measures import CATALOG
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.run_summaries import record
 from ansible_collections.warren.load.plugins.plugin_utils.history import content, folder
 from ansible_collections.warren.load.plugins.plugin_utils.history.content import short_report
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs

@@ -24,12 +24,12 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     state_folder,
     supervision,
 )
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling
 
 from . import profiling
 
 if TYPE_CHECKING:
-    from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Settings
+    from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Settings
 
     from .profiling import ProfileRow
 
@@ -47,7 +47,9 @@ class ProfileArchive(TypedDict):
     unavailable: list[str]
 
 
-def capture_now(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: float) -> ProfileArchive:
+def capture_now(
+    folder: str, targets: list[resource_sampling.Target], moment: str, cpu_seconds: float
+) -> ProfileArchive:
     """Capture profiles into a fresh folder, and return them packed into an archive. Raises OSError.
 
     ``moment`` is the stage of the run, such as `baseline`. It determines which kinds of profile are captured.
@@ -59,7 +61,13 @@ def capture_now(folder: str, targets: list[sampling.Target], moment: str, cpu_se
 
 
 def start(
-    folder: str, run_id: str, targets: list[sampling.Target], *, cpu_seconds: float, interval: float, seconds: float
+    folder: str,
+    run_id: str,
+    targets: list[resource_sampling.Target],
+    *,
+    cpu_seconds: float,
+    interval: float,
+    seconds: float,
 ) -> tuple[int, str]:
     """Capture the baseline profiles, and start the background profiler, stopping any earlier one.
 
@@ -104,7 +112,7 @@ def capture_after_removal(folder: str) -> int:
     The background profiler keeps running. Raises OSError.
     """
     try:
-        targets, _settings = sampling.load(os.path.join(folder, "settings.json"))
+        targets, _settings = resource_sampling.load(os.path.join(folder, "settings.json"))
     except (OSError, ValueError, TypeError):
         return 0
     return sum(bool(row["file"]) for row in profiling.ProfileCapturer(targets, folder, 0.0).take("settled"))
@@ -124,7 +132,7 @@ def stop(folder: str, graceful: bool = False) -> str:
 def collect(folder: str, run_id: str) -> ProfileArchive:
     """Stop the profiler, capture the final profiles, and return all of the run's profiles in one archive."""
     try:
-        targets, settings = sampling.load(os.path.join(folder, "settings.json"))
+        targets, settings = resource_sampling.load(os.path.join(folder, "settings.json"))
     except (OSError, ValueError, TypeError):
         return {"rows": [], "archive": "", "unavailable": ["No profiles were taken on this host: none were asked for."]}
     if settings["run_id"] != run_id:
@@ -137,7 +145,7 @@ def collect(folder: str, run_id: str) -> ProfileArchive:
 
 
 def _missing_profile_notes(
-    folder: str, targets: list[sampling.Target], settings: Settings, *, ran: bool
+    folder: str, targets: list[resource_sampling.Target], settings: Settings, *, ran: bool
 ) -> Iterator[str]:
     """Yield a message for each manager that has no CPU profile of the load test and no error that explains why.
 

@@ -26,7 +26,7 @@ from typing import TYPE_CHECKING, TypedDict
 from urllib.parse import urlsplit
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, resource_sampling
 from ansible_collections.warren.load.plugins.module_utils.node.targets import PORTS, base_url
 
 from . import download
@@ -115,7 +115,7 @@ def process_cpu_seconds(pid: int) -> float | None:
     return usage.cpu if usage else None
 
 
-def workload_counts(target: sampling.Target) -> dict[str, float | None]:
+def workload_counts(target: resource_sampling.Target) -> dict[str, float | None]:
     """Return the numbers of services and running containers from a manager's metrics page; each is None if unknown."""
     metrics: dict[str, float] = {}
     if target.kind == "manager" and target.metrics_url:
@@ -130,7 +130,7 @@ def workload_counts(target: sampling.Target) -> dict[str, float | None]:
     }
 
 
-def port_conflict_message(target: sampling.Target, pid: int) -> str:
+def port_conflict_message(target: resource_sampling.Target, pid: int) -> str:
     """Return the error message for a target whose profiling port is held by another process."""
     where = urlsplit(base_url(target))
     owner = process_table.listener_pid(where.port or 80)
@@ -145,7 +145,7 @@ def port_conflict_message(target: sampling.Target, pid: int) -> str:
 
 
 def unreachable_message(
-    target: sampling.Target, error: download.CaptureError, pid: int | None, not_found_reason: str
+    target: resource_sampling.Target, error: download.CaptureError, pid: int | None, not_found_reason: str
 ) -> str:
     """Return an error message that explains why a process's profiles cannot be fetched, and how to fix it.
 
@@ -169,7 +169,7 @@ def unreachable_message(
 class ProfileCapturer:
     """Captures profiles into ``folder``. Targets are profiled in parallel, each with one profile at a time."""
 
-    def __init__(self, targets: list[sampling.Target], folder: str, seconds: float) -> None:
+    def __init__(self, targets: list[resource_sampling.Target], folder: str, seconds: float) -> None:
         self.targets = targets
         self.folder = folder
         self.seconds = seconds
@@ -184,7 +184,7 @@ class ProfileCapturer:
         rows: list[ProfileRow] = []
         errors: list[OSError] = []
 
-        def work(target: sampling.Target) -> None:
+        def work(target: resource_sampling.Target) -> None:
             try:
                 self._capture_target(target, moment, profiles or MOMENTS[moment], rows)
             except OSError as error:  # for example, a full disk
@@ -204,11 +204,11 @@ class ProfileCapturer:
         return rows
 
     def _capture_target(
-        self, target: sampling.Target, moment: str, profiles: tuple[str, ...], rows: list[ProfileRow]
+        self, target: resource_sampling.Target, moment: str, profiles: tuple[str, ...], rows: list[ProfileRow]
     ) -> None:
-        pid, why = sampling.find(target)
+        pid, why = resource_sampling.find(target)
         base: ProfileRow = {"process": target.name, "kind": target.kind, "moment": moment, "pid": pid}
-        if not sampling.serves_metrics_page(target, pid):
+        if not resource_sampling.serves_metrics_page(target, pid):
             error = port_conflict_message(target, pid) if pid else f"{target.name} has no profile: {why}."
             self._append_row(rows, {**base, "profile": "", "error": error})
             return
@@ -236,7 +236,7 @@ class ProfileCapturer:
         return (after - before) / IDLE_SAMPLE_SECONDS if before is not None and after is not None else 0.0
 
     def _capture_one(
-        self, target: sampling.Target, profile: str, moment: str, lookup: tuple[int | None, str], idle: float
+        self, target: resource_sampling.Target, profile: str, moment: str, lookup: tuple[int | None, str], idle: float
     ) -> ProfileRow | None:
         pid, why = lookup
         url = f"{base_url(target)}/{SERVED[profile]}"
@@ -270,7 +270,7 @@ class ProfileCapturer:
         spent = time.monotonic() - clock
         after, used_after = (process_table.usage(pid), process_cpu_seconds(pid)) if pid else (None, None)
         if pid and (before is None or after is None or before.start != after.start):
-            new_pid, _why = sampling.find(target)
+            new_pid, _why = resource_sampling.find(target)
             instead = f", and process {new_pid} runs in its place" if new_pid not in (None, pid) else ""
             what = f"{target.name} has no complete {profile} profile"
             row["error"] = f"{what}: its process {pid} ended during the capture{instead}; see its log."
@@ -394,14 +394,14 @@ def _try_capture(taker: ProfileCapturer, moment: str, kind: str = "", profiles: 
     return True
 
 
-def build_settings(targets: list[sampling.Target], **rest: object) -> dict[str, object]:
+def build_settings(targets: list[resource_sampling.Target], **rest: object) -> dict[str, object]:
     """Return the content of the background profiler's settings file."""
     return {"targets": [dataclasses.asdict(target) for target in targets], **rest}
 
 
 def main(arguments: list[str]) -> int:
     """Run the profiler. The only argument is the settings file; profiles are saved in the same folder."""
-    targets, settings = sampling.load(arguments[0])
+    targets, settings = resource_sampling.load(arguments[0])
     stop_flag = _StopFlag()
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, stop_flag.ask)

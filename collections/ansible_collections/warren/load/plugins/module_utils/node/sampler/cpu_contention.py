@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import measurement
 
-from . import sampling
+from . import resource_sampling
 from .series_files import Series, read_metric
 
 if TYPE_CHECKING:
@@ -39,12 +39,12 @@ def add_contention(
 
     A process that runs hollow (simulated) workers gets only ``cpu_wait``.
     """
-    stolen = read_metric(path, sampling.HOST_CPU_STOLEN).get(sampling.OWN, {})
+    stolen = read_metric(path, resource_sampling.HOST_CPU_STOLEN).get(resource_sampling.OWN, {})
     waited, busy = (
-        read_metric(path, sampling.CPU_WAITED),
-        read_metric(path, sampling.HOST_CPU_BUSY).get(sampling.OWN, {}),
+        read_metric(path, resource_sampling.CPU_WAITED),
+        read_metric(path, resource_sampling.HOST_CPU_BUSY).get(resource_sampling.OWN, {}),
     )
-    asleep = read_metric(path, sampling.CPU_IDLE)
+    asleep = read_metric(path, resource_sampling.CPU_IDLE)
     kinds = {row["name"]: row["kind"] for row in rows}
     warren_series = [samples for name, samples in series.items() if kinds.get(name) in ("manager", "worker")]
     for row in rows:
@@ -70,7 +70,8 @@ def own_cpu_share(
     the CPUs were never saturated.
     """
     busy, containers = (
-        read_metric(path, name).get(sampling.OWN, {}) for name in (sampling.HOST_CPU_BUSY, sampling.CONTAINERS_CPU)
+        read_metric(path, name).get(resource_sampling.OWN, {})
+        for name in (resource_sampling.HOST_CPU_BUSY, resource_sampling.CONTAINERS_CPU)
     )
     times, scans = sorted(busy), sorted(containers)
     spans = [

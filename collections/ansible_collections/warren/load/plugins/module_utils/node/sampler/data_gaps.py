@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.node import warren_nodes
 
-from . import metrics_page, sampling
+from . import metrics_page, resource_sampling
 
 if TYPE_CHECKING:
     from .row_types import ProcessRow
@@ -24,33 +24,33 @@ LOST = (
 )
 
 
-def no_data_message(target: sampling.Target) -> str:
+def no_data_message(target: resource_sampling.Target) -> str:
     """Return a message that explains why a process has no memory and CPU data."""
-    _pid, why = sampling.find(target)
+    _pid, why = resource_sampling.find(target)
     sentence = f"Memory and CPU of {target.name} are not known: {why}"
     url = target.metrics_url
     if url:
         try:
-            metrics_page.parse_metrics(metrics_page.get(url, sampling.SCRAPE_TIMEOUT))
+            metrics_page.parse_metrics(metrics_page.get(url, resource_sampling.SCRAPE_TIMEOUT))
         except (OSError, ValueError) as error:
             sentence += f", and {url} does not help ({getattr(error, 'strerror', None) or error})"
     return sentence + "."
 
 
-def is_hybrid(target: sampling.Target) -> bool:
+def is_hybrid(target: resource_sampling.Target) -> bool:
     """Return whether the target is a manager that also acts as a worker."""
-    pid = sampling.find(target)[0] if target.kind == "manager" else None
+    pid = resource_sampling.find(target)[0] if target.kind == "manager" else None
     return pid is not None and warren_nodes.is_hybrid(pid)
 
 
-def why_not_found(target: sampling.Target) -> str:
+def why_not_found(target: resource_sampling.Target) -> str:
     """Return why a manager or worker on a listed host was never sampled, or "" for any other target."""
     # Without a pid file, the target is only an address that the user gave.
     listed = target.api_addresses and target.pid_file
-    return (sampling.find(target)[1] or "it started only after the last sample") if listed else ""
+    return (resource_sampling.find(target)[1] or "it started only after the last sample") if listed else ""
 
 
-def missing_data_notes(target: sampling.Target, row: ProcessRow) -> list[str]:
+def missing_data_notes(target: resource_sampling.Target, row: ProcessRow) -> list[str]:
     """Return messages that explain which measurements of a process are missing.
 
     Each message has the placeholder {} for the process name.
@@ -68,7 +68,7 @@ def missing_data_notes(target: sampling.Target, row: ProcessRow) -> list[str]:
             "warren_load_log_file."
         )
     if target.metrics_url and row["goroutines"] is None:
-        if row["pid"] and not sampling.serves_metrics_page(target, row["pid"]):
+        if row["pid"] and not resource_sampling.serves_metrics_page(target, row["pid"]):
             notes.append(
                 f"Goroutines and metrics of {{}} are not known: {target.metrics_url} belongs to another process "
                 "(Warren's HTTP address is fixed, and only one manager per host can listen on it)."

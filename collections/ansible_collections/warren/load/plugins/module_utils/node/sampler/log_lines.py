@@ -34,7 +34,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import journald, process_table
 
-from .crashes import CrashParser
+from .crash_output import CrashParser
 from .number_formats import measurement
 from .start_errors import StartErrors
 

@@ -19,8 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     counters,
     disk_and_network,
     heartbeat_errors,
+    resource_sampling,
     rising_usage,
-    sampling,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import measurement, megabytes
 
@@ -38,7 +38,7 @@ TYPICAL_BENCHMARK_SECONDS = 0.005
 
 
 def row_from_samples(
-    target: sampling.Target,
+    target: resource_sampling.Target,
     series: Series,
     pages: dict[str, dict[str, float]],
     window: tuple[float | None, float | None],
@@ -54,7 +54,7 @@ def row_from_samples(
     count = len(series.times)
     largest = series.rss.index(max(series.rss))
     instances = len(dict.fromkeys(series.identities))
-    goroutines = pages.get(sampling.GOROUTINES)
+    goroutines = pages.get(resource_sampling.GOROUTINES)
     containers = summarise_containers(pages)
     open_files, open_files_peak = _last_and_peak(series.open_files)
     threads, threads_peak = _last_and_peak(series.threads)
@@ -100,8 +100,13 @@ def row_from_samples(
             name: values
             for name, values in pages.items()
             if name.partition(":")[0]
-            not in (sampling.CPU_WAITED, sampling.CPU_IDLE, sampling.CPU_USED, *disk_and_network.METRICS)
-            and name not in (*sampling.CONTAINERS, heartbeat_errors.METRIC)
+            not in (
+                resource_sampling.CPU_WAITED,
+                resource_sampling.CPU_IDLE,
+                resource_sampling.CPU_USED,
+                *disk_and_network.METRICS,
+            )
+            and name not in (*resource_sampling.CONTAINERS, heartbeat_errors.METRIC)
         }
     if target.kind == "worker" or containers:
         row["containers"] = containers
@@ -110,7 +115,7 @@ def row_from_samples(
 
 def summarise_containers(pages: dict[str, dict[str, float]]) -> Containers | None:
     """Return the number and peak memory of a worker's containers, or None if no containers were seen."""
-    count, memory, shims = (pages.get(name) for name in sampling.CONTAINERS)
+    count, memory, shims = (pages.get(name) for name in resource_sampling.CONTAINERS)
     if count is None or memory is None or shims is None:
         return None
     return {
@@ -121,7 +126,7 @@ def summarise_containers(pages: dict[str, dict[str, float]]) -> Containers | Non
     }
 
 
-def row_from_metrics(target: sampling.Target, pages: dict[str, dict[str, float]]) -> ProcessRow | None:
+def row_from_metrics(target: resource_sampling.Target, pages: dict[str, dict[str, float]]) -> ProcessRow | None:
     """Build a process's result row from its scraped metrics alone. Return None if they lack its memory use.
 
     This is used when the process cannot be sampled directly, for example because only its address is known.
@@ -129,7 +134,7 @@ def row_from_metrics(target: sampling.Target, pages: dict[str, dict[str, float]]
     rss, cpu = pages.get("process_resident_memory_bytes"), pages.get("process_cpu_seconds_total")
     if rss is None:
         return None
-    files, goroutines = pages.get("process_open_fds"), pages.get(sampling.GOROUTINES)
+    files, goroutines = pages.get("process_open_fds"), pages.get(resource_sampling.GOROUTINES)
     began = pages.get("process_start_time_seconds", {"start": 0, "end": 0, "max": 0})
     return {
         "name": target.name,
@@ -187,7 +192,12 @@ def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -
     """Add a ``counters`` entry to each row of Warren, with series of its CPU time, memory, writes and commits."""
     used, page_cpu, allocated, written = (
         read_metric(path, name)
-        for name in (sampling.CPU_USED, sampling.PAGE_CPU, sampling.ALLOCATED, disk_and_network.WRITTEN)
+        for name in (
+            resource_sampling.CPU_USED,
+            resource_sampling.PAGE_CPU,
+            resource_sampling.ALLOCATED,
+            disk_and_network.WRITTEN,
+        )
     )
     commits, commit_time = (read_metric(path, f"{RAFT_COMMITS}_{part}") for part in ("count", "sum"))
     for row in (row for row in rows if row["kind"] != "other"):

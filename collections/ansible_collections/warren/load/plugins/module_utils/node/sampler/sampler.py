@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Starts and stops the sampler (node/sampler/sampling.py) on a host, and collects its results.
+"""Starts and stops the sampler (node/sampler/resource_sampling.py) on a host, and collects its results.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import captures, data_folder, disk_and_network, fleet_stats, log_lines, sampling, worker_output
+from . import captures, data_folder, disk_and_network, fleet_stats, log_lines, resource_sampling, worker_output
 from .cpu_contention import add_contention, own_cpu_share
 from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message, why_not_found
 from .growth_rates import MIN_MEMORY_WINDOW
@@ -59,7 +59,7 @@ IN_MANAGER = (
 def start(
     folder: str,
     run_id: str,
-    targets: list[sampling.Target],
+    targets: list[resource_sampling.Target],
     *,
     interval: float,
     scrape: float,
@@ -82,14 +82,14 @@ def start(
     replaced = stop(folder)
     supervision.remove([folder])
     state_folder.make(folder)
-    managers = {target.name: sampling.find(target)[0] for target in targets if target.kind == "manager"}
+    managers = {target.name: resource_sampling.find(target)[0] for target in targets if target.kind == "manager"}
     round_trips = {name: disk_and_network.measure_round_trip(address) for name, address in (peers or {}).items()}
     paths = {target.name: _log_location(target) or "" for target in targets}
     hybrids = [target.name for target in targets if is_hybrid(target)]
     workers = [target for target in targets if target.kind == "worker" or target.name in hybrids]
     of_workers = {target.name: paths[target.name] for target in workers}
     for target in workers:
-        stderr = worker_output.stderr_file(sampling.find(target)[0], paths[target.name])
+        stderr = worker_output.stderr_file(resource_sampling.find(target)[0], paths[target.name])
         paths[worker_output.STDERR.format(target.name)] = stderr
     settings = {
         "hybrids": hybrids,
@@ -112,7 +112,7 @@ def start(
     marks = {name: asdict(log_lines.end_position(path)) for name, path in paths.items() if path}
     for name, content in (("settings.json", settings), ("logs.json", marks)):
         state_folder.write(os.path.join(folder, name), json.dumps(content))
-    program = standalone.write(os.path.join(folder, "sampler.pyz"), sampling)
+    program = standalone.write(os.path.join(folder, "sampler.pyz"), resource_sampling)
     record, _seconds = supervision.start(
         supervision.Program(
             name="sampler",
@@ -121,7 +121,7 @@ def start(
             log_file=os.path.join(folder, "log"),
             chdir=folder,
             labels={"run_id": run_id},
-            ready_pattern=f"^{sampling.READY}$",
+            ready_pattern=f"^{resource_sampling.READY}$",
             ready_timeout=READY_TIMEOUT,
         )
     )
@@ -130,11 +130,11 @@ def start(
 
 def sync_times(folder: str) -> dict[str, float]:
     """Return the median time in ms of a disk sync, by manager, as start() measured it."""
-    syncs = sampling.load(os.path.join(folder, "settings.json"))[1]["syncs"]
+    syncs = resource_sampling.load(os.path.join(folder, "settings.json"))[1]["syncs"]
     return {name: statistics.median(times) for name, times in syncs.items() if times}
 
 
-def unreadable_at_start(folder: str, targets: Sequence[sampling.Target]) -> dict[str, list[str]]:
+def unreadable_at_start(folder: str, targets: Sequence[resource_sampling.Target]) -> dict[str, list[str]]:
     """Return what the first sample lacks, by name: `process`, `memory`, `goroutines` or `open_files`.
 
     The memory of a process that cannot be read may still be on its metrics page.
@@ -147,7 +147,7 @@ def unreadable_at_start(folder: str, targets: Sequence[sampling.Target]) -> dict
         readable = {
             "process": samples.times,
             "memory": samples.times or row_from_metrics(target, page),
-            "goroutines": sampling.GOROUTINES in page,
+            "goroutines": resource_sampling.GOROUTINES in page,
             "open_files": any(count is not None for count in samples.open_files),
         }
         if lacking := [what for what, is_readable in readable.items() if not is_readable]:
@@ -179,7 +179,7 @@ def collect(
     ``min_trend_seconds`` seconds. ``retired`` are the containers to look up in the logs of hollow workers.
     """
     try:
-        targets, settings = sampling.load(os.path.join(folder, "settings.json"))
+        targets, settings = resource_sampling.load(os.path.join(folder, "settings.json"))
         with open(os.path.join(folder, "logs.json"), encoding="utf-8") as stream:
             marks = {name: log_lines.LogPosition(**raw) for name, raw in json.load(stream).items()}
     except (OSError, ValueError, TypeError):
@@ -192,11 +192,11 @@ def collect(
     ran = bool(stop(folder))
     # Record the time at which sampling ended, because any later resource use belongs to the next run.
     now = time.time()
-    unreadable = read_parse_failures(os.path.join(folder, sampling.UNREADABLE_FILE))
+    unreadable = read_parse_failures(os.path.join(folder, resource_sampling.UNREADABLE_FILE))
     series = read_series(os.path.join(folder, FILES["resources"]), unreadable.callback_for(FILES["resources"]))
     metrics = read_metrics(os.path.join(folder, FILES["metrics"]), unreadable.callback_for(FILES["metrics"]))
-    goroutines = read_metric(os.path.join(folder, FILES["metrics"]), sampling.GOROUTINES)
-    own_series = series.pop(sampling.OWN, Series())
+    goroutines = read_metric(os.path.join(folder, FILES["metrics"]), resource_sampling.GOROUTINES)
+    own_series = series.pop(resource_sampling.OWN, Series())
     result: SamplerResults = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
     missing: dict[str, list[str]] = {}
     captured = captures.Captures(folder, {})
@@ -260,7 +260,7 @@ def collect(
         result["unavailable"].append(
             f"{platform.node()} has no /proc: its processes were sampled with ps, without open files and threads."
         )
-    result["sampler"] = sampler_row(own_series, metrics.get(sampling.OWN, {}), settings["interval"])
+    result["sampler"] = sampler_row(own_series, metrics.get(resource_sampling.OWN, {}), settings["interval"])
     if result["sampler"]:
         result["sampler"]["free"] = disk_and_network.free_megabytes(folder)
         share = own_cpu_share(
@@ -297,13 +297,13 @@ def collect(
     return result
 
 
-def _capture_suspects(captured: captures.Captures, target: sampling.Target, row: ProcessRow) -> None:
+def _capture_suspects(captured: captures.Captures, target: resource_sampling.Target, row: ProcessRow) -> None:
     """Profile each resource that a process may have overused. Timing has ended, so this skews no measurement."""
     rose, pid, cpu = row.get("rises", {}), row["pid"], row["cpu_share"]
     busy = target.kind != "other" and cpu is not None and (cpu["value"] or 0) > BUSY_PERCENT
     if not ((rose or busy) and pid and target.profiles_url) or row["ended"]:
         return
-    if not sampling.serves_metrics_page(target, pid):
+    if not resource_sampling.serves_metrics_page(target, pid):
         return
     if busy:
         captured.take(target.name, target.profiles_url, captures.COST, "cpu", COST_PROFILE_SECONDS)
@@ -321,9 +321,9 @@ def images_present(images: Sequence[str], sockets: Sequence[str] = ()) -> bool |
         return None
 
 
-def _log_location(target: sampling.Target) -> str | None:
+def _log_location(target: resource_sampling.Target) -> str | None:
     """Return the location of the target's log, or None. A short-lived target's log is found only if configured."""
-    pid = None if target.transient else sampling.find(target)[0]
+    pid = None if target.transient else resource_sampling.find(target)[0]
     return log_lines.find_log(target.log_file, pid, "other" if target.transient else target.kind)
 
 

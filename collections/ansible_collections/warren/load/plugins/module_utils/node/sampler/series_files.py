@@ -17,7 +17,7 @@ from dataclasses import dataclass, field
 from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import parse_cell, unescape_formula
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import sampling
+from . import resource_sampling
 
 # Matches a timestamp. If one appears in the middle of a CSV line, two lines have run together.
 JOINED_LINES = re.compile(r"\d{10}\.\d\d,")
@@ -45,7 +45,7 @@ def _ignore(_record: str) -> None:
 def read_parse_failures(path: str) -> Tally:
     """Read unreadable.csv, which lists the records that the sampler could not parse, and return their counts."""
     tally = Tally()
-    damaged = tally.callback_for(sampling.UNREADABLE_FILE)
+    damaged = tally.callback_for(resource_sampling.UNREADABLE_FILE)
     for line in data_lines(path, damaged):
         try:
             source, name, count, example = map(unescape_formula, next(csv.reader([line]), []))
@@ -122,7 +122,12 @@ def _metric_lines(
         try:
             # Parse each line separately, so that an unclosed quote cannot swallow the following lines.
             when, name, metric, value = map(unescape_formula, next(csv.reader([line]), []))
-            yield _finite(when), name, metric, None if (metric, value) == (sampling.GOROUTINES, "") else _finite(value)
+            yield (
+                _finite(when),
+                name,
+                metric,
+                None if (metric, value) == (resource_sampling.GOROUTINES, "") else _finite(value),
+            )
         except (ValueError, csv.Error):
             unreadable(line)
 

@@ -21,7 +21,7 @@ import pytest
 from ansible_collections.warren.load.plugins.action import diagnose, evidence
 from ansible_collections.warren.load.plugins.module_utils.engine.status import Status
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets
-from ansible_collections.warren.load.plugins.module_utils.node import evidence as on_node
+from ansible_collections.warren.load.plugins.module_utils.node import diagnostics as on_node
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines
 from ansible_collections.warren.load.plugins.plugin_utils._released.comparison import compare, markdown

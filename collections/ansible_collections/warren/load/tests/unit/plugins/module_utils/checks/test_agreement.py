@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.checks import agreement
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
 from ansible_collections.warren.load.tests.support.replayed_runs import replay
 from ansible_collections.warren.load.tests.support.runs import RUN_ID
 from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.worker_limits impo
 from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks, ReplyTally
 from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists import ConfirmedList
-from ansible_collections.warren.load.plugins.module_utils.engine import loop, replies
+from ansible_collections.warren.load.plugins.module_utils.engine import loop, reply_store
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import create
@@ -126,8 +126,8 @@ def test_a_container_has_the_image_of_its_service():
 
 
 def test_distinct_replies_are_sampled_over_the_whole_window_in_bounded_memory(monkeypatch):
-    monkeypatch.setattr(replies, "MAX_BYTES", 100_000)
-    store = replies.Replies()
+    monkeypatch.setattr(reply_store, "MAX_BYTES", 100_000)
+    store = reply_store.Replies()
     for index in range(20_000):
         store.keep(index, call("ListServices", b"" if index % 1000 == 999 else b"%1000d" % index))
         assert index % 100 or sum(len(reply.data) for reply in store.kept) <= 100_000

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.checks.excuses import History
+from ansible_collections.warren.load.plugins.module_utils.checks.container_history import History
 from ansible_collections.warren.load.plugins.module_utils.checks.retirements import retired
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID

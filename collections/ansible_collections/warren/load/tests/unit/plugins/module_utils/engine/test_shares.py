@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, Share, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
-from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
+from ansible_collections.warren.load.plugins.module_utils.engine.reply_store import Reply
 from ansible_collections.warren.load.plugins.module_utils.engine.shares import (
     GeneratorResults,
     MergedRecording,

@@ -18,8 +18,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds, traffic, watchdog
-from ansible_collections.warren.load.plugins.module_utils.faults import host as host_faults
+from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds, host_faults, traffic, watchdog
 from ansible_collections.warren.load.plugins.module_utils.faults import network as network_faults
 from ansible_collections.warren.load.plugins.module_utils.faults import process as process_faults
 from ansible_collections.warren.load.plugins.module_utils.faults.kind import FaultError, FaultRequest, Kind

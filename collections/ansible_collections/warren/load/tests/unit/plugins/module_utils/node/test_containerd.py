@@ -14,7 +14,7 @@ import threading
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers, process_table
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling, sampler
 from ansible_collections.warren.load.plugins.modules.containers import clean
 
 
@@ -186,7 +186,7 @@ def test_a_container_that_restarts_for_ever_is_left(monkeypatch):
 @pytest.mark.parametrize(("ran", "until"), [("run", None), ("", 10.0)])
 def test_a_watch_that_was_killed_says_so(tmp_path, monkeypatch, ran, until):
     settings = {"run_id": "run", "interval": 1.0, "images": ["a"], "image_at_hand": True}
-    monkeypatch.setattr(sampling, "load", lambda _path: ([], settings))
+    monkeypatch.setattr(resource_sampling, "load", lambda _path: ([], settings))
     monkeypatch.setattr(sampler, "stop", lambda _folder: ran)
     for name in ("logs.json", *sampler.FILES.values()):
         (tmp_path / name).write_text("{}")

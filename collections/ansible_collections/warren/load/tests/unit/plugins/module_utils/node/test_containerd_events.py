@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     commands,
     containerd,
     containerd_events,
-    evidence,
+    diagnostics,
     footprint,
 )
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
@@ -104,7 +104,7 @@ def test_an_unreadable_task_is_reported_and_is_no_death(ctr, old, new):
     assert (found["runs"], found["killed"], len(bad)) == ("running", "stopped", 1)
     result = clean({"ids": ["runs"], "known": None, "orphans": False, "patience": 0}, check_mode=True)
     assert [(row["source"], row["count"]) for row in result["unreadable"]] == [(containerd.LIST_OUTPUT_LABEL, 1)]
-    assert evidence._container_counts({containerd.socket_path()}) == {"unreadable": " ".join(bad[0].split())}
+    assert diagnostics._container_counts({containerd.socket_path()}) == {"unreadable": " ".join(bad[0].split())}
 
 
 @pytest.mark.parametrize(

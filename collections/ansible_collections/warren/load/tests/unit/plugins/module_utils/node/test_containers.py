@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.node import containers, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     process_rows,
-    sampling,
+    resource_sampling,
     series_files,
 )
 
@@ -89,8 +89,8 @@ def test_a_strangers_shim_is_none(shim: Shim, monkeypatch: pytest.MonkeyPatch) -
 
 
 def test_a_worker_has_a_row_for_its_containers(shim: Shim, tmp_path: Path) -> None:
-    target = sampling.Target("worker-1", "worker", pid=os.getpid())
-    watching = sampling.Sampler([target], str(tmp_path), 1.0, 5.0)
+    target = resource_sampling.Target("worker-1", "worker", pid=os.getpid())
+    watching = resource_sampling.Sampler([target], str(tmp_path), 1.0, 5.0)
     shim("warren", SHIM)
     watching.tick(1.0, pages=True)
     watching.close()

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node import csv_cells
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling, series_files
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling, series_files
 
 TEXTS = ["=1+1", "+A1", "-2+3", "@SUM(A1)", "\t=1", " =1", "a,=1", '"=1', "'=1", "'plain'"]
 
@@ -39,10 +39,12 @@ def test_numbers_stay_numbers():
 @pytest.mark.parametrize("name", TEXTS)
 def test_the_name_of_a_process_is_guarded_and_read_back(name, tmp_path):
     usage = SimpleNamespace(pid=1, start="5", rss=10, private=10, cpu=1.0, open_files=3, threads=2)
-    line = sampling.Sampler._usage_line(1.0, name, usage)
+    line = resource_sampling.Sampler._usage_line(1.0, name, usage)
     assert len(cells(line)) == 9
     assert not cells(line)[1].lstrip(" ").startswith(tuple("=+-@\t"))
-    (tmp_path / "resources.csv").write_text(f"{sampling.COLUMNS}\n{line}")
-    (tmp_path / "metrics.csv").write_text(f"{sampling.METRIC_COLUMNS}\n1.0,{csv_cells.format_cell(name)},m,-1\n")
+    (tmp_path / "resources.csv").write_text(f"{resource_sampling.COLUMNS}\n{line}")
+    (tmp_path / "metrics.csv").write_text(
+        f"{resource_sampling.METRIC_COLUMNS}\n1.0,{csv_cells.format_cell(name)},m,-1\n"
+    )
     assert list(series_files.read_series(str(tmp_path / "resources.csv"))) == [name]
     assert series_files.read_metric(str(tmp_path / "metrics.csv"), "m") == {name: {1.0: -1.0}}

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers, footprint, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
 
 PAGE = 4096
 

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
 from ansible_collections.warren.load.plugins.module_utils.node import standalone
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling
 
 
 def test_threads_that_write_archives_never_parse_at_the_same_time(tmp_path, monkeypatch):
@@ -26,5 +26,5 @@ def test_threads_that_write_archives_never_parse_at_the_same_time(tmp_path, monk
 
     monkeypatch.setattr(standalone, "ast", SimpleNamespace(parse=parse, ImportFrom=ast.ImportFrom))
     with ThreadPoolExecutor(2) as pool:
-        list(pool.map(standalone.write, [str(tmp_path / side) for side in ("base", "new")], [sampling] * 2))
+        list(pool.map(standalone.write, [str(tmp_path / side) for side in ("base", "new")], [resource_sampling] * 2))
     assert set(overlaps) == {False}

@@ -24,7 +24,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.faults import network
 from ansible_collections.warren.load.plugins.module_utils.node import (
     addresses,
-    evidence,
+    diagnostics,
     identity,
     process_table,
     runtimes,
@@ -34,7 +34,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     warren_nodes,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiling
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling
 from ansible_collections.warren.load.plugins.module_utils.node.warren_nodes import Fit
 
 linux = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
@@ -235,23 +235,27 @@ def test_two_clusters_on_one_host_are_told_apart(start, port, monkeypatch, hidde
 @pytest.mark.parametrize(("command", "used"), [("./node cluster init", False), ("./other", True)])
 def test_the_metrics_page_of_another_manager_is_not_used_but_a_tunnel_is(start, port, tmp_path, command, used):
     start(f"exec {command}", f"127.0.0.1:{port}")
-    target = sampling.Target("m", api_addresses=["127.0.0.1:1"], metrics_url=f"http://127.0.0.1:{port}/metrics")
-    with contextlib.closing(sampling.Sampler([target], str(tmp_path), 1.0, 1.0)) as sampler:
+    target = resource_sampling.Target(
+        "m", api_addresses=["127.0.0.1:1"], metrics_url=f"http://127.0.0.1:{port}/metrics"
+    )
+    with contextlib.closing(resource_sampling.Sampler([target], str(tmp_path), 1.0, 1.0)) as sampler:
         assert sampler._serves_own_page(sampler.watches[0]) is used
 
 
 @linux
 def test_neither_profiles_nor_evidence_come_from_another_manager(start, port, tmp_path):
     start("exec ./node cluster init", f"127.0.0.1:{port}")
-    target = sampling.Target("m", api_addresses=["127.0.0.1:1"], metrics_url=f"http://127.0.0.1:{port}/metrics")
-    assert evidence._process_row(target, os.getpid(), "")["page"] == "the port belongs to another process"
+    target = resource_sampling.Target(
+        "m", api_addresses=["127.0.0.1:1"], metrics_url=f"http://127.0.0.1:{port}/metrics"
+    )
+    assert diagnostics._process_row(target, os.getpid(), "")["page"] == "the port belongs to another process"
     (row,) = profiling.ProfileCapturer([target], str(tmp_path), 0).take("end", profiles=("heap",))
     assert "url" not in row
 
 
 def test_without_proc_lsof_tells_whose_page_it_is(monkeypatch, port):
     monkeypatch.setattr(process_table, "has_proc", lambda: False)
-    target = sampling.Target("m", metrics_url=f"http://127.0.0.1:{port}/metrics")
+    target = resource_sampling.Target("m", metrics_url=f"http://127.0.0.1:{port}/metrics")
     with socket.create_server(("127.0.0.1", port)):
         for listed, own in (("", True), ("p7\nf3\nn*:1\n", False), (f"p7\nn*:1\nn127.0.0.1:{port}\n", True)):
             monkeypatch.setattr(targets.commands, "output", lambda _argv, text=listed: text)

@@ -11,10 +11,10 @@ import signal
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.paired import load
+from ansible_collections.warren.load.plugins.module_utils.paired import round_load
 from ansible_collections.warren.load.plugins.module_utils.paired.side import Side
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes, two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import readings
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.compared_measures import readings
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, abort_reason
 from ansible_collections.warren.load.plugins.plugin_utils.report import banner
 from ansible_collections.warren.load.plugins.plugin_utils.series.sides import RoundLoad
@@ -52,7 +52,7 @@ def test_both_sides_get_the_same_calls_and_ordinary_results(tmp_path):
 
 
 def test_a_large_round_times_only_its_last_writes_and_needs_no_container(tmp_path, monkeypatch):
-    monkeypatch.setattr(load, "TIMED_WRITES", 5)
+    monkeypatch.setattr(round_load, "TIMED_WRITES", 5)
     document = compare(tmp_path).play(RoundLoad(30, 0, 2, running_seconds=0.5))["new"]
     measured = document["measurements"]
     assert failed(document) == set()

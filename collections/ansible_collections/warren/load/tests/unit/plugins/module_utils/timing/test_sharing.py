@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.engine import loop, shares
-from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
+from ansible_collections.warren.load.plugins.module_utils.engine.reply_store import Reply
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.phases import latency, throughput

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
 from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
 from ansible_collections.warren.load.tests.support.searches import objectives

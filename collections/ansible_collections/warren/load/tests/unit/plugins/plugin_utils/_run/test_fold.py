@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter import outcome
 
 CREATED = {"measurements": {"created": 50, "duration": 1.5}, "audit": {}, "stopped": None, "problems": []}
 NOTHING: dict[str, dict[str, Any]] = {name: {} for name in ("create", "await", "latency", "throughput", "cleanup")}

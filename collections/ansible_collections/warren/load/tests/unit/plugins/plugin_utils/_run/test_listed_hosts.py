@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run.collected_measurements import Outcome
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 MANAGER, WORKER, BALANCER = "192.0.2.1", "192.0.2.2", "192.0.2.9:443"

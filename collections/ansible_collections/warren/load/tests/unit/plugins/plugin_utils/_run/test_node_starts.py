@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run.collected_measurements import Outcome
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.tests.support.panics import CRASH, FRAME

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.faults.power_cut import NO_CLEAN_COPY, WRITTEN_BACK
-from ansible_collections.warren.load.plugins.plugin_utils._run import power_cut
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils._run import after_power_cut
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, unused
 from ansible_collections.warren.load.tests.support.replayed_runs import recorded
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks, make_run
@@ -197,7 +197,7 @@ def test_a_loss_fails_and_no_evidence_is_no_pass(cut, live, survived, miss, verd
     ("journal", "error"), [(None, "Permission denied."), ("damaged\n{}\n", "the run's journal has unreadable records")]
 )
 def test_writes_that_cannot_be_checked_are_no_pass(cut, tmp_path, monkeypatch, journal, error):
-    check_files = power_cut.check_files
+    check_files = after_power_cut.check_files
 
     def deny(*_arguments):
         raise PermissionError(13, "Permission denied", "disk")
@@ -206,10 +206,10 @@ def test_writes_that_cannot_be_checked_are_no_pass(cut, tmp_path, monkeypatch, j
         if journal:
             (tmp_path / "journal.jsonl").write_text(journal + (tmp_path / "journal.jsonl").read_text())
         else:
-            monkeypatch.setattr(power_cut.file_check, "check", deny)
+            monkeypatch.setattr(after_power_cut.file_check, "check", deny)
         return check_files(*arguments)
 
-    monkeypatch.setattr(power_cut, "check_files", disturbed)
+    monkeypatch.setattr(after_power_cut, "check_files", disturbed)
     results = cut(BOTH, BOTH)
     assert not results["judgement"]["green"]
     assert any(error in row["error"] for row in results["run"]["phases"])

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._run import sandbox_hosts
-from ansible_collections.warren.load.plugins.plugin_utils._run.host import StageError
+from ansible_collections.warren.load.plugins.plugin_utils._run.stage_host import StageError
 from ansible_collections.warren.load.tests.support.runs import FakeHost
 
 LOCKED = {"load_lock": {"note": ""}}

@@ -10,7 +10,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import KINDS
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
 
 HARM = {"service": "wl-0002", "written": False, "gone": False, "fields": [], "stopped": 0, "added": 0}

@@ -20,11 +20,11 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import (
     steps,
     watch,
 )
-from ansible_collections.warren.load.plugins.plugin_utils._run.host import StageError
-from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run.collected_measurements import Outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run.stage_host import StageError
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary as format_summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary as format_summary
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
 
 MODULES = "steps: [{phase: create}, {phase: await}, {phase: audit_writes}]"

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._run import worker_hosts
-from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run.collected_measurements import Outcome
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.joins import Joins
 from ansible_collections.warren.load.tests.support.panics import CRASH
 from ansible_collections.warren.load.tests.support.runs import Tasks

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, Defect
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import two_runs, two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import record
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.run_summaries import record
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
 from ansible_collections.warren.load.tests.support.stored_runs import run

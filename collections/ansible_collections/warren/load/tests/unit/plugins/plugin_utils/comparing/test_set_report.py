@@ -27,9 +27,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing import (
     two_sets,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import UNKNOWN, Change, compute_changes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.compared_measures import SEND_LAG, readings
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import conditions, differences
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, parse_threshold
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG, readings
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gains import Gains
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import (
     RunSet,

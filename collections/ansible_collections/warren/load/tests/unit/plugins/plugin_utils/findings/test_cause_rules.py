@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings import cause_
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import COMMIT
 
 pytestmark = pytest.mark.usefixtures("plain_shell")

@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
-from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter import outcome
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.findings import (
     call_rules,

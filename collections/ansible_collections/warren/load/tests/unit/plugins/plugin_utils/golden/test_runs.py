@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import b
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped, markdown
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 RUNS = Path(__file__).with_name("runs")

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss

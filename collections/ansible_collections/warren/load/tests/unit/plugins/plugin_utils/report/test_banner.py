@@ -8,7 +8,7 @@ import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
-from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter import outcome
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import STYLES, banner, plan_lines, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import files

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import r
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import GLOBAL_EXAMPLE
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
 from ansible_collections.warren.load.tests.support import documented
 
 pytestmark = pytest.mark.usefixtures("plain_shell")

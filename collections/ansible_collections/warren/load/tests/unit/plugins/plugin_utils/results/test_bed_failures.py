@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives import judg
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.bed_failures import find_failure
 from ansible_collections.warren.load.tests.support.searches import objectives
 

@@ -17,8 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     cpu_contention,
     log_lines,
     metrics_page,
+    resource_sampling,
     sampler,
-    sampling,
     series_files,
 )
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
@@ -53,14 +53,14 @@ class Node:
     def __init__(self, folder, monkeypatch):
         self.folder, self.page, self.log = folder, PAGE, folder / "log"
         self.log.write_text("")
-        target = sampling.Target("manager-1", pid=os.getpid(), metrics_url="http://127.0.0.1:1/metrics")
+        target = resource_sampling.Target("manager-1", pid=os.getpid(), metrics_url="http://127.0.0.1:1/metrics")
         settings = {"run_id": "run", "interval": 1.0, "images": []}
-        monkeypatch.setattr(sampling, "load", lambda _path: ([target], settings))
-        monkeypatch.setattr(sampling, "serves_metrics_page", lambda _target, _pid: True)
+        monkeypatch.setattr(resource_sampling, "load", lambda _path: ([target], settings))
+        monkeypatch.setattr(resource_sampling, "serves_metrics_page", lambda _target, _pid: True)
         monkeypatch.setattr(sampler, "stop", lambda _folder: "run")
         monkeypatch.setattr(metrics_page, "get", lambda *_words, **_options: self.page)
         (folder / "logs.json").write_text(json.dumps({"manager-1": vars(log_lines.end_position(str(self.log)))}))
-        self.sampler = sampling.Sampler([target], str(folder), 1.0, 0.0)
+        self.sampler = resource_sampling.Sampler([target], str(folder), 1.0, 0.0)
         self.begin = self.now = round(time.time()) - 200
 
     def tick(self, count=1):
@@ -232,7 +232,7 @@ def test_an_unreadable_list_may_hide_what_is_left():
 def test_managers_do_not_speak_for_workers_with_unreadable_profiles(monkeypatch):
     monkeypatch.setattr(footprint, "_pprof_page", lambda *_words: "# HeapAlloc: 4 MB\n")
     monkeypatch.setattr(containerd, "SOCKETS", ("/nowhere",))
-    worker = footprint.measure_footprint([sampling.Target("worker-1", kind="worker", pid=os.getpid())])
+    worker = footprint.measure_footprint([resource_sampling.Target("worker-1", kind="worker", pid=os.getpid())])
     moments = [moment(process(heap=1 << 20, goroutines=9)) for _moment in range(4)]
     ids = ("leaked-heap", "leaked-goroutines")
     assert verdicts({"leaks": leaks(rounds(), moments)}, *ids, scenario="leak-detection") == ["pass"] * 2

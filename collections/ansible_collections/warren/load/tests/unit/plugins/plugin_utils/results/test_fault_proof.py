@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import a
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import fault_metrics
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_proof import failures
 from ansible_collections.warren.load.tests.support.searches import objectives

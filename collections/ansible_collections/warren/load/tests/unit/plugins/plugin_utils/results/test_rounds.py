@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
-from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter import outcome
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import merge_rounds
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 

@@ -16,8 +16,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import steps as s
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils._run.watch import steady_load_start
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import fault_steps, files
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import fault_steps, scenario_files
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 
 STEADY = "steps:\n- phase: create\n- phase: await\n- phase: hold\n"
 WORKER = "fault_target: worker, fault: pause"
@@ -135,14 +135,14 @@ def test_growth_counts_from_the_last_recovery(run, settled, since):
 
 def test_a_step_keeps_the_scenarios_target_if_another_step_hits_a_worker():
     text = f"settings: {{fault_target: leader}}\n{STEADY}- {{id: first, phase: faults}}\n{fault()}"
-    scenario = files.parse(text, "mine.yml")
+    scenario = scenario_files.parse(text, "mine.yml")
     assert scenario.settings["fault_target"] == "worker"
     assert [step.given["fault_target"] for step in scenario.steps[3:]] == ["leader", "worker"]
 
 
 def test_a_fault_is_moved_after_a_create_in_a_group():
     text = "steps:\n- steps: [{phase: create}, {phase: await}]\n- steps: [{phase: faults, beside: create}]\n"
-    scenario = files.parse(text, "mine.yml")
+    scenario = scenario_files.parse(text, "mine.yml")
     (group,) = fault_steps.moved_after_create(scenario, scenario.steps[1].steps[0]).steps
     assert [(step.id, bool(step.beside)) for step in group.steps] == [
         ("create", False),

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.plugin_utils._run import steps
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 
 
 @pytest.mark.parametrize("services", [2, 3, 7, 5000])

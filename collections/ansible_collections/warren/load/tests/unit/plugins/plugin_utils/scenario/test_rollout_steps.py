@@ -8,10 +8,10 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
-from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Load, StepError
+from ansible_collections.warren.load.plugins.plugin_utils._phases.planned_load import Load, StepError
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments as module_arguments
 from ansible_collections.warren.load.plugins.plugin_utils._run.watch import steady_load_start
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import scenario_files
 
 RUNNING = "steps:\n- phase: create\n- phase: await\n"
 
@@ -37,7 +37,7 @@ def test_a_tag_is_made_up_only_if_no_worker_pulls_it(run):
     for cluster in ({"container_hosts": ["worker-1"]}, {"sandbox": False}):
         assert arguments(run("rolling-update", {"cluster": cluster}), "image", "retag") == [("", False)]
         with pytest.raises(
-            files.ScenarioError, match=r"warren_load_update_image is 'nginx:2', which names no registry"
+            scenario_files.ScenarioError, match=r"warren_load_update_image is 'nginx:2', which names no registry"
         ):
             run("rolling-update", {"cluster": cluster}, update_image="nginx:2").read_scenario()
 
@@ -63,7 +63,7 @@ def test_a_tag_is_made_up_only_if_no_worker_pulls_it(run):
     ],
 )
 def test_a_step_that_cannot_work_is_refused(run, tmp_path, text, line, said):
-    with pytest.raises(files.ScenarioError) as caught:
+    with pytest.raises(scenario_files.ScenarioError) as caught:
         run(text).read_scenario()
     assert str(caught.value).startswith(f"{tmp_path}/mine.yml, line {line}: ")
     assert said in str(caught.value)

@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments as module_arguments
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import files, selection
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import scenario_files, selection
 from ansible_collections.warren.load.tests.support.documented import DOCS, REPOSITORY
 
 SCHEMA = json.loads((DOCS / "scenario.schema.json").read_text())
@@ -30,9 +30,9 @@ def validator():
     return draft(SCHEMA)
 
 
-@pytest.mark.parametrize("name", files.built_in_names())
+@pytest.mark.parametrize("name", scenario_files.built_in_names())
 def test_a_built_in_scenario_fits_the_schema_and_has_its_own_objectives(run, validator, name):
-    validator.validate(yaml.safe_load((files.BUILT_IN / f"{name}.yml").read_text()))
+    validator.validate(yaml.safe_load((scenario_files.BUILT_IN / f"{name}.yml").read_text()))
     state = run(name)
     assert state.settings["errors"] == []
     # These have no objectives beyond those of the load test and of their phases.
@@ -102,7 +102,7 @@ def test_the_documented_scenarios_are_valid_and_the_example_is_short(run, valida
 def test_a_wrong_scenario_is_refused_with_file_line_and_remedy(run, tmp_path, text, line, said):
     state = run(text)
     if not (errors := state.settings["errors"]):
-        with pytest.raises(files.ScenarioError) as caught:
+        with pytest.raises(scenario_files.ScenarioError) as caught:
             state.read_scenario()
         errors = [str(caught.value)]
     assert errors[0].startswith(f"{tmp_path}/mine.yml, line {line}: ")
@@ -110,7 +110,7 @@ def test_a_wrong_scenario_is_refused_with_file_line_and_remedy(run, tmp_path, te
 
 
 def test_a_changed_copy_does_not_pass_for_the_built_in_scenario():
-    copy = files.parse((files.BUILT_IN / "soak.yml").read_text(), "/home/me/soak.yml")
+    copy = scenario_files.parse((scenario_files.BUILT_IN / "soak.yml").read_text(), "/home/me/soak.yml")
     assert (copy.name, copy.judge_as) == ("my-soak", "soak")
 
 
@@ -140,7 +140,7 @@ def test_a_step_plans_its_own_calls(run):
     ],
 )
 def test_a_typed_setting_that_no_step_reads_is_named(typed, said):
-    scenario = files.parse("steps:\n- {phase: create, with: {services: 5}}\n", "mine.yml")
+    scenario = scenario_files.parse("steps:\n- {phase: create, with: {services: 5}}\n", "mine.yml")
     warnings = list(selection.unused_setting_warnings(scenario, {typed}, from_file=False))
     assert [said in warning and f"warren_load_{typed}" in warning for warning in warnings] == ([True] if said else [])
 
@@ -161,7 +161,7 @@ BESIDE = "{id: reads, phase: latency, beside: create}"
 def test_a_repeat_that_does_not_reach_a_step_with_beside_is_named(run, steps, warned):
     text = f"steps: {steps}"
     assert "reads" in [step["id"] for step in run(text).scenario["steps"]]
-    warnings = set(selection.unused_setting_warnings(files.parse(text, "mine.yml"), (), from_file=True))
+    warnings = set(selection.unused_setting_warnings(scenario_files.parse(text, "mine.yml"), (), from_file=True))
     expected = (
         "mine.yml, line 1: `repeat` has no effect on step reads, which runs whenever create runs: move create into "
         "this group."
@@ -170,9 +170,13 @@ def test_a_repeat_that_does_not_reach_a_step_with_beside_is_named(run, steps, wa
 
 
 def test_too_many_steps_are_refused_when_the_file_is_read():
-    with pytest.raises(files.ScenarioError, match=r"mine.yml, line 2002: the scenario has more than 2000 steps"):
-        files.parse("steps:\n" + "- phase: latency\n" * 2001, "mine.yml")
-    longest = files.parse("steps:\n- {id: latency_3, phase: latency}\n" + "- phase: latency\n" * 1999, "mine.yml")
+    with pytest.raises(
+        scenario_files.ScenarioError, match=r"mine.yml, line 2002: the scenario has more than 2000 steps"
+    ):
+        scenario_files.parse("steps:\n" + "- phase: latency\n" * 2001, "mine.yml")
+    longest = scenario_files.parse(
+        "steps:\n- {id: latency_3, phase: latency}\n" + "- phase: latency\n" * 1999, "mine.yml"
+    )
     assert [step.id for step in longest.steps[:4]] == ["latency_3", "latency", "latency_2", "latency_4"]
     assert len({step.id for step in longest.steps}) == 2000
 
@@ -206,7 +210,7 @@ RUNNING = f"{CREATE}- phase: await\n"
     ],
 )
 def test_a_scenario_that_cannot_run_is_refused_with_the_reason(run, text, refusal):
-    with pytest.raises(files.ScenarioError, match=re.escape(refusal)):
+    with pytest.raises(scenario_files.ScenarioError, match=re.escape(refusal)):
         run(text).read_scenario()
 
 
@@ -217,10 +221,10 @@ def test_a_step_that_changes_no_service_may_run_beside_a_rollout(run, phase):
 
 
 def test_a_mistyped_built_in_scenario_gets_a_suggestion():
-    with pytest.raises(files.ScenarioError, match="no built-in scenario 'soka': did you mean soak"):
-        files.built_in("soka")
+    with pytest.raises(scenario_files.ScenarioError, match="no built-in scenario 'soka': did you mean soak"):
+        scenario_files.built_in("soka")
 
 
 def test_containers_behind_an_endpoint_are_not_killed(run):
-    with pytest.raises(files.ScenarioError, match="only read with warren_load_endpoint"):
+    with pytest.raises(scenario_files.ScenarioError, match="only read with warren_load_endpoint"):
         run(f"{RUNNING}- phase: kill_containers", sandbox=False, endpoint="127.0.0.1:8080").read_scenario()

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 MIXED = "- mode: global\n- replicas: 2\n- {failing: true, replicas: 5}\n"

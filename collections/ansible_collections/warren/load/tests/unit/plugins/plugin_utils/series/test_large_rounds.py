@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.history.folder import 
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.series import record
-from ansible_collections.warren.load.plugins.plugin_utils.series import rounds as rounds_module
+from ansible_collections.warren.load.plugins.plugin_utils.series import round_runner as rounds_module
 from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import SIZES
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import has_pending_rounds
 from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file, user_yaml
 from ansible_collections.warren.load.plugins.plugin_utils.settings.user_yaml import YamlError, line_of, parse, read
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
@@ -25,7 +25,9 @@ BUILT_IN = built_in_objectives()
 SECRETS = [("default", VaultSecret(b"made up for this test"))]
 
 
-@pytest.mark.parametrize("path", [OBJECTIVES, *sorted(files.BUILT_IN.glob("*.yml"))], ids=lambda path: path.name)
+@pytest.mark.parametrize(
+    "path", [OBJECTIVES, *sorted(scenario_files.BUILT_IN.glob("*.yml"))], ids=lambda path: path.name
+)
 def test_ordinary_files_are_read_as_pyyaml_reads_them(path):
     text = path.read_text(encoding="utf-8")
     assert parse(text, "f") == [yaml.safe_load(text)]
@@ -108,7 +110,7 @@ def test_vaulted_values_are_decrypted_and_secret(monkeypatch):
 def test_letter_case_in_a_scenario():
     text = "Steps:\n- Repeat: Rounds\n  STEPS: [{Phase: Create, With: {Services: 3}}]\n"
     text += "Objectives: [{ID: Worker-Memory, Unit: gb}]"
-    scenario = files.parse(f"{text}\nsettings: {{Scale: Medium}}", "mine.yml")
+    scenario = scenario_files.parse(f"{text}\nsettings: {{Scale: Medium}}", "mine.yml")
     assert scenario.settings == {"scale": "medium"}
     assert [(step.phase, step.given) for step in scenario.each_step()] == [("create", {"services": 3})]
     assert scenario.steps[0].source["repeat"] == "rounds"

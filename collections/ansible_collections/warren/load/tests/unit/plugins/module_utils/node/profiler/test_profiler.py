@@ -21,7 +21,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.plugins.module_utils.node.profiler import download, profiler, profiling
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.tests.support.recorded_profiles import RECORDED, RecordedProfiles
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
@@ -48,7 +48,7 @@ def target(listener, kind="manager", **ways):
     page = {"metrics_url": listener.page}
     if kind == "worker":
         page = {"pprof_url": listener.page.replace("/metrics", "/debug/pprof/goroutine?debug=1")}
-    return sampling.Target(f"{kind}-1", kind, pid=os.getpid(), **{**page, **ways})
+    return resource_sampling.Target(f"{kind}-1", kind, pid=os.getpid(), **{**page, **ways})
 
 
 def take(listener, folder, moment="now", seconds=1.0, **ways):
@@ -107,8 +107,10 @@ def test_beside_a_load_nothing_is_collected(listener, folder):
 
 
 def test_a_process_that_does_not_listen(folder):
-    manager = sampling.Target("manager-1", metrics_url="http://127.0.0.1:1/metrics")
-    worker = sampling.Target("worker-1", "worker", pprof_url="http://127.0.0.1:1/debug/pprof/goroutine?debug=1")
+    manager = resource_sampling.Target("manager-1", metrics_url="http://127.0.0.1:1/metrics")
+    worker = resource_sampling.Target(
+        "worker-1", "worker", pprof_url="http://127.0.0.1:1/debug/pprof/goroutine?debug=1"
+    )
     told = profiler.capture_now(folder, [manager, worker], "now", 0.0)
     assert told["rows"] == []
     assert told["archive"] == ""
@@ -196,7 +198,9 @@ def test_a_process_that_does_not_answer_is_asked_once(monkeypatch, listener, fol
 
 
 def test_a_process_that_runs_and_does_not_listen(folder):
-    worker = sampling.Target("worker-1", "worker", pid=os.getpid(), pprof_url="http://127.0.0.1:1/debug/pprof/heap")
+    worker = resource_sampling.Target(
+        "worker-1", "worker", pid=os.getpid(), pprof_url="http://127.0.0.1:1/debug/pprof/heap"
+    )
     (sentence,) = profiler.capture_now(folder, [worker], "baseline", 0.0)["unavailable"]
     assert f"nothing listens there, though its process {os.getpid()} runs; start the worker with --enable" in sentence
 
@@ -206,7 +210,7 @@ def test_an_address_that_leads_nowhere(monkeypatch, folder):
         raise socket.gaierror(-2, "Name or service not known")
 
     monkeypatch.setattr(socket, "create_connection", create_connection)
-    manager = sampling.Target("manager-1", pid=os.getpid(), metrics_url="http://no.such.host:9090/metrics")
+    manager = resource_sampling.Target("manager-1", pid=os.getpid(), metrics_url="http://no.such.host:9090/metrics")
     (sentence,) = profiler.capture_now(folder, [manager], "baseline", 0.0)[
         "unavailable"
     ]  # once for all of its profiles
@@ -216,7 +220,9 @@ def test_an_address_that_leads_nowhere(monkeypatch, folder):
 
 
 def test_a_process_that_does_not_run(folder):
-    worker = sampling.Target("worker-1", "worker", match="no such program", pprof_url="http://127.0.0.1:1/debug/pprof/")
+    worker = resource_sampling.Target(
+        "worker-1", "worker", match="no such program", pprof_url="http://127.0.0.1:1/debug/pprof/"
+    )
     (sentence,) = profiler.capture_now(folder, [worker], "baseline", 0.0)["unavailable"]
     assert sentence.endswith(
         "nothing listens there, and no such process is running on the host: start the process, for example with the "
@@ -228,8 +234,8 @@ def test_a_process_that_does_not_run(folder):
 def test_a_process_that_ends_meanwhile(monkeypatch, listener, folder, again):
     gone = subprocess.Popen(["sleep", "60"])
     found = iter([(gone.pid, ""), (77, "") if again else (None, "it does not run")])
-    monkeypatch.setattr(sampling, "find", lambda _target: next(found))
-    monkeypatch.setattr(sampling, "serves_metrics_page", lambda _target, _pid: True)
+    monkeypatch.setattr(resource_sampling, "find", lambda _target: next(found))
+    monkeypatch.setattr(resource_sampling, "serves_metrics_page", lambda _target, _pid: True)
 
     def get(_url, _patience):
         gone.kill()
@@ -268,7 +274,9 @@ def test_a_full_disk_is_told(monkeypatch, listener, folder):
 
 
 def test_names_of_hosts_are_no_paths(listener, folder):
-    told = profiler.capture_now(folder, [sampling.Target("../a b", metrics_url=listener.page)], "baseline", 0.0)
+    told = profiler.capture_now(
+        folder, [resource_sampling.Target("../a b", metrics_url=listener.page)], "baseline", 0.0
+    )
     assert {row["file"] for row in told["rows"]} == {
         f"_a_b-baseline-{name}.pb.gz" for name in ("goroutine", "heap", "allocs")
     }

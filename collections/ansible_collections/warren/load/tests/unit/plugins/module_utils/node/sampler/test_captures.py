@@ -14,7 +14,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import captures, process_rows, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
+    captures,
+    process_rows,
+    resource_sampling,
+    sampler,
+)
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import Series
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.captured import MEMBER
 from ansible_collections.warren.load.tests.support.loopback_http import serving
@@ -40,7 +45,7 @@ def pprof_server():
 
     with serving(Handler) as address:
         state.url = f"{address}/debug/pprof"
-        state.target = sampling.Target("manager-1", pid=os.getpid(), metrics_url=f"{address}/metrics")
+        state.target = resource_sampling.Target("manager-1", pid=os.getpid(), metrics_url=f"{address}/metrics")
         yield state
 
 
@@ -146,13 +151,13 @@ def test_what_kept_rising_is_captured_after_the_run(tmp_path, pprof, ended, path
     ],
 )
 def test_profiles_come_only_from_the_given_host(urls, expected):
-    assert sampling.Target("m", **urls).profiles_url == expected
+    assert resource_sampling.Target("m", **urls).profiles_url == expected
 
 
 @pytest.mark.parametrize(("reason", "folders"), [("calls+containers", ["containers-1"]), ("calls", [])])
 def test_a_worker_is_captured_only_for_containers(tmp_path, pprof, reason, folders):
-    worker = sampling.Target("worker-1", "worker", pid=os.getpid(), pprof_url=f"{pprof.url}/goroutine?debug=1")
-    running = sampling.Sampler([worker], str(tmp_path), 1.0, 5.0)
+    worker = resource_sampling.Target("worker-1", "worker", pid=os.getpid(), pprof_url=f"{pprof.url}/goroutine?debug=1")
+    running = resource_sampling.Sampler([worker], str(tmp_path), 1.0, 5.0)
     (tmp_path / captures.REQUESTS_FILE).write_text(f"{reason} 0.1\n", encoding="ascii")
     running.tick(time.time(), pages=False)
     finish(running.captures)
@@ -163,7 +168,9 @@ def test_a_worker_is_captured_only_for_containers(tmp_path, pprof, reason, folde
 def test_a_worker_has_rises():
     times, sizes = [float(second) for second in range(20)], [1 << 20] * 20
     series = Series(times=times, identities=[(1, "a")] * 20, rss=sizes, private=sizes, cpu=times, open_files=[9] * 20)
-    row = process_rows.row_from_samples(sampling.Target("w", "worker"), series, {}, (None, None), {0.0: 30, 5.0: 90})
+    row = process_rows.row_from_samples(
+        resource_sampling.Target("w", "worker"), series, {}, (None, None), {0.0: 30, 5.0: 90}
+    )
     assert row["rises"] == {"goroutines": {"first": 30, "last": 90}}
 
 

@@ -12,7 +12,11 @@ import time
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import disk_and_network, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
+    disk_and_network,
+    resource_sampling,
+    sampler,
+)
 
 from .conftest import NONE, start
 
@@ -34,7 +38,7 @@ def test_a_manager_s_row_has_its_disk_and_round_trips(folder, data):
     with socket.create_server(("127.0.0.1", 0)) as peer, socket.socket() as refusing:
         refusing.bind(("127.0.0.1", 0))
         peers = {name: f"127.0.0.1:{sock.getsockname()[1]}" for name, sock in (("up", peer), ("down", refusing))}
-        start(folder, [sampling.Target("manager-1", pid=os.getpid())], peers=peers)
+        start(folder, [resource_sampling.Target("manager-1", pid=os.getpid())], peers=peers)
     (row,) = sampler.collect(folder, "run-1", NONE)["rows"]
     disk = {name: figure["value"] for name, figure in row["disk"].items()}
     assert (disk["database"], disk["raft_log"]) == (2, 3)

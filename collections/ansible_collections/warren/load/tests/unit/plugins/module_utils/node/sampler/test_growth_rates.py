@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     growth_rates,
-    sampling,
+    resource_sampling,
     series_files,
 )
 
@@ -104,7 +104,9 @@ def test_numbers_that_keep_growing():
 
 def test_goroutines_are_told_when_their_number_changes(tmp_path):
     path = tmp_path / "metrics.csv"
-    path.write_text(f"{sampling.METRIC_COLUMNS}\n1.0,m,go_goroutines,29\n2.0,m,other,1\n4.0,m,go_goroutines,31\nx")
+    path.write_text(
+        f"{resource_sampling.METRIC_COLUMNS}\n1.0,m,go_goroutines,29\n2.0,m,other,1\n4.0,m,go_goroutines,31\nx"
+    )
     changes = series_files.read_metric(str(path), "go_goroutines")
     assert changes == {"m": {1.0: 29, 4.0: 31}}
     assert growth_rates.values_at([0.5, 1.5, 3.5, 4.5, 9.5], changes["m"]) == [None, 29, 29, 31, 31]

@@ -11,14 +11,14 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import evidence, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import diagnostics, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     counters,
     heartbeat_errors,
     log_lines,
     sampler,
 )
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
 
 from .conftest import NONE, start
 
@@ -62,7 +62,7 @@ def test_only_new_and_whole_errors_count(tmp_path):
 )
 def test_an_error_counts_in_any_wording(line, counts, tmp_path):
     (tmp_path / "log").write_bytes(line + b"\n")
-    assert ("heartbeat" in evidence._find_symptoms(str(tmp_path / "log"), None)) == counts
+    assert ("heartbeat" in diagnostics._find_symptoms(str(tmp_path / "log"), None)) == counts
     assert log_lines.is_heartbeat_error(line) == counts
 
 

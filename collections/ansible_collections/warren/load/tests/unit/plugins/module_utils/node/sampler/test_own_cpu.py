@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.cpu_contention import own_cpu_share
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import Series
 
@@ -23,8 +23,8 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_fi
     ids=["the run", "a burst of another program", "containers", "never saturated"],
 )
 def test_the_run_s_share_of_two_cores(tmp_path, busy, own, containers, share):
-    lines = [f"{second},-,{sampling.HOST_CPU_BUSY},{total}" for second, total in enumerate(busy)]
-    lines += [f"0,-,{sampling.CONTAINERS_CPU},0", f"2,-,{sampling.CONTAINERS_CPU},{containers}"]
+    lines = [f"{second},-,{resource_sampling.HOST_CPU_BUSY},{total}" for second, total in enumerate(busy)]
+    lines += [f"0,-,{resource_sampling.CONTAINERS_CPU},0", f"2,-,{resource_sampling.CONTAINERS_CPU},{containers}"]
     path = tmp_path / "metrics.csv"
-    path.write_text("\n".join([sampling.METRIC_COLUMNS, *lines, ""]))
+    path.write_text("\n".join([resource_sampling.METRIC_COLUMNS, *lines, ""]))
     assert own_cpu_share([Series(times=[0, 1, 2], cpu=own)], str(path), (None, None), 2) == pytest.approx(share)

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     data_gaps,
     process_rows,
 )
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
 
 from .conftest import NONE, made
 

@@ -15,12 +15,8 @@ import sys
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, supervision
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
-    data_gaps,
-    sampler,
-    sampling,
-)
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import data_gaps, resource_sampling, sampler
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
 from .conftest import NONE, start
@@ -33,8 +29,8 @@ def test_the_page_of_another_manager_is_not_taken_for_its_own(tmp_path, program)
     with socket.create_server(("127.0.0.1", 0)) as server:
         url = f"http://127.0.0.1:{server.getsockname()[1]}/metrics"
         target = Target("m", pid_file=pid_file, metrics_url=url)
-        assert sampling.serves_metrics_page(target, supervision.read_record(pid_file).pid) is False
-        assert sampling.serves_metrics_page(target, os.getpid()) is True
+        assert resource_sampling.serves_metrics_page(target, supervision.read_record(pid_file).pid) is False
+        assert resource_sampling.serves_metrics_page(target, os.getpid()) is True
         row = {"source": "/proc", "log": {}, "goroutines": None, "pid": supervision.read_record(pid_file).pid}
         assert "belongs to another process" in data_gaps.missing_data_notes(target, row)[0]
 
@@ -57,7 +53,7 @@ def test_start_and_collect(folder, program):
     assert told["unavailable"] == ["Memory and CPU of manager-2 are not known: the process in /nowhere is not running."]
     assert told["sampler"]["rss"]["value"] < 40
     with gzip.open(told["files"][0], "rt") as packed:
-        assert packed.readline() == sampling.COLUMNS + "\n"
+        assert packed.readline() == resource_sampling.COLUMNS + "\n"
 
 
 def test_who_ended_after_the_last_sample_is_noticed(folder, program):

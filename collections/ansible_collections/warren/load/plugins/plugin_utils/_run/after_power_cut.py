@@ -22,8 +22,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import file_ch
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_exits import stays_down
 from ansible_collections.warren.load.plugins.plugin_utils.settings import sandbox_network
 
-from .host import StageError
 from .run import Run
+from .stage_host import StageError
 from .state import Fault, Result
 
 

@@ -17,14 +17,14 @@ import json
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.results.errors import DamageError
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results, RunInfo
+from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import DamageError
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import parse_timestamp, plain
 
+from .compared_measures import readings
 from .conditions import Machine, conditions, machines
-from .measures import readings
 from .sets import abort_reason, was_aborted
 
 _MAX_VALUE = 1e30  # larger values are rejected: they are implausible, and a unit conversion could overflow

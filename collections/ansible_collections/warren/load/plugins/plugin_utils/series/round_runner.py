@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.untrusted import displ
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
 from ansible_collections.warren.load.plugins.plugin_utils._run.controller import describe_controller
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import compared_objectives
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.compared_measures import compared_objectives
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain, write

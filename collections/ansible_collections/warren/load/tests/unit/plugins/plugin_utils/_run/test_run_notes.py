@@ -11,26 +11,26 @@ import types
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run import notes
+from ansible_collections.warren.load.plugins.plugin_utils._run import run_notes
 
 
 @pytest.mark.parametrize(("sync", "containers", "warned"), [(3.0, 600, True), (3.0, 150, False), (1.0, 600, False)])
 def test_the_plan_warns_of_a_disk_that_is_too_slow_for_the_load(sync, containers, warned):
     state = types.SimpleNamespace(watched={"edge-1": {"samplers": [{"sync_times": {"manager-1": sync}}]}})
     run = types.SimpleNamespace(state=state, settings={"containers": containers, "simulated": False})
-    assert ["above 2.08 ms" in note for note in notes.slow_disk_notes(run)] == ([True] if warned else [])
+    assert ["above 2.08 ms" in note for note in run_notes.slow_disk_notes(run)] == ([True] if warned else [])
 
 
 @pytest.mark.parametrize(("sync", "warned"), [(3.0, False), (4.0, True)])
 def test_workers_share_the_syncs_of_the_raft_log(sync, warned):
     state = types.SimpleNamespace(watched={"edge-1": {"samplers": [{"sync_times": {"manager-1": sync}}]}})
     settings = {"containers": 600, "nodes": 100, "per_node": 6, "simulated": False}
-    found = notes.slow_disk_notes(types.SimpleNamespace(state=state, settings=settings))
+    found = run_notes.slow_disk_notes(types.SimpleNamespace(state=state, settings=settings))
     assert ["above 3.57 ms" in note for note in found] == ([True] if warned else [])
 
 
 def test_a_cluster_that_could_not_be_restored_is_taken_down_first():
-    (note,) = notes.restore_notes(["manager-1"], "leader", True, "The join failed.", True)
+    (note,) = run_notes.restore_notes(["manager-1"], "leader", True, "The join failed.", True)
     assert re.search(r"cluster.down\S* .*-e wipe=true$", note)
 
 
@@ -43,5 +43,5 @@ def test_a_cluster_that_could_not_be_restored_is_taken_down_first():
     ],
 )
 def test_the_note_on_a_killed_node(role, restored, ours, text):
-    (note,) = notes.restore_notes(["node"], role, restored, "", ours)
+    (note,) = run_notes.restore_notes(["node"], role, restored, "", ours)
     assert text in note

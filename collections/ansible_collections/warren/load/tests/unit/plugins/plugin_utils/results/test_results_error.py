@@ -17,7 +17,10 @@ from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.action import _fail, judge
 from ansible_collections.warren.load.plugins.plugin_utils.results import damage
-from ansible_collections.warren.load.plugins.plugin_utils.results.errors import ResultsError, reporting_damaged_results
+from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import (
+    ResultsError,
+    reporting_damaged_results,
+)
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 
 STORED = next((UNPACKED / "0922d231").rglob("results.json"))

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Require every verdict that a run's plan lists, so that a run with missing measurements cannot pass.
 
-The list comes from scenario/owed.py. The absence of a measurement excuses nothing: only an observation can, such as
-that a killed worker had no container to restore.
+The list comes from scenario/required_objectives.py. The absence of a measurement excuses nothing: only an
+observation can, such as that a killed worker had no container to restore.
 """
 
 from __future__ import annotations

@@ -12,14 +12,14 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
-from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, model, process_figures
+from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, model, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
-from . import abort, builds, faults, fold, node_starts, notes
+from . import abort, builds, faults, fold, node_starts, run_notes
 from .cleanup import retired_containers
 from .run import Run
 from .state import Result
-from .variables import overridable
+from .task_variables import overridable
 from .worker_kinds import count_workers
 
 # The key under which the result of unlocking the cluster is stored. The space prevents a clash with a step's key.
@@ -70,7 +70,7 @@ class Outcome:
         The file is ignored until the samplers have started, because until then it belongs to an earlier run.
         """
         if collected := [stats for result in self.stopped_samplers for stats in result.get("hollow") or []]:
-            return fleets.merge_stats(collected)
+            return fleet_stats.merge_stats(collected)
         path = Path(self.hollow_file)
         ours = (
             self._run.generator_has_fleet and self._run.settings["local"] and self.started_samplers and path.is_file()
@@ -196,14 +196,14 @@ class Outcome:
         if not run.fault:
             return []
         restored = self._state.restores
-        return notes.restore_notes(
+        return run_notes.restore_notes(
             faults.killed(run), run.fault["role"], restored, self.restore_error, run.settings["ours"]
         )
 
     @overridable("load_findings")
     def findings(self) -> list[str]:
         candidates = [
-            *notes.resume_notes(self._run),
+            *run_notes.resume_notes(self._run),
             *(self._run.listed.notes if self._run.listed else ()),
             *self._state.preflight.get("findings", []),
             self.variables.get("load_lock", {}).get("note"),

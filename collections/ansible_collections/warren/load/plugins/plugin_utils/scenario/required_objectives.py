@@ -4,7 +4,7 @@
 """List the verdicts that a run must deliver (owes), from its steps, its objectives and the hosts that can be read.
 
 A built-in objective that applies to the scenario is owed, unless its rule in ``_RULES`` says otherwise.
-The list is made before the load starts, and results/owed.py checks the finished run against it.
+The list is made before the load starts, and results/missing_verdicts.py checks the finished run against it.
 """
 
 from __future__ import annotations
@@ -24,13 +24,13 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row
 from ansible_collections.warren.load.plugins.module_utils.timing.methods import WRITES, parse_mix
-from ansible_collections.warren.load.plugins.plugin_utils._phases import calls, phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of, timed_calls
 from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import MIN_STEADY_SECONDS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.rollout import rollout_options
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options, Step
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_proof
+from ansible_collections.warren.load.plugins.plugin_utils.results.missing_verdicts import Owed, Terms
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
-from ansible_collections.warren.load.plugins.plugin_utils.results.owed import Owed, Terms
 
 from .schedule import Schedule
 
@@ -222,7 +222,7 @@ def _constant_rate(plan: _Planned) -> bool:
 def _tail(plan: _Planned) -> Terms | bool:
     """A fault shortens the measured time, and a throughput step ends early once it has enough samples."""
     options = plan.options(*CALLING)
-    short = calls.sending_seconds(options) < calls.MIN_DURATION_FRACTION * options["latency_window"]
+    short = timed_calls.sending_seconds(options) < timed_calls.MIN_DURATION_FRACTION * options["latency_window"]
     shortened = options["step"].get("beside_fault", False) or options["step"]["phase"] == "throughput"
     return _constant_rate(plan) and Terms(partial=short or shortened)
 

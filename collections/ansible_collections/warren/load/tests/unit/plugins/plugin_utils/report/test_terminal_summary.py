@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import S
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import command, settings
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import Finding, content
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped, markdown
-from ansible_collections.warren.load.plugins.plugin_utils.report.summary import MAX_FACTS, summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import MAX_FACTS, summary
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 pytestmark = pytest.mark.usefixtures("plain_shell")

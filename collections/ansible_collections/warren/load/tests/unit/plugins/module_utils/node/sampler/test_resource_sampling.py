@@ -27,10 +27,10 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     cpu_contention,
     metrics_page,
     process_rows,
-    sampling,
+    resource_sampling,
     series_files,
 )
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Sampler, Target
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Sampler, Target
 
 from .conftest import NONE
 
@@ -60,7 +60,7 @@ def test_a_sample(tmp_path, program, watch):
     watching.tick(100.0, pages=False)
     watching.tick(101.0, pages=False)
     found = series(tmp_path / "s")
-    assert list(found) == ["a, b", sampling.OWN]
+    assert list(found) == ["a, b", resource_sampling.OWN]
     known = found["a, b"]
     assert known.times == [100.0, 101.0]
     assert known.rss[0] > known.private[0] > 1 << 20
@@ -119,12 +119,12 @@ def test_a_process_is_found_by_its_command_line(tmp_path):
         # Linux shows no command line yet for a moment after Popen() has returned.
         while not all(process_table.command_line(child.pid)[-1:] == [mark] for child in children):
             time.sleep(0.01)
-        assert sampling.find(Target("m", match=mark))[1].startswith("2 processes on the host match")
+        assert resource_sampling.find(Target("m", match=mark))[1].startswith("2 processes on the host match")
         children[0].kill()
         children[0].wait()
-        assert sampling.find(Target("m", match=mark)) == (children[1].pid, "")
+        assert resource_sampling.find(Target("m", match=mark)) == (children[1].pid, "")
         # The whole table is looked through now and then, the pid file always.
-        assert sampling.find(Target("m", match=mark), everywhere=False)[0] is None
+        assert resource_sampling.find(Target("m", match=mark), everywhere=False)[0] is None
     finally:
         for child in children:
             child.kill()
@@ -135,7 +135,7 @@ def test_a_process_is_found_by_its_command_line(tmp_path):
 def test_a_broken_pid_file_names_nobody(tmp_path, content):
     path = tmp_path / "pid.json"
     path.write_text(content)
-    assert sampling.find(Target("m", pid_file=str(path)))[0] is None
+    assert resource_sampling.find(Target("m", pid_file=str(path)))[0] is None
 
 
 def test_a_full_disk_does_not_end_it(tmp_path, watch):
@@ -149,7 +149,7 @@ def test_a_full_disk_does_not_end_it(tmp_path, watch):
 
 def test_it_ends_when_its_folder_is_gone(tmp_path, monkeypatch, watch):
     watching = watch(tmp_path / "s", Target("m", pid_file="/nowhere"))
-    monkeypatch.setattr(sampling, "FOLDER_CHECK_INTERVAL", 0.0)
+    monkeypatch.setattr(resource_sampling, "FOLDER_CHECK_INTERVAL", 0.0)
     monkeypatch.setattr(time, "sleep", lambda _seconds: shutil.rmtree(tmp_path / "s"))
     watching.run(1e6)
 
@@ -168,7 +168,7 @@ def test_metrics_are_written_when_they_change(tmp_path, monkeypatch, watch):
     ]
     told = series_files.read_metrics(str(tmp_path / "s/metrics.csv"))
     assert told["m"]["warren_a"] == {"start": 1.0, "end": 2.0, "max": 2.0}
-    assert told[sampling.OWN]["scrapes"]["end"] == 2
+    assert told[resource_sampling.OWN]["scrapes"]["end"] == 2
 
 
 def test_a_page_that_does_not_answer_is_left_alone_for_a_while(tmp_path, monkeypatch, watch):
@@ -187,7 +187,7 @@ def test_a_page_that_does_not_answer_is_left_alone_for_a_while(tmp_path, monkeyp
 
 def test_a_page_that_falls_silent_is_marked_once(tmp_path, monkeypatch, watch):
     pages = iter(["go_goroutines 9\nwarren_a 1\n", None, None, "go_goroutines 9\nwarren_a 1\n", None])
-    monkeypatch.setattr(sampling, "MAX_SCRAPE_BACKOFF", 0.0)
+    monkeypatch.setattr(resource_sampling, "MAX_SCRAPE_BACKOFF", 0.0)
 
     def get(*_arguments, **_options):
         page = next(pages)
@@ -199,7 +199,7 @@ def test_a_page_that_falls_silent_is_marked_once(tmp_path, monkeypatch, watch):
     watching = watch(tmp_path / "s", Target("m", pid_file="/nowhere", metrics_url="http://127.0.0.1:1/metrics"))
     for now in range(5):
         watching.tick(float(now), pages=True)
-    changes = series_files.read_metric(str(tmp_path / "s/metrics.csv"), sampling.GOROUTINES)
+    changes = series_files.read_metric(str(tmp_path / "s/metrics.csv"), resource_sampling.GOROUTINES)
     assert changes["m"] == {0.0: 9, 1.0: None, 3.0: 9, 4.0: None}
     assert watching.scrapes_failed == 3
 
@@ -214,7 +214,7 @@ def test_containers_of_a_host_are_looked_for_once_a_round(tmp_path, monkeypatch,
         return containers.ContainerUsage(3, 30, 9)
 
     monkeypatch.setattr(containers, "measure_containers", look)
-    monkeypatch.setattr(sampling, "SCAN_CPU_SHARE", 1e9)
+    monkeypatch.setattr(resource_sampling, "SCAN_CPU_SHARE", 1e9)
     workers = [Target(f"worker-{number}", "worker", pid=os.getpid()) for number in range(4)]
     of_workers = watch(tmp_path / "workers", *workers)
     for pages in (True, True, False):
@@ -223,7 +223,7 @@ def test_containers_of_a_host_are_looked_for_once_a_round(tmp_path, monkeypatch,
     assert len(looks) == 2
     assert (tmp_path / "workers/metrics.csv").read_text().count(",3\n") == 2  # once in each round
     # What takes long is not done again soon.
-    monkeypatch.setattr(sampling, "SCAN_CPU_SHARE", 0.005)
+    monkeypatch.setattr(resource_sampling, "SCAN_CPU_SHARE", 0.005)
     of_workers.tick(2.0, pages=True)
     of_workers.tick(3.0, pages=True)
     assert len(looks) == 3
@@ -265,11 +265,11 @@ def test_what_keeps_a_manager_from_a_cpu_is_written(tmp_path, watch):
             time.sleep(0.5)
     waited, busy = (
         series_files.read_metric(str(tmp_path / "s/metrics.csv"), name)
-        for name in (sampling.CPU_WAITED, sampling.HOST_CPU_BUSY)
+        for name in (resource_sampling.CPU_WAITED, resource_sampling.HOST_CPU_BUSY)
     )
     assert (
         cpu_contention.contention_wait_rate(
-            waited["manager-1"], busy[sampling.OWN], [series(tmp_path / "s")["manager-1"]], NONE
+            waited["manager-1"], busy[resource_sampling.OWN], [series(tmp_path / "s")["manager-1"]], NONE
         )
         > 0
     )
@@ -278,7 +278,7 @@ def test_what_keeps_a_manager_from_a_cpu_is_written(tmp_path, watch):
 def test_the_program_stands_alone(tmp_path):
     """Everything that it imports is in its archive: it runs with an empty path, from anywhere."""
     archive = tmp_path / "sampler.pyz"
-    standalone.write(str(archive), sampling)
+    standalone.write(str(archive), resource_sampling)
     settings = {
         "run_id": "r",
         "targets": [{"name": "m", "pid_file": "/nowhere"}],
@@ -296,7 +296,7 @@ def test_the_program_stands_alone(tmp_path):
         env={},
     )
     assert (done.returncode, done.stdout, done.stderr) == (0, "Sampling\n", "")
-    assert (tmp_path / "resources.csv").read_text().startswith(sampling.COLUMNS)
+    assert (tmp_path / "resources.csv").read_text().startswith(resource_sampling.COLUMNS)
 
 
 def test_the_beat_does_not_drift(tmp_path, monkeypatch, watch):
@@ -340,7 +340,7 @@ def test_a_manager_has_its_raft_commits(tmp_path, program, watch, monkeypatch):
 
 
 def test_a_manager_has_its_counters_for_every_page(tmp_path, program, watch, monkeypatch):
-    pages = (f"warren_up 1\n{sampling.ALLOCATED} {size}\n" for size in ("1e+09", "1e+09", "1.000000001e+09"))
+    pages = (f"warren_up 1\n{resource_sampling.ALLOCATED} {size}\n" for size in ("1e+09", "1e+09", "1.000000001e+09"))
     monkeypatch.setattr(metrics_page, "get", lambda *_args, **_more: next(pages))
     watching = watch(tmp_path / "s", Target("m", pid_file=program(), metrics_url="http://manager.test/metrics"))
     for now in (100.0, 105.0, 110.0):

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.engine import status
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
-from ansible_collections.warren.load.plugins.module_utils.paired import launch, namespaces
+from ansible_collections.warren.load.plugins.module_utils.paired import namespaces, round_process
 
 
 class Host:
@@ -28,8 +28,8 @@ class Host:
         (self.work / "lease").touch()
 
     def run(self, code):
-        self._patch.setattr(launch, "_CODE", f"import json, os, sys; spec = json.loads(input()); {code}")
-        return launch.run(
+        self._patch.setattr(round_process, "_CODE", f"import json, os, sys; spec = json.loads(input()); {code}")
+        return round_process.run(
             {"sides": [{"folder": str(self.work / "base"), "binary": ""}]}, self.work, str(self.lock), 120.0
         )
 
@@ -55,7 +55,7 @@ def test_a_round_leaves_only_what_the_next_one_needs(host):
     ],
 )
 def test_a_failure_of_the_host_is_an_error(host, code, message):
-    with pytest.raises(launch.RoundError, match=message):
+    with pytest.raises(round_process.RoundError, match=message):
         host.run(code)
     assert not (host.work / "base").exists()
 
@@ -63,7 +63,7 @@ def test_a_failure_of_the_host_is_an_error(host, code, message):
 def test_a_revoked_lease_stops_the_round_and_removes_everything(host, tmp_path):
     lease, pid = host.work / "lease", tmp_path / "pid"
     code = f"open({str(pid)!r}, 'w').write(str(os.getpid())); os.unlink({str(lease)!r}); sys.stdin.read()"
-    with pytest.raises(launch.RoundError, match="the lease is gone"):
+    with pytest.raises(round_process.RoundError, match="the lease is gone"):
         host.run(code)
     assert process_table.start_time(int(pid.read_text())) is None
     assert (host.work.exists(), host.lock.exists()) == (False, False)
@@ -77,7 +77,7 @@ def test_a_finished_round_waits_for_a_silent_controller(host, monkeypatch, retur
     renewal.start()
     try:
         host.run("print(json.dumps({'sides': {}}))")
-    except launch.RoundError:  # on a slow machine, the lease ends first
+    except round_process.RoundError:  # on a slow machine, the lease ends first
         assert not returns
     renewal.join()
     assert (host.work.exists(), host.lock.exists()) == (returns, returns)

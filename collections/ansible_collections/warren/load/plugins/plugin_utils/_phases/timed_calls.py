@@ -12,7 +12,7 @@ import io
 import itertools
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import SCALE
 from ansible_collections.warren.load.plugins.module_utils.api.timers import cycles_seen
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG_REPLY_PREFIX

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.fleet_stats import stats_between
-from ansible_collections.warren.load.plugins.plugin_utils.results.fleets import merge_stats
+from ansible_collections.warren.load.plugins.plugin_utils.results.fleet_stats import merge_stats
 
 
 def test_counts_are_added_and_the_rest_is_of_the_fleet_that_missed_most():

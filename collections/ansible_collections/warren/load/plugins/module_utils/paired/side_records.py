@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.await_report im
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.timing.calling import COLUMNS, summarize_calls
 
-from .load import MIX, NEED_CONTAINERS, Load
+from .round_load import MIX, NEED_CONTAINERS, Load
 from .spec import PAIRED
 
 if t.TYPE_CHECKING:

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import C
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import StoppedError
 from ansible_collections.warren.load.plugins.plugin_utils.series.request import Program
-from ansible_collections.warren.load.plugins.plugin_utils.series.rounds import TRACES, Batch
+from ansible_collections.warren.load.plugins.plugin_utils.series.round_runner import TRACES, Batch
 from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed
 
 

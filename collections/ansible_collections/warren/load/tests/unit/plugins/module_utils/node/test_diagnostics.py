@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, evidence, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, diagnostics, process_table
 
 TOKEN = "0123456789abcdef" * 4
 
@@ -24,7 +24,7 @@ def test_logs_are_packed_without_their_tokens(tmp_path: Path) -> None:
     log.write_text(f"Manager is running.\nwarren worker start --token {TOKEN} --node-id worker-1\n")
     target = tmp_path / "evidence.tar.gz"
     seen = {"processes": [{"name": "manager-1", "log_file": str(log)}]}
-    evidence.pack([], seen, str(target), only_logs=True)
+    diagnostics.pack([], seen, str(target), only_logs=True)
     assert target.stat().st_mode & 0o777 == 0o600
     with tarfile.open(target) as archive:
         packed = archive.extractfile("manager-1.log").read().decode()
@@ -40,7 +40,7 @@ def test_of_a_log_that_is_too_long_its_end_is_packed(tmp_path: Path) -> None:
     line = b"x" * 1023 + b"\n"
     log.write_bytes(b"the beginning\n" + line * (8 << 10) + b"the end\n")
     target = tmp_path / "evidence.tar.gz"
-    evidence.pack([], {"processes": [{"name": "manager-1", "log_file": str(log)}]}, str(target), only_logs=True)
+    diagnostics.pack([], {"processes": [{"name": "manager-1", "log_file": str(log)}]}, str(target), only_logs=True)
     with tarfile.open(target) as archive:
         packed = archive.extractfile("manager-1.log").read()
     assert len(packed) == 8 << 20
@@ -53,7 +53,7 @@ def test_only_the_processes_that_were_asked_for_are_packed(tmp_path: Path) -> No
     try:
         own.stdout.read(4)
         seen = {"processes": [{"name": "manager-1", "log_file": None, "pid": own.pid}]}
-        evidence.pack([], seen, str(tmp_path / "packed"))
+        diagnostics.pack([], seen, str(tmp_path / "packed"))
     finally:
         for process in (own, stranger):
             process.communicate(b"\n")
@@ -71,7 +71,7 @@ def test_of_others_only_the_port_is_told() -> None:
         'tcp LISTEN 0 4096 127.0.0.1:8080 0.0.0.0:* users:(("warren",pid=7,fd=3))\n'
         'tcp LISTEN 0 4096 127.0.0.1:5432 0.0.0.0:* users:(("postgres",pid=77,fd=3))\n'
     )
-    told = evidence._filter_sockets([7], listening)
+    told = diagnostics._filter_sockets([7], listening)
     assert '"warren",pid=7' in told
     assert "127.0.0.1:9090 0.0.0.0:* another process" in told
     assert "prometheus" not in told
@@ -80,9 +80,9 @@ def test_of_others_only_the_port_is_told() -> None:
 
 def test_embedded_containerd_counts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(containerd, "SOCKETS", (str(tmp_path / "embedded"), str(tmp_path / "external")))
-    assert not evidence.inspect_host([], str(tmp_path))["containerd"]
+    assert not diagnostics.inspect_host([], str(tmp_path))["containerd"]
     (tmp_path / "embedded").touch()
-    assert evidence.inspect_host([], str(tmp_path))["containerd"]
+    assert diagnostics.inspect_host([], str(tmp_path))["containerd"]
 
 
 @pytest.mark.parametrize(
@@ -98,6 +98,6 @@ def test_signs_are_younger_than_the_process(tmp_path: Path, monkeypatch: pytest.
         "2026-12-18T05:52:41.000+0100 [INFO]  raft: entering leader state\nHeartbeat error: new\n"
     )
     os.utime(log, (now - 5, now - 5))
-    found = {name: (sign["count"], sign["age"]) for name, sign in evidence._find_symptoms(str(log), 7).items()}
+    found = {name: (sign["count"], sign["age"]) for name, sign in diagnostics._find_symptoms(str(log), 7).items()}
     assert found == {"leader_changes": (1, 60.0), "heartbeat": (1, 5.0)}
-    assert "disk" in evidence._find_symptoms(str(log), None)
+    assert "disk" in diagnostics._find_symptoms(str(log), None)

@@ -11,8 +11,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.capacity import load
 from ansible_collections.warren.load.plugins.module_utils.capacity import phase as capacity
+from ansible_collections.warren.load.plugins.module_utils.capacity import sized_load
 from ansible_collections.warren.load.plugins.module_utils.capacity.census import take_census
 from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import WorkerProcesses
 from ansible_collections.warren.load.plugins.module_utils.common.workload import Kind
@@ -67,11 +67,11 @@ def resize(warren, folder, *sizes, between=lambda: None, **options):
     chosen = capacity.Options(new_run_id(), IMAGE, objectives(), clock_factor=50, **options)
 
     async def run(cluster, _options, reporter):
-        applied = load.Load(cluster, chosen, WorkerProcesses(None, [], chosen.run_id, folder), 2)
+        applied = sized_load.Load(cluster, chosen, WorkerProcesses(None, [], chosen.run_id, folder), 2)
         for services in sizes:
             if services == sizes[-1]:
                 between()
-            await applied.resize(load.LoadSize(services, 3, 2, 50), reporter)
+            await applied.resize(sized_load.LoadSize(services, 3, 2, 50), reporter)
 
     run_phase(warren, folder, "capacity", types.SimpleNamespace(run=run), None)
 
@@ -103,8 +103,10 @@ def test_a_search_ends_if_a_larger_size_cannot_be_removed(warren, tmp_path, monk
         warren.services.pop(service_id, None)
 
     monkeypatch.setattr(warren, "delete", leave_the_records)
-    monkeypatch.setattr(load, "REMOVAL_TIMEOUT", 0.5)
-    with pytest.raises(load.LeftoversError, match="3 container records of the previous size could not be removed"):
+    monkeypatch.setattr(sized_load, "REMOVAL_TIMEOUT", 0.5)
+    with pytest.raises(
+        sized_load.LeftoversError, match="3 container records of the previous size could not be removed"
+    ):
         resize(warren, tmp_path, 3, 2)
 
 

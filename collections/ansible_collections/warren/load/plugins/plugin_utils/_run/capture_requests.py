@@ -21,8 +21,8 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.limits impo
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
-from .host import Host
 from .run import Run, merge_objectives
+from .stage_host import Host
 from .state import Job, Result
 
 MAX_WORKER_HOSTS = 3  # the maximum number of worker hosts to inspect or profile when containers are late

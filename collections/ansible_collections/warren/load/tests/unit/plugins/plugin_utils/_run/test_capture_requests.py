@@ -11,7 +11,7 @@ import types
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import REQUESTS_FILE
-from ansible_collections.warren.load.plugins.plugin_utils._run import captures
+from ansible_collections.warren.load.plugins.plugin_utils._run import capture_requests
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 STEPS = "steps: [{phase: create}, {phase: latency}]"
@@ -19,14 +19,14 @@ REAL = {"binary": sys.executable}
 
 
 def test_the_limits_are_those_that_fail_the_run(run):
-    limits = captures.profiling_thresholds(run(STEPS, **REAL))
+    limits = capture_requests.profiling_thresholds(run(STEPS, **REAL))
     assert (limits["api-latency-p50"], limits["scheduler-latency"]) == (100, 10)
     assert (limits["failed-creations"], "delete-p99" in limits) == (0, False)  # delete-p99 is advisory
-    assert captures.memory_limits(run(STEPS, **REAL))["manager"] == 512
+    assert capture_requests.memory_limits(run(STEPS, **REAL))["manager"] == 512
 
 
 def test_the_simulator_is_not_profiled(run):
-    assert captures.profiling_thresholds(run(STEPS)) == {}
+    assert capture_requests.profiling_thresholds(run(STEPS)) == {}
 
 
 @pytest.mark.parametrize(("reason", "written"), [("calls", ["calls 5\n"]), ("calls\n../x", [])])
@@ -58,7 +58,7 @@ def test_the_leader_is_asked_first_and_a_few_workers_last(reason, workers):
         nodes=types.SimpleNamespace(hosts={}),
         state=types.SimpleNamespace(watched=kinds, preflight={"leader": "m2"}),
     )
-    assert captures.relay(run, {"reason": reason, "seconds": 5})["hosts"] == ["m2", "m1", *workers]
+    assert capture_requests.relay(run, {"reason": reason, "seconds": 5})["hosts"] == ["m2", "m1", *workers]
 
 
 @pytest.mark.parametrize(
@@ -68,12 +68,14 @@ def test_the_leader_is_asked_first_and_a_few_workers_last(reason, workers):
 )
 def test_a_late_or_lost_request_is_reported(run, monkeypatch, age, delay, answers, why):
     tasks, sent = Tasks(run(STEPS, **REAL)), []
-    monkeypatch.setattr(captures, "time", types.SimpleNamespace(monotonic=lambda: tasks.host.now), raising=False)
+    monkeypatch.setattr(
+        capture_requests, "time", types.SimpleNamespace(monotonic=lambda: tasks.host.now), raising=False
+    )
     for stage in ("check", "begin", "inspect"):
         tasks(stage)
     tasks("watch", "localhost")
     tasks("prepare")
-    request = captures.relay(tasks.run(), {"reason": "calls", "seconds": 5})
+    request = capture_requests.relay(tasks.run(), {"reason": "calls", "seconds": 5})
 
     def append(_path, text):
         tasks.host.now += delay
@@ -103,11 +105,11 @@ def test_profilers_hear_of_the_steady_load_once_after_its_last_change(run):
     made.state.watched["localhost"] = {
         "profilers": [{"pid": 7, "item": {"dir": "/runs"}}, {"item": {"dir": "/failed"}}]
     }
-    due = [step for step in made.schedule.steps if captures.steady_load_request(made, step)]
+    due = [step for step in made.schedule.steps if capture_requests.steady_load_request(made, step)]
     assert [step["key"] for step in due] == ["latency"]
-    assert captures.steady_load_request(made, due[0]) is None
+    assert capture_requests.steady_load_request(made, due[0]) is None
     tasks("signal_steady_load", "localhost")
-    assert tasks.host.written == {f"/runs/{captures.STEADY}": ""}
+    assert tasks.host.written == {f"/runs/{capture_requests.STEADY}": ""}
 
 
 def test_a_cleanup_is_resumed_after_a_capture(run):
