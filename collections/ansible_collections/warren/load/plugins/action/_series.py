@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ansible import context
 
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars, vars_of_play
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
@@ -266,10 +266,10 @@ def _method_text(series: Series) -> str:
 
 
 def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterator[str]:
-    runs = many(series.runs, "run")
+    runs = pluralize(series.runs, "run")
     if series.method == SIDE_BY_SIDE:
         fitting = f"{series.min_rounds} rounds, or up to {MAX_ROUNDS} if they fit in 5 minutes"
-        runs = f"both programs side by side, {many(series.runs, 'round') if series.given_runs else fitting}"
+        runs = f"both programs side by side, {pluralize(series.runs, 'round') if series.given_runs else fitting}"
     elif series.kind == "ab":
         runs = runs if series.given_runs else f"as many runs as fit in 20 minutes ({DEFAULT_RUNS} to {MAX_RUNS})"
         runs += " of each program, in random order"

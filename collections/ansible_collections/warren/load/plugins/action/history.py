@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
@@ -34,8 +34,8 @@ class ActionModule(ControllerAction):
             reasons = [wording.describe_unfinished(runs)] if runs.unfinished else []
             reasons += [text[:-1] for text in runs.skipped]
             raise ResultsError(
-                f"There is no usable run in {home}{f' ({some(reasons, 3)})' if reasons else ''}: run a load test "
-                "first, or set warren_load_results_dir to a folder of runs."
+                f"There is no usable run in {home}{f' ({truncate_list(reasons, 3)})' if reasons else ''}: run a load "
+                "test first, or set warren_load_results_dir to a folder of runs."
             )
         if options["accept"]:
             mark = runs.accept(str(options["accept"]))

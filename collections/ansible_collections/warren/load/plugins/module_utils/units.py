@@ -97,7 +97,7 @@ def singular(things: str) -> str:
     return things.removesuffix("es" if things.endswith("sses") else "s")
 
 
-def some(names: Sequence[str], most: int = 5, separator: str = ", ") -> str:
+def truncate_list(names: Sequence[str], most: int = 5, separator: str = ", ") -> str:
     """Join names into a list such as ``a, b and 3 more``. ``most`` is the maximum number of names to show."""
     return separator.join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
 
@@ -107,7 +107,7 @@ def all_of(names: Sequence[str]) -> str:
     return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} and {names[-1]}"
 
 
-def many(count: int, thing: str, things: str = "") -> str:
+def pluralize(count: int, thing: str, things: str = "") -> str:
     """Format a count with its noun: ``1 service``, ``2 services``. Pass ``things`` for an irregular plural."""
     return f"{count} {thing if count == 1 else things or f'{thing}s'}"
 
@@ -146,3 +146,8 @@ def duration_seconds(text: str, bare: float = 1) -> float:
     except (ValueError, OverflowError):
         return math.nan
     return -total if text[0] == "-" else total
+
+
+# Deprecated aliases
+many = pluralize
+some = truncate_list

@@ -13,7 +13,7 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import Slot, slot_of, slots
 from ansible_collections.warren.load.plugins.module_utils.common.observing import is_active, is_running
 from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -58,7 +58,7 @@ class Census:
         if self.doubled:
             service, node = self.doubled[0]
             problems["duplicates"] = (
-                f"global services had {many(len(self.doubled), 'container')} too many{when}: "
+                f"global services had {pluralize(len(self.doubled), 'container')} too many{when}: "
                 f"{node} had more than one of {service}"
             )
         if self.waiting:
@@ -68,7 +68,7 @@ class Census:
             for node, count in self.lacking.most_common(1):
                 others = len(self.lacking) - 1
                 problems["scheduler"] += f": {node} lacked {count}"
-                problems["scheduler"] += f", and {many(others, 'other node')} lacked some" if others else ""
+                problems["scheduler"] += f", and {pluralize(others, 'other node')} lacked some" if others else ""
         return problems
 
 

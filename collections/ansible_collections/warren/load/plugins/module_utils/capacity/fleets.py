@@ -18,7 +18,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.call_times import bucket_to_ms
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import node_prefix
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -143,7 +143,7 @@ class WorkerProcesses:
             late, sent = (sum(now[kind][key] - then[kind][key] for kind in CALLS) for key in ("late", "sent"))
             cpu = 100 * (now["cpu_seconds"] - then["cpu_seconds"]) / (now["time"] - then["time"])
             if cpu >= BUSY_CPU_PERCENT or late >= max(FEWEST_LATE, MAX_LATE_FRACTION * sent):
-                workers = many(now["nodes"], "hollow worker")
+                workers = pluralize(now["nodes"], "hollow worker")
                 return (
                     f"the process that runs {workers} used {cpu:.0f} % of a core, and sent {late} of {sent} calls late"
                 )
@@ -196,5 +196,5 @@ def describe_failed_calls(before: Snapshot, after: Snapshot) -> str:
             return ": ".join([f"{counts['failed']} of {counts['sent']} {call}s failed", *errors])
         if len(nodes) > 1:
             return f"{counts['missed']} of {counts['sent']} {call}s, from {len(nodes)} nodes, missed their deadline"
-        return f"the {call} of {next(iter(nodes))} took longer than its deadline {many(counts['missed'], 'time')}"
+        return f"the {call} of {next(iter(nodes))} took longer than its deadline {pluralize(counts['missed'], 'time')}"
     return ""

@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.observing impor
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL, workload
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
-from ansible_collections.warren.load.plugins.module_utils.units import clock, some
+from ansible_collections.warren.load.plugins.module_utils.units import clock, truncate_list
 
 from .answer import (
     WARREN,
@@ -74,8 +74,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     ]
     if options.dimension == "nodes" and others:
         raise ValueError(
-            f"dimension: Warren could move the containers of {some(others)} to the added hollow nodes, where they "
-            "would not run; use a cluster without other services, or choose another dimension"
+            f"dimension: Warren could move the containers of {truncate_list(others)} to the added hollow nodes, where "
+            "they would not run; use a cluster without other services, or choose another dimension"
         )
     stats_file = Path(options.hollow_workers).with_name("stats.json") if options.hollow_workers else None
     fleets = WorkerProcesses(stats_file, options.hollow_command, options.run_id, reporter.work_dir)

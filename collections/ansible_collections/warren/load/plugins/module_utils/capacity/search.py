@@ -9,7 +9,7 @@ from __future__ import annotations
 import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
@@ -80,7 +80,9 @@ def format_spread(dimension: str, nodes: int, per_node: int, containers: int) ->
         return ""
     where = "each" if dimension == "nodes" else f"on each of {nodes} nodes" if nodes != 1 else "on 1 node"
     replicas = containers - per_node * nodes
-    return f" with {many(per_node, 'container')} {where}" + (f" and {many(replicas, 'replica')}" if replicas else "")
+    return f" with {pluralize(per_node, 'container')} {where}" + (
+        f" and {pluralize(replicas, 'replica')}" if replicas else ""
+    )
 
 
 def _rounded(size: float) -> int:

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.workload import
 from ansible_collections.warren.load.plugins.module_utils.phases import create
 from ansible_collections.warren.load.plugins.module_utils.removal import added_nodes
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import Cleanup, suppress_container_reports
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .answer import Failure, failed_creates
 
@@ -131,8 +131,9 @@ class Load:
             await cleanup.run()
         if cleanup.left and not reporter.stopped():
             raise LeftoversError(
-                f"{many(len(cleanup.services_left), 'service')} and "
-                f"{many(len(cleanup.containers_left), 'container record')} of the previous size could not be removed"
+                f"{pluralize(len(cleanup.services_left), 'service')} and "
+                f"{pluralize(len(cleanup.containers_left), 'container record')} of the previous size could not be "
+                "removed"
             )
 
     async def resize_fleets(self, nodes: int) -> None:

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import latency
 from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.timing.probe_results import default_count
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, pluralize, quantity
 
 from .answer import CPU, GENERATOR, HOLLOW, WARREN, Failure, failed_creates, rank_failures
 from .census import Census, take_census
@@ -181,7 +181,7 @@ class TrialRunner:
                 return self._worker_failures(state, before, snapshot, waited)
             ready = f"{shape.nodes - state.not_ready} of {shape.nodes} nodes ready"
             text = f"{state.running} of {state.total} containers running, {ready}"
-            text += f", {many(len(state.doubled), 'container')} too many" if state.doubled else ""
+            text += f", {pluralize(len(state.doubled), 'container')} too many" if state.doubled else ""
             reporter.progress(state.running, state.total, "containers", text)
             await reporter.pause(max(1 / factor, POLL_PAUSE_FACTOR * self._observer.last_time))
         return []

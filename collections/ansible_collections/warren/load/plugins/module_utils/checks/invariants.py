@@ -16,7 +16,7 @@ import math
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 
 from .container_history import History, Service
 from .events import LOST, UNDELETED
@@ -123,11 +123,11 @@ def _describe(service: Service, ended: int, moved: int, extra: Counter[str], spr
     changes = [f"{ended} stopped or failed"] if ended else []
     changes += [f"{moved} moved to another node"] if moved else []
     if not service.is_global:
-        changes += [f"{many(extra.total(), 'more was', 'more were')} created"] if extra else []
-        return f"{service.name} has {many(service.replicas, 'replica')}, but {' and '.join(changes)}"
+        changes += [f"{pluralize(extra.total(), 'more was', 'more were')} created"] if extra else []
+        return f"{service.name} has {pluralize(service.replicas, 'replica')}, but {' and '.join(changes)}"
     gone = extra.keys() - spread.ready if spread else set()
     for nodes, text in ((extra.keys() - gone, "it got more than one on {}"), (gone, "it has one on {}, not ready")):
-        changes += [text.format(some(sorted(nodes), MAX_NODES))] if nodes else []
+        changes += [text.format(truncate_list(sorted(nodes), MAX_NODES))] if nodes else []
     return f"{service.name} needs one container on each ready node, but {' and '.join(changes)}"
 
 

@@ -12,7 +12,7 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.common.observing import is_active, ready_workers
 from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -94,6 +94,6 @@ def describe_skipped_nodes(skipped: Iterable[Slot]) -> list[str]:
         return []
     verb = "skipped" if len(nodes) <= MAX_NODES else "skipped, or has not yet reached,"  # a backlog affects many nodes
     return [
-        f"The scheduler {verb} {some(nodes, MAX_NODES)}, which {'is' if len(nodes) == 1 else 'are'} ready: "
-        f"{many(len(services), 'global service')} got no container there."
+        f"The scheduler {verb} {truncate_list(nodes, MAX_NODES)}, which {'is' if len(nodes) == 1 else 'are'} ready: "
+        f"{pluralize(len(services), 'global service')} got no container there."
     ]

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.images import imag
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import worker_nodes
-from ansible_collections.warren.load.plugins.module_utils.units import clock, many, some
+from ansible_collections.warren.load.plugins.module_utils.units import clock, pluralize, truncate_list
 
 from .worker_memory import Forecast, MemoryNeed, Spread, shortage
 
@@ -126,14 +126,14 @@ def unreachable_message(details: str, hosts: list[HostReport]) -> str:
     unreachable = [host["name"] for host in hosts if host.get("unreachable")]
     if unreachable:
         return (
-            f"{problem}, and Ansible cannot log in to {some(unreachable)} either: start the machine (for a Lima VM, "
-            f"run limactl start {unreachable[0]}), or correct its ansible_host"
+            f"{problem}, and Ansible cannot log in to {truncate_list(unreachable)} either: start the machine (for a "
+            f"Lima VM, run limactl start {unreachable[0]}), or correct its ansible_host"
         )
     absent = [name for host in hosts for name in host.get("absent", {})]
     if absent:
         return (
-            f"{problem}, and no manager process runs for {some(absent)}: start it with warren cluster init, or with "
-            "the playbook cluster-up and warren_load_binary (without a binary, cluster-up starts the sandbox)"
+            f"{problem}, and no manager process runs for {truncate_list(absent)}: start it with warren cluster init, "
+            "or with the playbook cluster-up and warren_load_binary (without a binary, cluster-up starts the sandbox)"
         )
     return f"{problem}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
 
@@ -143,7 +143,7 @@ def no_leader_message(found: ClusterView, waited: float) -> str:
     answering = [manager["name"] for manager in found["managers"] if manager["reachable"]]
     return (
         f"no manager reported a leader within {waited:g} s, and of the cluster's "
-        f"{many(len(found['voters']), 'manager')}, {some(answering) or 'none'} answered"
+        f"{pluralize(len(found['voters']), 'manager')}, {truncate_list(answering) or 'none'} answered"
     )
 
 
@@ -178,7 +178,7 @@ def _missing_workers_suffix(ready: list[str], wanted: Requirements) -> str:
     missing = [name for name in wanted.worker_names if name not in ready]
     if not missing or len(missing) == len(wanted.worker_names):
         return ""
-    return f" ({some(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
+    return f" ({truncate_list(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
 
 
 def _membership_errors(view: ClusterView, wanted: Requirements) -> Iterator[str]:
@@ -210,8 +210,8 @@ def _membership_errors(view: ClusterView, wanted: Requirements) -> Iterator[str]
         else:
             yield (
                 f"Manager {manager['name']} ({manager['api_address']}) does not answer, and the cluster has no such "
-                f"member (it has {some(view['voters'])}): start it and let it join, take it out of the inventory's "
-                "group managers, or set its warren_load_raft_address."
+                f"member (it has {truncate_list(view['voters'])}): start it and let it join, take it out of the "
+                "inventory's group managers, or set its warren_load_raft_address."
             )
 
 
@@ -219,8 +219,8 @@ def _services(view: ClusterView, wanted: Requirements) -> Iterator[str]:
     names = view["services_foreign"]
     if names and not wanted.allow_foreign:
         yield (
-            f"The cluster has {many(len(names), 'service')} that no load test created ({some(names)}), which a load "
-            "test would disturb: set warren_load_allow_foreign to run anyway."
+            f"The cluster has {pluralize(len(names), 'service')} that no load test created ({truncate_list(names)}), "
+            "which a load test would disturb: set warren_load_allow_foreign to run anyway."
         )
     real = [name for name in view["workers_ready"] if not _is_hollow(name, wanted)]
     if real and wanted.image and (wrong := image_name_error(wanted.image)):
@@ -262,7 +262,7 @@ def _host_resource_errors(view: ClusterView, wanted: Requirements) -> Iterator[s
             limit, files = process["open_files_limit"], BASE_OPEN_FILES + 2 * max(0, connected)
             if limit is not None and limit < files:
                 yield (
-                    f"{process['name']} is limited to {limit} open files, but {many(connected, 'worker')} need "
+                    f"{process['name']} is limited to {limit} open files, but {pluralize(connected, 'worker')} need "
                     f"about {files}: restart it with a higher limit (ulimit -n, or LimitNOFILE of its systemd unit)."
                 )
 
@@ -282,11 +282,11 @@ def _left_behind(view: ClusterView, run_id: str | None) -> Iterator[str]:
         services = sum(run["services"] for run in runs.values())
         containers = sum(run["containers"] for run in runs.values())
         yield (
-            f"Earlier runs left {many(services, 'service')} and {many(containers, 'container record')} "
+            f"Earlier runs left {pluralize(services, 'service')} and {pluralize(containers, 'container record')} "
             f"({', '.join(sorted(runs))}): cleanup.yml removes them."
         )
     if others := view["container_records"] - sum(run["containers"] for run in view["leftovers"].values()):
-        yield f"The cluster has {many(others, 'container record')} that no load test created. They are left alone."
+        yield f"The cluster has {pluralize(others, 'container record')} that no load test created. They are left alone."
 
 
 def _managers_seen(view: ClusterView, wanted: Requirements) -> Iterator[str]:
@@ -299,8 +299,8 @@ def _managers_seen(view: ClusterView, wanted: Requirements) -> Iterator[str]:
     unidentified = sum(manager["reachable"] and not _node_id(manager, view) for manager in listed)
     if wanted.listed and len(outside) > unidentified:
         yield (
-            f"The cluster has {many(len(outside) - unidentified, 'manager')} that the inventory does not list "
-            f"({'among ' if unidentified else ''}{some(outside)}). To "
+            f"The cluster has {pluralize(len(outside) - unidentified, 'manager')} that the inventory does not list "
+            f"({'among ' if unidentified else ''}{truncate_list(outside)}). To "
             "measure the memory of such a manager, add it to the inventory's group managers."
         )
     for manager in view["managers"]:
@@ -332,7 +332,7 @@ def _hosts_seen(wanted: Requirements) -> Iterator[str]:
         report for report in wanted.hosts if report.get("unreachable") or ("msg" in report and "host" not in report)
     )
     for trouble in by_reason((report.get("name", "a host"), report) for report in failed):
-        names = some(trouble.hosts, 10)
+        names = truncate_list(trouble.hosts, 10)
         that_host, its = ("that host", "its") if len(trouble.hosts) == 1 else ("those hosts", "their")
         missing = f"so there is no data about {that_host} and {its} processes"
         if trouble.unreachable:
@@ -352,13 +352,13 @@ def _hosts_seen(wanted: Requirements) -> Iterator[str]:
         free, needed = host["memory_available"], MANAGER_MEMORY_MB * max(len(managers), 1)
         if free is not None and free < needed:
             what = (
-                f"{many(len(managers), 'manager')} of the guide's {MANAGER_MEMORY_MB} MB"
+                f"{pluralize(len(managers), 'manager')} of the guide's {MANAGER_MEMORY_MB} MB"
                 if managers
                 else "sending the load"
             )
             yield f"{host['name']} has {free} MB of memory left, which is low for {what}: the host may swap."
     if len(programs) > 1:
-        details = "; ".join(f"{some(names)}: {digest[:12]}" for digest, names in programs.items())
+        details = "; ".join(f"{truncate_list(names)}: {digest[:12]}" for digest, names in programs.items())
         yield f"The managers run {len(programs)} different programs ({details})."
 
 

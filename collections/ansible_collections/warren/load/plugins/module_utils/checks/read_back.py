@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import NotF
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_canary_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.common import canaries
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 
 from . import canary_fields
 from .canary_fields import Difference
@@ -89,7 +89,7 @@ class _Mismatch(t.NamedTuple):
         returned, written = ("unset" if value is None else repr(value) for value in values)
         others = dict.fromkeys(difference.field.partition(".")[0] for difference in self.differences)
         del others[field.partition(".")[0]]
-        rest = f", and also a wrong {some(list(others), 6)}" if others else ""
+        rest = f", and also a wrong {truncate_list(list(others), 6)}" if others else ""
         return f"{start} returned {field} {returned} instead of {written}{rest}"
 
 
@@ -180,7 +180,7 @@ class _Lives:
         if not (expected := self._known()) or self._reporter.stopped():
             return
         listed = {record.id: record for record in (await self._leader.call("ListServices")).services}
-        method = f"ListServices, with {many(len(listed), 'service')},"
+        method = f"ListServices, with {pluralize(len(listed), 'service')},"
         mismatches = (_mismatch(method, canary, listed.get(canary.id)) for canary in expected)
         self._count(next(filter(None, mismatches), None))
         self.lists.append(len(expected))

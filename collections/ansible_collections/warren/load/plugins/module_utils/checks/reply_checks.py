@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists
 from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import read_episodes
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG_REPLY_PREFIX
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from . import lost_writes
 from .expected_services import EDITABLE, ExpectedServices, Service
@@ -218,7 +218,10 @@ def _find_defects(
         try:
             content = decode_reply(reply.method, reply.data)
         except WarrenError:
-            yield reply, [Defect("cannot be decoded", f"returned {many(len(reply.data), 'byte')} that do not decode")]
+            yield (
+                reply,
+                [Defect("cannot be decoded", f"returned {pluralize(len(reply.data), 'byte')} that do not decode")],
+            )
             continue
         if reply.method in LISTS:
             items = getattr(content, f"{LISTS[reply.method]}s")
@@ -242,7 +245,7 @@ def _find_defects(
         for reply, defects, listed in versions:
             for key, (since, until) in spans.items():
                 if since < until and key not in listed:
-                    detail = f"returned {many(len(listed), noun)} without {key.partition(' ')[0]}"
+                    detail = f"returned {pluralize(len(listed), noun)} without {key.partition(' ')[0]}"
                     detail += ", which it listed before and after"
                     defects.append(Defect(f"lacks a {noun}", detail, since, until, key if key in retired else ""))
             yield reply, defects
@@ -272,7 +275,7 @@ def _list_defects(method: str, items: Sequence[t.Any], expected: ExpectedService
     elif method == "ListServices":
         for known in expected.services.values():
             if known.id not in ids:
-                detail = f"returned {many(len(items), 'service')} without {known.name}, which was acknowledged"
+                detail = f"returned {pluralize(len(items), 'service')} without {known.name}, which was acknowledged"
                 yield Defect("lacks a service", detail, known.acknowledged + lag, known.delete_sent - CLOCK_SLACK)
         for item in items:
             known = expected.services.get(item.id) or expected.by_name.get(item.name)

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api import call_times, hollow_nodes
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 
 from .observing import Observer
 
@@ -29,7 +29,7 @@ REMEDY = "Run again when that service will not be scaled or rescheduled, or leav
 
 
 def failure_text(services: list[str]) -> str:
-    names = untrusted.sanitise_line(some(services))
+    names = untrusted.sanitise_line(truncate_list(services))
     return f"a replica of {names}, which no load test created, landed on a hollow worker and was handed back"
 
 

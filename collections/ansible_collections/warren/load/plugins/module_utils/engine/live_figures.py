@@ -12,7 +12,7 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import has_enough_samples
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 
 from .status import STATUS_PERIOD
 
@@ -62,7 +62,7 @@ class LiveMetrics:
 
     def progress_text(self) -> str:
         """Return the percentiles and the error count as text to append to the progress line's call count."""
-        return f"{self.percentiles()}, {many(self.errors, 'error')}"
+        return f"{self.percentiles()}, {pluralize(self.errors, 'error')}"
 
     def _estimate(self, share: float) -> str:
         left = share * self._buckets.total()
@@ -80,8 +80,8 @@ def final_text(recording: Recording) -> str:
     shares = _percentiles_to_show(len(times)).items()
     percentiles = "".join(f", {name} {number(quantile(times, share))} ms" for name, share in shares)
     wrong = len(times) - (len(recording) - recording.failed)
-    text = f"{percentiles}, {many(recording.unserved - wrong, 'error')}"
-    return f"{text}, {many(wrong, 'wrong reply', 'wrong replies')}" if wrong else text
+    text = f"{percentiles}, {pluralize(recording.unserved - wrong, 'error')}"
+    return f"{text}, {pluralize(wrong, 'wrong reply', 'wrong replies')}" if wrong else text
 
 
 def _percentiles_to_show(samples: int) -> dict[str, float]:

@@ -15,7 +15,7 @@ import dataclasses
 import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -166,7 +166,7 @@ def sentences(found: WriteAudit) -> list[str]:
         if names:
             singular = len(names) == 1
             clause = text.format(is_="is" if singular else "are", was="was" if singular else "were")
-            lines.append(f"{many(len(names), 'service')} {clause} ({what}): {some(names, 3)}.")
+            lines.append(f"{pluralize(len(names), 'service')} {clause} ({what}): {truncate_list(names, 3)}.")
     return lines
 
 

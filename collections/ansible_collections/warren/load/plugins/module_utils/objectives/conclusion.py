@@ -7,12 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import (
-    all_of,
-    number,
-    quantity,
-    some,
-)
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, number, quantity, truncate_list
 
 from . import causes
 from .cause_table import NOT_UNDONE, UNPROVEN
@@ -85,15 +80,15 @@ def _reason(verdict: str, judgements: t.Sequence[Judgement], leading: str) -> st
     worst = [entry for entry in judgements if entry["verdict"] == verdict]
     if verdict == "pass":
         left = [entry["label"] for entry in judgements if entry.get("incomplete")]
-        rest = f"; too little data for {some(left, 2)}" if left else ""
+        rest = f"; too little data for {truncate_list(left, 2)}" if left else ""
         return f"{len(worst)} of {len(worst) + len(left)} objectives passed{rest}"
     if verdict == "not judged":
         return f"none of {len(worst)} objectives could be judged, so the run proves nothing"
     groups = causes.group_by_cause(worst, leading)
     if verdict == "fail":
-        return some([miss_text(group[0]) for group in groups], 2, "; ")
+        return truncate_list([miss_text(group[0]) for group in groups], 2, "; ")
     labels = [entry["label"] for group in groups for entry in group]
-    named = some(labels, 2) if labels[3:] else all_of(labels)
+    named = truncate_list(labels, 2) if labels[3:] else all_of(labels)
     if verdict == "invalid":
         return f"something other than Warren may have affected {named}"
     if all(causes.family(entry) == "capacity" for entry in worst):

@@ -64,10 +64,7 @@ import typing as t
 from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_dict
-from ansible_collections.warren.load.plugins.module_utils.units import (
-    quantity,
-    some,
-)
+from ansible_collections.warren.load.plugins.module_utils.units import quantity, truncate_list
 
 from . import per_step
 from .conclusion import RUN_VERDICTS, VERDICTS, conclude
@@ -311,9 +308,9 @@ def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
     missed = [entry["label"] for entry in others if entry["verdict"] == "fail" or entry["level"] in LEVELS[2:]]
     undecided = [entry["label"] for entry in others if entry["verdict"] in ("inconclusive", "invalid")]
     if missed:
-        note = f"the run missed objectives at {size}: {some(missed, 1)}"
+        note = f"the run missed objectives at {size}: {truncate_list(missed, 1)}"
     elif undecided:
-        note = f"the run is undecided at {size}: {some(undecided, 1)}"
+        note = f"the run is undecided at {size}: {truncate_list(undecided, 1)}"
     elif not any(entry["verdict"] == "pass" for entry in others):
         note = f"nothing else was judged at {size}"
     elif judgement["verdict"] == "fail":

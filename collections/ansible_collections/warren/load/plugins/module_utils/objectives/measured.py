@@ -12,8 +12,8 @@ import re
 from ansible_collections.warren.load.plugins.module_utils.units import (
     convert,
     dimension,
-    many,
     number,
+    pluralize,
     quantity,
     singular,
 )
@@ -156,7 +156,7 @@ def basis_of(row: Row, measured: Measured) -> dict[str, str]:
 def _format_sample_count(count: int, row: Row) -> str:
     """Format a sample count: ``1 call``, ``102 calls``, ``300 seconds of steady load``."""
     thing, space, more = row.samples.partition(" ")
-    return many(count, singular(thing), thing) + space + more
+    return pluralize(count, singular(thing), thing) + space + more
 
 
 def quantile_of(statistic: str) -> float | None:

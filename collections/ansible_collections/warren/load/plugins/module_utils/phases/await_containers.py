@@ -44,7 +44,7 @@ from ansible_collections.warren.load.plugins.module_utils.failure_reasons import
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, censored, number, summary
 from ansible_collections.warren.load.plugins.module_utils.timing.probe_services import ProbeServices, check_probes
 from ansible_collections.warren.load.plugins.module_utils.timing.slow_calls import profile_probes_if_slow
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .await_pace import ProgressMonitor
 from .await_report import (
@@ -291,7 +291,7 @@ class _WorkerMonitor:
                 return None  # the next container poll will report the error
             ready = len(ready_workers(nodes))
             self._reporter.event("workers", ready=ready)
-            self.text = f", {ready} of {many(len(nodes), 'node')} ready" if ready < len(nodes) else ""
+            self.text = f", {ready} of {pluralize(len(nodes), 'node')} ready" if ready < len(nodes) else ""
             if ready:
                 self._ready_at = now
         silence = self._last_poll - self._ready_at
@@ -456,7 +456,7 @@ def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str,
     """
     overrides: dict[str, t.Any] = {"impossible": impossible}
     if impossible:
-        caveat = {"complete": False, "coverage": f"the times of {many(impossible, 'container')} are impossible"}
+        caveat = {"complete": False, "coverage": f"the times of {pluralize(impossible, 'container')} are impossible"}
         for name in ("scheduling_latency", "create_to_running"):
             overrides[name] = {key: {**figure, **caveat} for key, figure in measurements[name].items()}
         rate = {

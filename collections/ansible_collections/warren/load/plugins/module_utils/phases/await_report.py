@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.checks import placemen
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import MAX_NODES
 from ansible_collections.warren.load.plugins.module_utils.common.observing import is_running, nanoseconds, ready_workers
 from ansible_collections.warren.load.plugins.module_utils.failure_reasons import generalise
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -142,11 +142,11 @@ def add_tick_intervals(spread: dict[str, Number], count: int, period: float | No
     """
     for figure in spread.values():
         if figure["value"] is not None:
-            figure |= {"low": None, "high": None, "effective": count, "coverage": many(count, "pass", "passes")}
+            figure |= {"low": None, "high": None, "effective": count, "coverage": pluralize(count, "pass", "passes")}
             if period:
                 excess = max(0.0, figure["value"] - period)
                 figure |= {"low": excess, "high": None if figure.get("at_least") else excess + period}
-                figure["coverage"] = f"{many(count, 'tick')} of {number(period)} s"
+                figure["coverage"] = f"{pluralize(count, 'tick')} of {number(period)} s"
     return spread
 
 
@@ -195,35 +195,35 @@ def explain_missing(
     ready = None if nodes is None else ready_workers(list(nodes))
     messages = []
     if lost:
-        messages.append(f"{many(lost, 'acknowledged service')} cannot be found on the cluster any more.")
+        messages.append(f"{pluralize(lost, 'acknowledged service')} cannot be found on the cluster any more.")
     if unscheduled:
         messages.append(_describe_unscheduled(unscheduled, ready, silent))
     unassigned = sum(not record.node_id for record in wanted)
     if unassigned:
         messages.append(
-            f"{many(unassigned, 'container')} with a record but no node: the scheduler did not assign them."
+            f"{pluralize(unassigned, 'container')} with a record but no node: the scheduler did not assign them."
         )
     waiting = Counter(record.node_id for record in wanted if record.node_id and record.actual_state != "failed")
     by_id = {node.id: node for node in nodes or ()}
     for name, count in waiting.most_common(MAX_NODES):
         trouble = _describe_node(by_id.get(name), nodes is not None, now)
-        messages.append(f"{many(count, 'container')} on {name} not running yet{trouble}.")
+        messages.append(f"{pluralize(count, 'container')} on {name} not running yet{trouble}.")
     if len(waiting) > MAX_NODES:
         others = sum(count for _name, count in waiting.most_common()[MAX_NODES:])
-        messages.append(f"{many(others, 'container')} on {len(waiting) - MAX_NODES} other nodes not running yet.")
+        messages.append(f"{pluralize(others, 'container')} on {len(waiting) - MAX_NODES} other nodes not running yet.")
     messages += [
         _describe_down_node(node, now) for node in nodes or () if node.id not in waiting and node.status == "down"
     ][:MAX_NODES]
     if nodes and not ready:
         messages.append(
-            f"None of {many(len(nodes), 'node')} is ready: if the workers have lost the leader, playbook cluster-up "
-            "reconnects them."
+            f"None of {pluralize(len(nodes), 'node')} is ready: if the workers have lost the leader, playbook "
+            "cluster-up reconnects them."
         )
     return messages + _describe_failures(failed)
 
 
 def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) -> str:
-    what = f"{many(count, 'container')} without a record"
+    what = f"{pluralize(count, 'container')} without a record"
     if ready == []:
         return f"{what}: no worker is ready."
     if silent > SCHEDULER_BUSY_SECONDS:
@@ -254,11 +254,11 @@ def _describe_failures(failed: list[ContainerRecord]) -> list[str]:
     """Return a message for each of the three most common container errors, and one for failures without an error."""
     texts = Counter(generalise(record.error) for record in failed)
     silent = texts.pop("", 0)
-    messages = [f"{many(count, 'container')} failed: {text}." for text, count in texts.most_common(3)]
+    messages = [f"{pluralize(count, 'container')} failed: {text}." for text, count in texts.most_common(3)]
     if silent:
         images = sorted({record.image for record in failed if not record.error.split() and record.image})
         of = f" of {images[0]}" if len(images) == 1 else ""
-        messages.append(f"{many(silent, 'container')}{of} failed without an error message: see the worker's log.")
+        messages.append(f"{pluralize(silent, 'container')}{of} failed without an error message: see the worker's log.")
     return messages
 
 

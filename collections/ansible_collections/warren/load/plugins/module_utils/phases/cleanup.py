@@ -53,7 +53,7 @@ from ansible_collections.warren.load.plugins.module_utils.removal.purge import S
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import SIGNAL_INTERVAL as ASK_AGAIN
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import CleanupOptions as Owner
 from ansible_collections.warren.load.plugins.module_utils.removal.purge import ContainerRef as Known
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 if t.TYPE_CHECKING:
@@ -158,8 +158,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     vanished = cleanup.vanished
     if vanished and not options.losses_judged:
         reporter.end_early(
-            f"{many(vanished, 'service')} of this run had vanished before it ended: deleted by somebody else, or lost "
-            "by Warren, so the measured load differs from the requested load"
+            f"{pluralize(vanished, 'service')} of this run had vanished before it ended: deleted by somebody else, or "
+            "lost by Warren, so the measured load differs from the requested load"
         )
     if options.claim_only:
         read = await _read_back(cluster, cleanup, options, reporter)
@@ -270,7 +270,7 @@ async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> Non
         reporter.problems.append(f"the final count of leftovers failed ({error}); the previous count is reported")
     if timed_out and (left := cleanup.services_left - cleanup.undeletable):
         reporter.problems.append(
-            f"the deletes were stopped after {DISCARD_TIMEOUT:g} s with {many(len(left), 'service')} to go, "
+            f"the deletes were stopped after {DISCARD_TIMEOUT:g} s with {pluralize(len(left), 'service')} to go, "
             "as the cluster is discarded"
         )
 
@@ -302,7 +302,7 @@ def _why_records_are_left(cleanup: Cleanup) -> list[str]:
     untried = len(left) - len(tried)
     reasons = why_left(tried)
     if untried:
-        return [*reasons, f"the purge had not reached {many(untried, 'container record')}"]
+        return [*reasons, f"the purge had not reached {pluralize(untried, 'container record')}"]
     return reasons
 
 
@@ -331,7 +331,7 @@ def _final_counts(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
     probes = (cleanup.probes if options.one_run else set()) - cleanup.services_left - cleanup.containers_left.keys()
     by_warren, records = cleanup.leftovers.removed_by_warren, len(cleanup.containers_left)
     why = [] if options.discard or options.check_mode else _why_records_are_left(cleanup)
-    failed = [f"{many(count, 'call')} failed with {error}" for error, count in cleanup.failures.most_common(1)]
+    failed = [f"{pluralize(count, 'call')} failed with {error}" for error, count in cleanup.failures.most_common(1)]
     discarded = {"containers_discarded": records, "services_discarded": len(cleanup.services_left - cleanup.undeleted)}
     return {
         "services_deleted": len(cleanup.services.keys() - cleanup.services_left - probes),

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.observing impor
 from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watched_records
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -61,7 +61,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         request = message("DeleteServiceRequest")(id=service_id)
         await retries(functools.partial(cluster.write, "DeleteService", request))
         reporter.event("deleted", ids=[service_id])
-    text = f"{many(len(ids), 'service')} deleted, watching the other {len(services) - len(ids)}"
+    text = f"{pluralize(len(ids), 'service')} deleted, watching the other {len(services) - len(ids)}"
     end = time.monotonic() + options.seconds
     while (left := end - time.monotonic()) > 0 and not reporter.stopped():
         reporter.progress(int(options.seconds - left), int(options.seconds), "s", text)

@@ -52,7 +52,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.timing.calling import describe, tally
 from ansible_collections.warren.load.plugins.module_utils.timing.calls_under_faults import around_faults
 from ansible_collections.warren.load.plugins.module_utils.timing.methods import requests
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .writes_at_risk import WritesAtRisk
 
@@ -274,7 +274,7 @@ async def _poll(
         def progress(done: int) -> None:
             # The total number of polls is unknown (0), because a concurrent step decides when polling stops.
             # The progress text says "refused or failed" because followers may refuse writes, which is not an error.
-            text = f"{done} polls of {many(len(managers), 'manager')}{figures.percentiles()}"
+            text = f"{done} polls of {pluralize(len(managers), 'manager')}{figures.percentiles()}"
             brief = f"{figures.errors} refused or failed{figures.percentiles()}"
             reporter.progress(done, 0, "polls", with_brief(f"{text}, {figures.errors} refused or failed", brief))
 

@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.observing impor
 from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watched_records
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .await_pace import STANDSTILL
 from .victims import SIGTERM, Victim
@@ -125,7 +125,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         stalled = f"no container has changed for {idle:.0f} s" if idle >= STANDSTILL else None
         reason = reporter.stopped() or retries.gone() or stalled
         done = total - tracker.unreplaced
-        text = f"{done} of {many(total, 'killed container')} replaced"
+        text = f"{done} of {pluralize(total, 'killed container')} replaced"
         reporter.progress(done, total, "containers", text, now=bool(reason) or not tracker.unreplaced)
         if not tracker.unreplaced:
             ids = [victim["id"] for victim in options.killed]

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.record_watch im
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, samples
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .await_pace import STANDSTILL
 from .convergence import Target, availability, by_service, time_to_converge
@@ -91,7 +91,7 @@ class Rollout:
             waiting = sum(sum(map(is_running, self._records[service.id])) != self.size(service) for service in ours)
             if not waiting:
                 return [service for service in ours if service.id not in bystanders]
-            text = f"{waiting} of {many(len(ours), 'service')} are not running their desired number of replicas"
+            text = f"{waiting} of {pluralize(len(ours), 'service')} are not running their desired number of replicas"
             if reason := self._reporter.stopped() or self._stall_reason():
                 raise ValueError(f"nothing was changed, because {text} and {reason}")
             self._reporter.progress(0, len(ours), "rollouts", f"waiting: {text}")
@@ -189,7 +189,7 @@ class Rollout:
             reporter.end_early(reason or "")
         elif self._refused:
             first = next(iter(self._refused.values()))
-            reporter.end_early(f"Warren refused {len(self._refused)} of {many(len(targets), 'request')} ({first})")
+            reporter.end_early(f"Warren refused {len(self._refused)} of {pluralize(len(targets), 'request')} ({first})")
 
     async def _observe(self, targets: Sequence[Target]) -> bool:
         """Poll once, and update the state of each service in ``targets``. Return False if the poll fails.

@@ -24,7 +24,7 @@ import re
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 
 from ..stats.slopes import slope
 from .profile import ValueType
@@ -183,7 +183,7 @@ def heap_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Know
             for number, (process, estimate, total) in enumerate(ordered[:MAX_NAMED_PROCESSES])
         ]
         more = (
-            f", and some in {many(len(ordered) - MAX_NAMED_PROCESSES, 'process', 'processes')} more"
+            f", and some in {pluralize(len(ordered) - MAX_NAMED_PROCESSES, 'process', 'processes')} more"
             if len(ordered) > MAX_NAMED_PROCESSES
             else ""
         )
@@ -216,7 +216,7 @@ def growth_remarks(
         sentence += f"than before ({_range(leak, kind.text)})"
         if services or hours:
             share_of = leak.per(services or hours)
-            of = f"for each of {many(services, 'service')}" if services else "an hour"
+            of = f"for each of {pluralize(services, 'service')}" if services else "an hour"
             sentence += f", {kind.text(share_of.value)} ({_range(share_of, kind.text)}) {of}"
         sentence += ", and was still growing at the end" if len(captures) > 2 else ""
         sentence += _moved_caveat(captures, leak, ours, kind) + "."
@@ -338,14 +338,14 @@ def goroutine_remarks(
     reported = (stack for stack in stacks(captures, ours) if stack.more >= least or stack.leaks(services))
     for stack in itertools.islice(reported, MAX_REMARKS):
         begun = f"; started as {strip_import_path(stack.begun)}" if stack.begun != stack.place else ""
-        more = f"{many(stack.more, 'goroutine')}{whose} more than before {'is' if stack.more == 1 else 'are'}"
+        more = f"{pluralize(stack.more, 'goroutine')}{whose} more than before {'is' if stack.more == 1 else 'are'}"
         sentence = (
             f"{more} in {strip_import_path(stack.place)} ({stack.counts[-1]} now, {stack.counts[0]} before{begun})"
         )
         if services:
             value, low, high = stack.per(services)
             span = "" if low is None or high is None else f" ({number(low)} to {number(high)})"
-            sentence += f", {number(value)}{span} for each of {many(services, 'service')}"
+            sentence += f", {number(value)}{span} for each of {pluralize(services, 'service')}"
         yield Remark("profile-goroutines", sentence + ".", _reason(known, stack.place, stack.begun))
 
 

@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.observing impor
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.common.withdrawal import failure_text
 from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 
 from .purge import next_report
 
@@ -131,7 +131,9 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         removal = await remove(cluster, (silent | set(options.stopped)).__contains__, REMOVAL_TIMEOUT)
     if left := sorted(removal.left):
         why = "a load test's services still have containers there" if removal.loaded else "Warren kept their records"
-        raise ValueError(f"the cluster still lists {many(len(left), 'node')} ({some(left)}), as {why}: run cleanup.yml")
+        raise ValueError(
+            f"the cluster still lists {pluralize(len(left), 'node')} ({truncate_list(left)}), as {why}: run cleanup.yml"
+        )
     if removal.displaced and options.fail_if_displaced:
         raise ValueError(failure_text(sorted(removal.displaced)))
     return {"changed": bool(removal.removed), "removed": len(removal.removed)}

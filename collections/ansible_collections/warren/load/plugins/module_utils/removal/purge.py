@@ -45,7 +45,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.observing impor
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .leftovers import Leftovers
 from .timed_deletes import TimedDeletes
@@ -198,7 +198,7 @@ class Cleanup:
             self.hung = True
             call_times.current().add_hung("DeleteService", self._unanswered)
             self._reporter.problems.append(
-                f"the deletes were given up with {many(len(self.services_left), 'service')} to go, because "
+                f"the deletes were given up with {pluralize(len(self.services_left), 'service')} to go, because "
                 f"DeleteService had neither answered nor deleted anything for {timeout:g} s"
             )
         self.undeleted = self._acknowledged & self.services_left
@@ -504,7 +504,9 @@ def why_left(records: Iterable[ContainerRecord]) -> list[str]:
         (False, "complete"): "complete, but not deleted by Warren's reconciler",
         (False, ""): "marked for shutdown, but still reported by the worker",
     }
-    return [f"{many(count, 'leftover container record')}: {reasons[state]}" for state, count in states.most_common()]
+    return [
+        f"{pluralize(count, 'leftover container record')}: {reasons[state]}" for state, count in states.most_common()
+    ]
 
 
 def _journaled_ids(events: Iterable[dict[str, t.Any]], options: CleanupOptions) -> tuple[set[str], dict[str, float]]:

@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
     rate_number,
     summary,
 )
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -99,7 +99,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         figure["coverage"] = f"probe services, {len(unplaced)} never placed" if unplaced else "probe services"
         # Mark the result incomplete if a probe service was not timed (no poll was answered, or a clock was adjusted).
         if len(waits) < len(created):
-            figure |= {"complete": False, "coverage": f"{len(waits)} of {many(len(created), 'probe')} timed"}
+            figure |= {"complete": False, "coverage": f"{len(waits)} of {pluralize(len(created), 'probe')} timed"}
     return {
         "sent": len(probes),
         "created": len(created),
@@ -125,7 +125,7 @@ def add_scheduler_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
     period = calls["probes"] and calls["probes"]["scheduler_period"]["value"]
     if period and (window := calls.get("window")):
         before = window["sees"]
-        window["sees"] += f", {many(round(window['seconds'] / period), 'scheduler tick')} of {period:.2g} s"
+        window["sees"] += f", {pluralize(round(window['seconds'] / period), 'scheduler tick')} of {period:.2g} s"
         for part in (calls, *calls["methods"]):
             if part["response_time"]["p99"].get("coverage") == before:
                 part["response_time"]["p99"]["coverage"] = window["sees"]

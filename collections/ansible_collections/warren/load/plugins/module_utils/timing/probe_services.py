@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.observing impor
 from ansible_collections.warren.load.plugins.module_utils.common.workload import Kind
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import stalled_midway
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .probe_results import SUFFICIENT_PROBES, Probe, measurements, probe_times, probing_time
 
@@ -140,7 +140,8 @@ class ProbeServices:
         await self._remove()
         if self._failed_deletes:
             self._reporter.problems.append(
-                f"{many(self._failed_deletes, 'probe service')} could not be deleted, so the cleanup will try again"
+                f"{pluralize(self._failed_deletes, 'probe service')} could not be deleted, so the cleanup will try "
+                "again"
             )
         for probe in self._probes:
             if stalls:

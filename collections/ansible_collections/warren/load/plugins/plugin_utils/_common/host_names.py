@@ -9,7 +9,7 @@ import itertools
 import re
 from collections.abc import Iterable
 
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 
 MAX_ITEMS = 10
 MIN_RANGE = 4  # fewer consecutive hosts are named one by one
@@ -28,7 +28,7 @@ def folded(hosts: Iterable[str], most: int = MAX_ITEMS) -> str:
         else:
             items += [prefix + digits for prefix, _number, digits in run]
             sizes += [1] * len(run)
-    return some(items[:most] + [""] * sum(sizes[most:]), most)
+    return truncate_list(items[:most] + [""] * sum(sizes[most:]), most)
 
 
 def _split(name: str) -> tuple[str, int, str]:

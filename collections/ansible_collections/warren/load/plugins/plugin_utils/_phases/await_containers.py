@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import is_scheduler_test
@@ -53,18 +53,18 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
     spent = value_at(measured, "create.duration")
     if services and concurrency:
         took = f", took {number(spent)}s" if spent else ""
-        yield fact("Burst", f"{many(services, 'create')}, {concurrency} at a time{took}")
+        yield fact("Burst", f"{pluralize(services, 'create')}, {concurrency} at a time{took}")
     expected, unscheduled = read(measured, "await.expected"), read(measured, "await.unscheduled")
     ticks = int(require(scheduler, "ticks"))
     if after := read(scheduler, "duration"):
         scheduled = number(expected.value - unscheduled.value) if expected and unscheduled else "?"
         text = f"{scheduled} of {expected} containers after {after}s"
-        yield main_fact("Scheduled", f"{text}, in {many(ticks, 'scheduler tick')}")
+        yield main_fact("Scheduled", f"{text}, in {pluralize(ticks, 'scheduler tick')}")
     if rate := read(scheduler, "rate"):
         yield main_fact("Scheduling Rate", f"{rate} containers/min")
     if placed := counts_at(measured, "await.placement"):
         ready = count_at(measured, "await.nodes_ready")
-        of = f" (of {many(ready, 'ready node')})" if ready else ""
+        of = f" (of {pluralize(ready, 'ready node')})" if ready else ""
         yield fact("Placement", ("all on " if len(placed) == 1 else "") + _format_placement(placed) + of)
     rows = rows_at(scheduler, "rows")
     if not rows:
@@ -92,7 +92,7 @@ def _format_placement(placed: dict[str, int], max_nodes: int = 3) -> str:
     names = sorted(placed, key=lambda name: (-placed[name], name))
     if len(names) == 1:
         return clean(names[0])
-    return some([f"{clean(name)} {placed[name]}" for name in names], max_nodes)
+    return truncate_list([f"{clean(name)} {placed[name]}" for name in names], max_nodes)
 
 
 class Await(Phase):
@@ -136,7 +136,7 @@ class Await(Phase):
 
     def reason_to_give_up(self, measurements: Measurements) -> str:
         lost = count_at(measurements, "lost")
-        return f"Warren lost {many(lost, 'acknowledged service')}" if lost else ""
+        return f"Warren lost {pluralize(lost, 'acknowledged service')}" if lost else ""
 
     def estimate(self, options: Options) -> Span:
         earlier = timing.estimate_from_history(options, self.name, timing.MAX_START_SECONDS / timing.speed_up(options))

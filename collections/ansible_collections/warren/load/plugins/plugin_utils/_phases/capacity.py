@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.workload import
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, heartbeat_errors
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
-from ansible_collections.warren.load.plugins.module_utils.units import clock, many, number, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import clock, number, pluralize, quantity, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits import manager_waits, process_waits
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
@@ -274,8 +274,10 @@ def _fixed_load(options: Options) -> str:
     shares = list(zip(work.kinds, work.shares(services), strict=True))
     per_node = sum(count for kind, count in shares if kind.mode == GLOBAL)
     replicas = sum(count * kind.replicas for kind, count in shares if kind.mode != GLOBAL)
-    parts = [f"{many(per_node, 'container')} {'each' if dimension == 'nodes' else 'on each node'}"] if per_node else []
-    return " with " + " and ".join(parts + ([many(replicas, "replica")] if replicas else []))
+    parts = (
+        [f"{pluralize(per_node, 'container')} {'each' if dimension == 'nodes' else 'on each node'}"] if per_node else []
+    )
+    return " with " + " and ".join(parts + ([pluralize(replicas, "replica")] if replicas else []))
 
 
 def add_sampler_readings(
@@ -335,7 +337,7 @@ def _failed_heartbeats(resources: Measurements, window: tuple[float, float]) -> 
             failed[text_at(worker, "name")] = int(after - before)
     if (count := sum(failed.values())) < MIN_FAILED_CALLS:
         return []
-    evidence = f"{some(list(failed), 2)} logged {many(count, 'late or failed heartbeat')}"
+    evidence = f"{truncate_list(list(failed), 2)} logged {pluralize(count, 'late or failed heartbeat')}"
     return [Failure(cause="heartbeats", of=WARREN, evidence=evidence)]
 
 

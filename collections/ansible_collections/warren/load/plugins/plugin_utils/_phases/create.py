@@ -9,7 +9,7 @@ import collections
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.common.workload import GLOBAL
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, fact, main_fact
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
@@ -42,7 +42,7 @@ def _failing_section(document: Results) -> Iterator[Entry]:
     if not failing:
         return
     yield "Failing Services"
-    yield fact("Watched", f"{many(int(require(failing, 'services')), 'service')} for {read(failing, 'seconds')}s")
+    yield fact("Watched", f"{pluralize(int(require(failing, 'services')), 'service')} for {read(failing, 'seconds')}s")
     if replacements := read(failing, "replacements"):
         yield main_fact("Replacements", f"{replacements}/min")
     age, rate = read(failing, "leak_age"), read(failing, "leak_rate")
@@ -112,7 +112,7 @@ class Create(Phase):
             more = f" and {len(kinds) - MAX_KINDS_SHOWN} more kinds" if len(kinds) > MAX_KINDS_SHOWN else ""
             counts = {"global": options.get("per_node"), "failing": options.get("failing")}
             special = [f"{count} {name}" for name, count in counts.items() if count]
-            size = many(options["services"], "service") + (f" ({', '.join(special)})" if special else "")
+            size = pluralize(options["services"], "service") + (f" ({', '.join(special)})" if special else "")
             details = f": {', '.join(kinds[:MAX_KINDS_SHOWN])}{more}"
         # The kinds come last, because the short plan cuts a long line.
         yield "Creates", f"{size} = {options['containers']} containers, {order}{details}"

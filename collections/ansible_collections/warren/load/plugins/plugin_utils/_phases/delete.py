@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import RECONCILER_TICK
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results import side_effects
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
@@ -52,7 +52,7 @@ class Delete(Phase):
 
     def describe(self, options: Options) -> Lines:
         count = sum(kind["services"] for kind in options["kinds_shown"] if kind.get("temporary"))
-        yield "Deletes", f"{many(count, 'temporary service')} while the others run"
+        yield "Deletes", f"{pluralize(count, 'temporary service')} while the others run"
 
     def steady_since(self, measurements: Measurements) -> float | None:
         return require(measurements, "started") + require(measurements, "duration")

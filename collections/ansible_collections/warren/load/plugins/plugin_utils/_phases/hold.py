@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import RECORDS
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
@@ -131,14 +131,14 @@ class Hold(Phase):
         if options["churn"]:
             share = max(1, round(options["churn"] * options["services"] / 100))
             total, interval = _replaced(options), timing.time_text(options["churn_interval"])
-            text += f", replacing {many(share, 'service')} every {interval}, {total} in all"
+            text += f", replacing {pluralize(share, 'service')} every {interval}, {total} in all"
         yield "Holds", text
         if options["hold"] < MIN_STEADY_SECONDS:
             yield too_short_note("Hold the load for longer (warren_load_hold).", expected=True)
         if options["churn"] and not options["churn_purge"] and RECORDS.id not in options.get("fixed", ()):
             yield (
                 NOTE,
-                f"Each replaced service adds {many(options['replicas'], 'record')} to the load "
+                f"Each replaced service adds {pluralize(options['replicas'], 'record')} to the load "
                 f"(warren_load_churn_purge is false). {RECORDS.assumption}",
             )
 

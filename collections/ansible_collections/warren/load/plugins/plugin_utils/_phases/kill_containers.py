@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.phases import victims
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results import side_effects
 from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import STATUS_CHECK
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, main_fact
@@ -69,4 +69,4 @@ class KillContainers(Phase):
 
     def describe(self, options: Options) -> Lines:
         count = min(victims.COUNT, options["services"])
-        yield "Kills", f"{many(count, 'container')} of the load, each of another service"
+        yield "Kills", f"{pluralize(count, 'container')} of the load, each of another service"

@@ -9,7 +9,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE, unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.phases.rolling_update import SUFFIX, has_second_tag
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
@@ -74,12 +74,12 @@ class RollingUpdate(Rollout):
         which = "all services but the bystanders" if rollout["bystanders"] else "all services"
         yield (
             "Updates",
-            f"{which} at once, {many(options['containers'] - rollout['bystanders'], 'container')}, to {image}",
+            f"{which} at once, {pluralize(options['containers'] - rollout['bystanders'], 'container')}, to {image}",
         )
         if same and not options["update_image"]:
             yield (
                 NOTE,
-                f"The rolling update redeploys {some(same, 2)} unchanged, since the workers may be unable to pull "
-                "another image. The run assumes that Warren still replaces the replicas. To change the image, set "
+                f"The rolling update redeploys {truncate_list(same, 2)} unchanged, since the workers may be unable to "
+                "pull another image. The run assumes that Warren still replaces the replicas. To change the image, set "
                 "warren_load_update_image.",
             )

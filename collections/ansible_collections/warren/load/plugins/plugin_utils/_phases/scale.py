@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import SCALE
 from ansible_collections.warren.load.plugins.module_utils.phases.scale import DOUBLE, MAX_REPLICAS, target_replicas
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
@@ -62,7 +62,9 @@ class Resize(Rollout):
         return 0.0, min(longest, self.deadline(options))
 
     def describe(self, options: Options) -> Lines:
-        change = f"from {rollout_options(options)['containers_before']} to {many(options['containers'], 'container')}"
+        change = (
+            f"from {rollout_options(options)['containers_before']} to {pluralize(options['containers'], 'container')}"
+        )
         when = " in the first round" if options["step"]["rounds"] > 1 else ""
         which = "replicated services" if options.get("per_node") else "services"
         which += " but the bystanders" if rollout_options(options)["bystanders"] else ""

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import copy
 
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import with_caveats
@@ -47,7 +47,7 @@ class Settle(Phase):
         rounds = options["step"]["rounds"]
         yield (
             "Repeats",
-            f"the load {many(rounds, 'time')}; each round deletes the services, lets the cluster settle for "
+            f"the load {pluralize(rounds, 'time')}; each round deletes the services, lets the cluster settle for "
             f"{timing.time_text(_seconds_per_round(options))}, and checks what is left",
         )
         if rounds < 3:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
@@ -45,7 +45,7 @@ def _section(document: Results) -> Iterator[Entry]:
         return
     yield "API Throughput"
     for loop in (tree_at(measured, "ab"), tree_at(measured, "parallel"), *rows_at(measured, "wider")):
-        connections = many(int(require(loop, "connections")), "connection")
+        connections = pluralize(int(require(loop, "connections")), "connection")
         together = "clients" in loop
         how = f"{loop['clients']} clients x {loop['calls_each']}" if together else f"{loop['concurrency']} at a time"
         yield fact(f"{loop['calls']} calls, {how}, {connections}", _format_rate(loop, "rate"))

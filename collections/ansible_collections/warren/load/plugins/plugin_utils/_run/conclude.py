@@ -9,7 +9,7 @@ import contextlib
 import datetime
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
 from . import abort
@@ -188,7 +188,7 @@ def _take_down_errors(run: Run) -> list[str]:
     """Return why nodes could not be stopped, for the first few hosts."""
     errors = {host: run.variables.of_host(host, "take_down_trouble") for host in run.variables.group("all")}
     hosts = [host for host, error in errors.items() if error]
-    more = [f"It also failed on {some(hosts[MAX_HOST_ERRORS:], 3)}."] if hosts[MAX_HOST_ERRORS:] else []
+    more = [f"It also failed on {truncate_list(hosts[MAX_HOST_ERRORS:], 3)}."] if hosts[MAX_HOST_ERRORS:] else []
     return [*(_with_item_error(run, host, str(errors[host])) for host in hosts[:MAX_HOST_ERRORS]), *more]
 
 

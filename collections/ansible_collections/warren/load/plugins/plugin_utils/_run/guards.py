@@ -9,7 +9,7 @@ import collections
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import Forecast
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, some
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 
 from . import memory_fit
@@ -39,12 +39,16 @@ def _unchecked_workers(run: Run, placed: dict[str, int]) -> Iterator[str]:
     if placed and not run.settings["container_memory"]:
         yield "The workers' memory is not checked, because warren_load_container_memory is 0."
     elif unknown := [node for node in placed if node in hosts and hosts[node].get("memory_available") is None]:
-        yield f"The memory of {some(unknown, 3)} is not checked, because the host does not tell how much is free."
-    if unknown := [node for node in placed if node not in hosts]:
-        most = many(max(placed[node] for node in unknown), "container")
         yield (
-            f"Memory and inotify limits are not checked for {some(unknown, 3)}, which may get {most}: no listed host "
-            "was seen to run that node. List its host in the group workers, with a login that can become root."
+            f"The memory of {truncate_list(unknown, 3)} is not checked, because the host does not tell how much is "
+            "free."
+        )
+    if unknown := [node for node in placed if node not in hosts]:
+        most = pluralize(max(placed[node] for node in unknown), "container")
+        yield (
+            f"Memory and inotify limits are not checked for {truncate_list(unknown, 3)}, which may get {most}: no "
+            "listed host was seen to run that node. List its host in the group workers, with a login that can become "
+            "root."
         )
 
 
@@ -60,19 +64,19 @@ def _unchecked_managers(run: Run) -> Iterator[str]:
             unknown[" and the ".join(missing)].append(name)
     for what, names in unknown.items():
         needs = "root on its host" if run.listed else "its host in the group managers, and root there"
-        yield f"The run cannot check the {what} of {some(names, 3)}: that needs {needs}."
+        yield f"The run cannot check the {what} of {truncate_list(names, 3)}: that needs {needs}."
 
 
 def _unwatched(run: Run) -> Iterator[str]:
     if run.listed and (hosts := run.settings["container_hosts"]):
         yield (
-            f"With warren_load_endpoint, hosts are only read: Warren pulls the images on {some(hosts, 3)}, and any "
-            "containers that it forgets there will stay."
+            f"With warren_load_endpoint, hosts are only read: Warren pulls the images on {truncate_list(hosts, 3)}, "
+            "and any containers that it forgets there will stay."
         )
     if hosts := run.nodes.unwatched:
         yield (
-            f"The containers on {some(hosts, 3)} are not watched, and any that Warren forgets will stay: that needs "
-            "root, the program ctr and a containerd that answers."
+            f"The containers on {truncate_list(hosts, 3)} are not watched, and any that Warren forgets will stay: that "
+            "needs root, the program ctr and a containerd that answers."
         )
 
 
@@ -90,9 +94,9 @@ def _inotify(run: Run, forecast: Forecast) -> Iterator[str]:
         words = "sysctl", "-w", f"fs.inotify.max_user_instances={max(MIN_INOTIFY_ADVICE, 2 * containers)}"
         command = shell.program(*words, sudo=True) if run.settings["_embedded"] else shell.join("sudo", *words)
         yield (
-            f"On {some(list(short), 3)}, {many(containers, 'container')} would each take one of root's {limit} inotify "
-            "instances, and other programs could then fail with 'too many open files'. First run there:\n"
-            f"{command}"
+            f"On {truncate_list(list(short), 3)}, {pluralize(containers, 'container')} would each take one of root's "
+            f"{limit} inotify instances, and other programs could then fail with 'too many open files'. First run "
+            f"there:\n{command}"
         )
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.phases.victims import SIGKILL, SIGTERM
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
@@ -94,7 +94,7 @@ def await_replacements(run: Run, host: Host, step: Step) -> Result:
     with run.phase(step["id"]):
         if alive := [f"{victim['id']} on {victim['node']}" for victim in state["victims"] if "at" not in victim]:
             why = next(iter(state["errors"]), "it did not run there, or did not end")
-            raise StageError(f"The container {some(alive, 1)} could not be killed ({why}).")
+            raise StageError(f"The container {truncate_list(alive, 1)} could not be killed ({why}).")
         arguments = {**steps.arguments(run, step), "killed": state["victims"], "since": state["since"]}
         result = host.run_phase(phase_of(step).module, arguments, step["id"], lambda _status: None)
         return steps.keep_result(run, step, result)

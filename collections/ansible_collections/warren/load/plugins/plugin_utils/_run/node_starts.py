@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import START_PANIC
 from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, rows_at, texts_at
 
@@ -32,7 +32,7 @@ def count(run: Run, host: Host) -> None:
     if not run.state.start_crashes:
         _fail_if_exited(run, host)
     if starts["known_panics"]:
-        seen = f"{run.host} panicked in {starts['known_panics']} of {many(starts['attempts'], 'start')}"
+        seen = f"{run.host} panicked in {starts['known_panics']} of {pluralize(starts['attempts'], 'start')}"
         if START_PANIC.id in run.settings["fixed"]:
             raise StageError(f"{seen}, although warren_load_fixed lists {START_PANIC.id}.")
         host.say(f"{seen}: this is the known defect {START_PANIC.id}.")

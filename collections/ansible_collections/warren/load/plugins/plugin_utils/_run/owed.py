@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.missing_verdic
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.required_objectives import (
     Readable,
     Share,
-    owed_verdicts,
+    required_objectives,
 )
 
 from .collected_measurements import Outcome
@@ -34,7 +34,7 @@ def verdicts(run: Run) -> list[Owed]:
         for row, original in zip(rows, originals, strict=True)
         if original and not ("scenarios" in original and any(map(row.reads, run.schedule.absent_measurements)))
     }
-    return owed_verdicts(rows, unchanged, run.schedule, _readable(run))
+    return required_objectives(rows, unchanged, run.schedule, _readable(run))
 
 
 def warnings(run: Run) -> Iterator[str]:

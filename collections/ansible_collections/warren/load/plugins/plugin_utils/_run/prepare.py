@@ -11,7 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
@@ -82,8 +82,8 @@ def _shared_id_refusal(run: Run) -> str:
     for node, hosts in run.nodes.places.items():
         if len(hosts) > 1:
             return (
-                f"{len(hosts)} processes, on {some(sorted(set(hosts)), 3)}, have the node id {node}, so each would "
-                "start all of its containers: restart them, each with a --node-id of its own."
+                f"{len(hosts)} processes, on {truncate_list(sorted(set(hosts)), 3)}, have the node id {node}, so each "
+                "would start all of its containers: restart them, each with a --node-id of its own."
             )
     return ""
 

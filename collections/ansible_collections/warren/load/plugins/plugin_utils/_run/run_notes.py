@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import HEARTBEATS, PLACEMENT
-from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, quantity, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
 from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import sync_limit_ms
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
@@ -33,10 +33,10 @@ def foreign_service_notes(run: Run) -> list[str]:
     if not (names and "hollow" in run.marks):
         return []
     if "--load-only" not in run.settings["_flags"]["hollow"]:
-        return [f"Hollow workers report the containers of {some(names, 3)} as running, but run none."]
+        return [f"Hollow workers report the containers of {truncate_list(names, 3)} as running, but run none."]
     return [
-        f"Warren may place new replicas of {some(names, 3)} on hollow workers, which run nothing. The run then hands "
-        "them back and ends as invalid."
+        f"Warren may place new replicas of {truncate_list(names, 3)} on hollow workers, which run nothing. The run "
+        "then hands them back and ends as invalid."
     ]
 
 
@@ -55,7 +55,7 @@ def slow_disk_notes(run: Run) -> list[str]:
     if sync <= limit or run.settings["simulated"] or HEARTBEATS.id in fixed:
         return []
     return [
-        f"A sync on the disk of {name} takes {quantity(sync, 'ms')}. With {many(containers, 'container')}, "
+        f"A sync on the disk of {name} takes {quantity(sync, 'ms')}. With {pluralize(containers, 'container')}, "
         f"heartbeats are late above {quantity(limit, 'ms')}: use a faster disk, or a smaller load. "
         f"{HEARTBEATS.assumption}"
     ]

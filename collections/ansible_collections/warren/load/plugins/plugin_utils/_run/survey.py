@@ -14,7 +14,7 @@ import contextlib
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import typed, with_settings
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, tree_at
@@ -171,8 +171,10 @@ def _cluster_refusal(run: Run, resumed: str = "") -> str:
     nodes = collections.defaultdict(list)
     for difference in differences:
         nodes[difference["what"]].append(difference["node"])
-    clauses = (f"{some(names, 3)} {'runs' if len(names) == 1 else 'run'} with {what}" for what, names in nodes.items())
-    problem = f"The running cluster is not the one that was asked for: {some(list(clauses), 3, '; ')}."
+    clauses = (
+        f"{truncate_list(names, 3)} {'runs' if len(names) == 1 else 'run'} with {what}" for what, names in nodes.items()
+    )
+    problem = f"The running cluster is not the one that was asked for: {truncate_list(list(clauses), 3, '; ')}."
     if not all(difference["ours"] for difference in differences):
         return (
             f"{problem} These playbooks did not start it, so restart it with that build yourself, or leave out "
@@ -217,8 +219,8 @@ def _join_refusal(run: Run) -> str:
     if run.settings["_embedded"] or not (theirs and joins):
         return ""
     return (
-        f"These playbooks did not start {some(theirs, 3)}, so they add no manager to its cluster: join the others "
-        "yourself, or take them out of the group managers."
+        f"These playbooks did not start {truncate_list(theirs, 3)}, so they add no manager to its cluster: join the "
+        "others yourself, or take them out of the group managers."
     )
 
 

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
@@ -161,7 +161,7 @@ def count(run: Run, host: Host) -> None:
             f"repair them or raise it.{_logs(run, missing)}"
         )
     if joins or missing:
-        host.say(f"{total - len(missing)} of {many(total, 'worker')} ready. {joins}".strip())
+        host.say(f"{total - len(missing)} of {pluralize(total, 'worker')} ready. {joins}".strip())
     if missing:
         host.say(f"Continuing without {folded(missing)}, as warren_load_missing_workers allows.{_logs(run, missing)}")
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Hashable, Iterable, Sequence
 
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
 
 MAX_NAMED = 2  # problems in the sentence of a verdict
@@ -44,5 +44,5 @@ def named(problems: Sequence[Problem]) -> str:
     """Return a sentence for each of the first problems."""
     texts = [f"{problem.brief}." if problem.brief else problem.title for problem in problems[:MAX_NAMED]]
     if more := len(problems) - len(texts):
-        texts.append(f"There {'is' if more == 1 else 'are'} {many(more, 'more problem')}.")
+        texts.append(f"There {'is' if more == 1 else 'are'} {pluralize(more, 'more problem')}.")
     return " ".join(texts)

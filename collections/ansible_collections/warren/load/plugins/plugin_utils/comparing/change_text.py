@@ -9,7 +9,13 @@ import math
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    all_of,
+    convert,
+    pluralize,
+    quantity,
+    truncate_list,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line
 
 from .cause_blocks import Block, at_size
@@ -102,7 +108,9 @@ def ruled_out(changes: Sequence[Change]) -> str:
     ]
     bounds = {change.measure.label: change.worst_loss for change in bounded if change.measure.primary}
     if rest := [change for change in bounded if not change.measure.primary]:
-        name = many(len(rest), "other measurement") if rest[2:] else all_of([change.measure.label for change in rest])
+        name = (
+            pluralize(len(rest), "other measurement") if rest[2:] else all_of([change.measure.label for change in rest])
+        )
         bounds[name] = max(change.worst_loss for change in rest)
     verb = "are" if len(bounds) == 1 and rest[1:] else "is"
     limits = [(name, f"at most {max(1, math.ceil(bound))} %") for name, bound in bounds.items()]
@@ -122,7 +130,7 @@ def _is_bounded(change: Change) -> bool:
 
 
 def listed(changes: Sequence[Change]) -> str:
-    return some([f"{change.measure.label} {size_text(change)}" for change in changes], 4)
+    return truncate_list([f"{change.measure.label} {size_text(change)}" for change in changes], 4)
 
 
 def size_text(change: Change) -> str:

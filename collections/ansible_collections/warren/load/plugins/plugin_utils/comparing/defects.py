@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     Defect,
 )
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fisher
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     text_at,
     texts_at,
@@ -66,7 +66,7 @@ class Tally(t.NamedTuple):
         if not self.trials:
             return f"{NOT_TESTED} in the {side} runs"
         state, count = (ABSENT, self.absent) if self.absent and not self.seen else (SEEN, self.seen)
-        return f"{state} in {count} of {many(self.trials, f'{side} {self.unit}')}"
+        return f"{state} in {count} of {pluralize(self.trials, f'{side} {self.unit}')}"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
@@ -79,7 +79,7 @@ def _crash(document: Results) -> crashes.Crash | None:
 
 def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, elsewhere: set[str]) -> Block:
     document, error, crash = alike[-1]
-    share = f"{len(alike)} of {many(runs.attempts, f'{side} run'.strip())}"
+    share = f"{len(alike)} of {pluralize(runs.attempts, f'{side} run'.strip())}"
     failed = failed_objectives(RunSet([ending.document for ending in alike if ending.document]))
     effects = [
         objective
@@ -109,7 +109,9 @@ def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, 
         sentence(title),
         stack,
         evidence,
-        [f"Checks that failed with it: {some([objective.label for objective in effects])}."] if effects else [],
+        [f"Checks that failed with it: {truncate_list([objective.label for objective in effects])}."]
+        if effects
+        else [],
         advice,
         command or (shell.join("less", display_path(log)) if log else ""),
         brief,
@@ -138,7 +140,7 @@ def misses(
             continue
         covered.update(problem.objectives)
         subject = f"{'the' if size else 'The'} " + (f'check "{objective.label}"' if objective else "load test")
-        title = f"{subject} {_PREDICATES[kind]} in {new} of {many(runs.attempts, f'{side} run'.strip())}"
+        title = f"{subject} {_PREDICATES[kind]} in {new} of {pluralize(runs.attempts, f'{side} run'.strip())}"
         if side == "new" and not size:
             title += f", and in {base or 'none'} of the base runs"
         evidence = list(filter(None, (problem.title, *problem.evidence)))
@@ -148,14 +150,14 @@ def misses(
             *(problem.stack, evidence, problem.effects, problem.advice, problem.command),
             objectives=[*names, *problem.objectives],
             cause=(kind, objective),
-            again=at_size(size, f"it also failed in {many(new, 'run')}."),
+            again=at_size(size, f"it also failed in {pluralize(new, 'run')}."),
         )
 
 
 def missing_values(measures: Sequence[Measure], size: str = "") -> list[Block]:
     if not measures:
         return []
-    labels = some([measure.label for measure in measures])
+    labels = truncate_list([measure.label for measure in measures])
     title = at_size(size, f"{'new' if size else 'New'} runs lack values that the base runs have: {labels}.")
     return [Block("invalid", title, advice="Read the report of a new run to see what it skipped.")]
 

@@ -13,7 +13,7 @@ import statistics
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import mean
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case, objective_case
 
@@ -62,7 +62,7 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
     verdict = min(verdicts, key=_WORST_FIRST.index)
     passed = sum(bool(judgement["green"]) for judgement in judgements)
     green = verdict != "error" and passed == runs.attempts
-    sentence = error or f"{passed} of {many(runs.attempts, 'run')} passed."
+    sentence = error or f"{passed} of {pluralize(runs.attempts, 'run')} passed."
     if green and verdict == "inconclusive":
         sentence = f"No run failed, but {verdicts.count(verdict)} of {runs.attempts} had too few samples to be sure."
     values = runs.values()

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.flame import run
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ValueType
 from ansible_collections.warren.load.plugins.module_utils.pprof.views import strip_import_path
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, welch
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, some
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, number, pluralize, truncate_list
 
 from .profile_owners import function_names
 from .profile_shares import FunctionUsage, RunUsage, UsageBreakdown, mean_rates
@@ -141,7 +141,7 @@ def _read(folders: Sequence[Path], side: str, notes: list[str], *, heap: bool) -
         for problem in dict.fromkeys(problems):
             runs.setdefault(problem, []).append(folder.name)
     for problem, names in runs.items():
-        which = f"{side} run {names[0]}" if len(names) == 1 else f"{len(names)} {side} runs ({some(names, 2)})"
+        which = f"{side} run {names[0]}" if len(names) == 1 else f"{len(names)} {side} runs ({truncate_list(names, 2)})"
         notes.append(f"In {which}, {problem}.")
     return usages
 
@@ -158,7 +158,7 @@ def _comparable_runs(
     most = max(run.processes for run in runs)
     base, new = ([run for run in side if run.processes == most] for side in (base, new))
     if partial := len(runs) - len(base) - len(new):
-        notes.append(f"Skipped {many(partial, 'run')} in which not all {most} {process} were profiled.")
+        notes.append(f"Skipped {pluralize(partial, 'run')} in which not all {most} {process} were profiled.")
     if not base or not new:
         notes.append(f"No comparison of the {process}' {kind}: the {'new' if base else 'base'} runs have no profiles.")
     elif min(len(base), len(new)) < 2:
@@ -170,8 +170,8 @@ def _comparable_runs(
         notes.append(f"With fewer than {FEW_RUNS} runs per side, profiles can detect only very large increases.")
     if subject == (CPU, "managers") and (missing := sum(run.misses_latency for run in runs)):
         notes.append(
-            f"In {missing} of {many(len(runs), 'run')}, the CPU profile covers little or none of the latency step: "
-            "raise warren_load_profile_seconds."
+            f"In {missing} of {pluralize(len(runs), 'run')}, the CPU profile covers little or none of the latency "
+            "step: raise warren_load_profile_seconds."
         )
     return base, new
 
@@ -180,7 +180,10 @@ def _page(subject: Subject, shares: UsageBreakdown) -> str:
     kind, process = subject
     base, new = shares.by_stack()
     period = max(run.period for side in shares.sides for run in side)
-    title = f"{process.capitalize()}: {kind} per run, {many(len(new), 'new run')} against {many(len(base), 'base run')}"
+    title = (
+        f"{process.capitalize()}: {kind} per run, {pluralize(len(new), 'new run')} against "
+        f"{pluralize(len(base), 'base run')}"
+    )
     return runs_flame_graph(base, new, VALUES[kind], period, title)
 
 
@@ -270,7 +273,10 @@ def _sentence(kind: str, share: FunctionUsage, base: float, new: float, *, savin
         text += f", most of it in {display_name(callee)}"
         before, now = _call_sites(share.base, callee), _call_sites(share.new, callee)
         if 0 < len(before) < len(now) and not saving:
-            text += f", which it reaches from lines {all_of(list(map(str, now)))} (before: {many(len(before), 'line')})"
+            text += (
+                f", which it reaches from lines {all_of(list(map(str, now)))} (before: "
+                f"{pluralize(len(before), 'line')})"
+            )
     return f"{text}."
 
 

@@ -10,7 +10,7 @@ import dataclasses
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, with_command
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
@@ -211,7 +211,7 @@ def _describe(runs: RunSet, *, verdicts: bool) -> str:
     counts.update(["error"] * len(runs.errors))
     listed = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
     programs = describe_programs(RunSet(runs.documents or runs.broken)) or filter(None, [runs.program])
-    count = many(runs.attempts, "run") if counts else "no run finished"
+    count = pluralize(runs.attempts, "run") if counts else "no run finished"
     if counts and verdicts:
         count += f": {listed}"
     return "; ".join([*programs, count])
@@ -227,15 +227,15 @@ def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
     for side, runs in sides.items():
         kind = f"{side} run".strip()
         if runs.errors:
-            reasons = some([error.rstrip(".") for error in dict.fromkeys(runs.errors)], 2, "; ")
-            yield f"No values from {many(len(runs.errors), kind)} that ended with an error: {reasons}."
+            reasons = truncate_list([error.rstrip(".") for error in dict.fromkeys(runs.errors)], 2, "; ")
+            yield f"No values from {pluralize(len(runs.errors), kind)} that ended with an error: {reasons}."
         if failed := [f"{objective.label} ({count})" for objective, count in failed_objectives(runs).most_common()]:
-            yield f"Objectives that failed in {kind}s, and how often: {some(failed)}."
+            yield f"Objectives that failed in {kind}s, and how often: {truncate_list(failed)}."
         entries = (entry for document in runs.documents for entry in compared_objectives(document))
         if missing := {
             str(entry["label"]) for entry in entries if entry.get("required") and entry["verdict"] == "not judged"
         }:
-            yield f"Required objectives that were not judged in some {kind}s: {some(sorted(missing))}."
+            yield f"Required objectives that were not judged in some {kind}s: {truncate_list(sorted(missing))}."
     yield from _mark_sentences([document for runs in sides.values() for document in runs.documents], MARK_SENTENCES)
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import sentence
 
@@ -74,7 +74,9 @@ def tell(
     reported = {name for block in (*problems, *tolerated) for name in block.objectives}
     caveats = [text for size in sizes for text in size_report.doubts(size)]
     if failed := [objective.label for objective in failed_objectives(new) if objective.id not in reported]:
-        caveats.append(f"These checks failed in new runs, but not clearly more often than in the base: {some(failed)}.")
+        caveats.append(
+            f"These checks failed in new runs, but not clearly more often than in the base: {truncate_list(failed)}."
+        )
     return Story(
         " ".join([reason, *(block.title for block in (*repairs, *doubts))]),
         problems,
@@ -98,7 +100,7 @@ def _unchanged(
     if any(bounds.values()):
         items = [Note(sentence(at_size(size, text), capital=True)) for size, text in bounds.items() if text]
         noisy = sum(map(change_text.too_noisy, scopes.values()))
-        footnote = f"{many(noisy, 'more measurement')} varied too much to tell." if noisy else ""
+        footnote = f"{pluralize(noisy, 'more measurement')} varied too much to tell." if noisy else ""
         yield Section("ruled-out", "Larger losses are ruled out", items=items, footnote=footnote)
     if remarks := defect_report.remarks(defects):
         yield Section("defects", "Known defects", items=remarks)

@@ -10,7 +10,7 @@ import dataclasses
 import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import qualify_command
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem
@@ -123,7 +123,7 @@ def report(
     shown = [change for change in gate.changes if _deserves_row(change, gate.changes)]
     hidden = [change for change in gate.changes if change not in shown]
     if noisy := [change.measure.label for change in hidden if change.verdict == UNKNOWN and not change.measure.part_of]:
-        notes.append(f"Not decided: {some(noisy, 6)}.")
+        notes.append(f"Not decided: {truncate_list(noisy, 6)}.")
     sections = [_measurements(shown, hidden, threshold)] if gate.changes else []
     data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
     data |= {"method": method} if method else {}
@@ -233,7 +233,7 @@ def _measurements(shown: Sequence[Change], hidden: Sequence[Change], threshold: 
     """Return the table of ``shown``. Only the page also has a table of ``hidden``."""
     method = METHOD.format(number(threshold), number(max(threshold, TAIL_TOLERANCE)))
     if tails := [change.worst_loss for change in hidden if change.verdict == NO_CHANGE and change.measure.tail]:
-        count = many(len(tails), "more measurement")
+        count = pluralize(len(tails), "more measurement")
         method = f"For {count}, more than {percent_text(max(0.0, *tails))} % is ruled out. {method}"
     details = [Section("other-measurements", "Other measurements", tables=[_table(hidden)])] if hidden else []
     tables = [_table(shown)] if shown else []

@@ -21,7 +21,7 @@ from pathlib import Path
 
 from ansible import constants
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, quantity
 
 QUICK, SLOW = 3.0, 6.0  # seconds for a join
 FIRST_WINDOW = 2
@@ -72,7 +72,7 @@ class Joins:
         took = quantity(statistics.median(seconds), "s")
         if len(seconds) > 1:
             took += f" (median), and {quantity(max(seconds), 's')} at most"
-        retried = f" {many(timeouts, 'attempt')} timed out." if timeouts else ""
+        retried = f" {pluralize(timeouts, 'attempt')} timed out." if timeouts else ""
         return f"A join took {took}; Warren promises {PROMISED:g} s.{retried}"
 
     def _wait_for_room(self) -> None:

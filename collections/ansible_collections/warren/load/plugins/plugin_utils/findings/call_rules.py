@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 )
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import audit_reasons, shortfalls
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -265,7 +265,7 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
     yield Finding(
         "retries",
         "note" if evidence.get("faults.faults") else "warning",
-        f"{many(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated{where}"
+        f"{pluralize(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated{where}"
         f"{format_counts(dict(texts.most_common()))}",
     )
 

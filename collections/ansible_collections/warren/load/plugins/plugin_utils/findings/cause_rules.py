@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures 
 from ansible_collections.warren.load.plugins.module_utils.objectives import cause_evidence
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import AMOUNT
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results import raft_times
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -77,7 +77,11 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
         busy = (value_at(row, "seconds_syncing") or 0.0) >= 2 * HEARTBEAT
         limit = raft_times.sync_limit_ms(containers, nodes, fullest) if busy else SLOW_SYNC
         if sync and sync > min(SLOW_SYNC, limit):
-            why = f"for {many(containers, 'container')} and {many(nodes, 'worker')}, " if limit < SLOW_SYNC else ""
+            why = (
+                f"for {pluralize(containers, 'container')} and {pluralize(nodes, 'worker')}, "
+                if limit < SLOW_SYNC
+                else ""
+            )
             why += f"limit {quantity(min(SLOW_SYNC, limit), 'ms')}"
             measured = f"a sync took {quantity(sync, 'ms')} before the load ({why})"
             slow.append((sync, f"The disk of {name} is slow: {measured}{_commit_time(row)}"))
@@ -212,7 +216,7 @@ def _sentence(site: Measurements) -> str:
     if site["kind"] == "heap":
         return f"{share} of the {quantity(total, 'MB')} heap of {process} was allocated in {place}"
     if site["kind"] == "goroutines":
-        return f"{share} of the {many(round(total), 'goroutine')} of {process} are in {place}"
+        return f"{share} of the {pluralize(round(total), 'goroutine')} of {process} are in {place}"
     sentence = f"{share} of the {site.get('rpc')} calls in progress on {process} were {state} in {place}"
     if site["kind"] == "scheduler":
         sentence = f"In {share} of the samples, the scheduler of {process} was {state} in {place}"

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 )
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import UNRESPONSIVE_KINDS
 from ansible_collections.warren.load.plugins.module_utils.phases.victims import SIGTERM
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
@@ -57,15 +57,15 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "create-probes",
             "problem",
-            f"{many(probes, 'probe service')} could not be created{causes}",
+            f"{pluralize(probes, 'probe service')} could not be created{causes}",
             objective="failed-creations",
         )
     if ambiguous:
         yield Finding(
             "create-ambiguous",
             severity,
-            f"The outcome of {many(ambiguous, 'create')} is unknown: no answer came, and no service with that name "
-            "was found",
+            f"The outcome of {pluralize(ambiguous, 'create')} is unknown: no answer came, and no service with that "
+            "name was found",
         )
     if left_out := evidence.count("create.left_out"):
         yield Finding("create-left-out", "problem", f"{left_out} of {services} creates were never sent")
@@ -73,11 +73,13 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "create-found",
             "note",
-            f"{many(unanswered, 'service')} had been created although the create call got no reply",
+            f"{pluralize(unanswered, 'service')} had been created although the create call got no reply",
         )
     if retries := evidence.count("create.retries"):
         yield Finding(
-            "create-retries", "note", f"{many(retries, 'create')} had to be sent again, to another manager or later"
+            "create-retries",
+            "note",
+            f"{pluralize(retries, 'create')} had to be sent again, to another manager or later",
         )
 
 
@@ -143,7 +145,7 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
             because = f"Warren replaced {which} {read(row, 'replaced_after')} s."
         if row["noticed"]:
             because += f" Warren's records showed the exit after {read(row, 'noticed_after')} s."
-        sentence = f"{many(int(require(row, 'count')), 'container')} on {row['host']} ended {how}{age}"
+        sentence = f"{pluralize(int(require(row, 'count')), 'container')} on {row['host']} ended {how}{age}"
         yield Finding(
             f"containers-died-{row['host']}-{row['exit_code']}",
             "problem",
@@ -155,7 +157,7 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "containers-died",
             "problem",
-            f"According to Warren's records, {many(died, 'container')} ended before the cleanup, and "
+            f"According to Warren's records, {pluralize(died, 'container')} ended before the cleanup, and "
             f"{evidence.read('containers.came')} new ones were created",
             "The cause is unknown without access to the workers' hosts.",
             objective="containers-died",
@@ -164,7 +166,7 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "deaths-unnoticed",
             "problem",
-            f"Warren still reported {many(unnoticed, 'dead container')} as running, long after the exit",
+            f"Warren still reported {pluralize(unnoticed, 'dead container')} as running, long after the exit",
             "The workers' heartbeats succeeded meanwhile.",
             objective="containers-noticed",
         )
@@ -179,8 +181,8 @@ def unreplaced(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"unreplaced-{key}",
                 "problem",
-                f"Step {key}: {step['unreplaced']} of {many(int(require(step, 'killed')), 'killed container')} had no "
-                f"running replacement after {read(step, 'time')} s",
+                f"Step {key}: {step['unreplaced']} of {pluralize(int(require(step, 'killed')), 'killed container')} "
+                f"had no running replacement after {read(step, 'time')} s",
                 " ".join([noticed, *_describe_unreplaced(step)]),
                 objective="containers-replaced",
             )
@@ -264,7 +266,7 @@ def burst(evidence: Evidence) -> Iterator[Finding]:
         return
     ticks, largest = evidence.count("await.scheduler.ticks"), evidence.read("await.scheduler.largest")
     expected, unscheduled = evidence.read("await.expected"), evidence.count("await.unscheduled")
-    placed = many(int(expected.value) - unscheduled, "container") if expected else "the containers"
+    placed = pluralize(int(expected.value) - unscheduled, "container") if expected else "the containers"
     sentence = f"The scheduler placed {placed} in {evidence.format_count('await.scheduler.ticks', 'tick')}"
     if ticks > 1:
         sentence += f", {largest} of them in the busiest tick"
@@ -284,7 +286,7 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "impossible-times",
             "warning",
-            f"{many(impossible, 'container time')} cannot be right: the time is negative, or longer than the run "
+            f"{pluralize(impossible, 'container time')} cannot be right: the time is negative, or longer than the run "
             "waited",
             "Check whether a clock was set during the run, and whether the managers timestamp their records. An "
             "objective that is judged on the remaining times can fail but not pass.",
@@ -303,14 +305,14 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "heartbeats-missed",
             "note" if silenced else "problem" if evidence.missed else "warning",
-            f"Hollow workers missed {many(missed, 'heartbeat deadline')}",
+            f"Hollow workers missed {pluralize(missed, 'heartbeat deadline')}",
             "A hollow worker's heartbeat times out after 5 s.",
         )
     if errors:
         yield Finding(
             "worker-errors",
             "note" if silenced else "warning",
-            f"Hollow workers reported {many(sum(errors.values()), 'error')}{format_counts(errors)}",
+            f"Hollow workers reported {pluralize(sum(errors.values()), 'error')}{format_counts(errors)}",
         )
 
 

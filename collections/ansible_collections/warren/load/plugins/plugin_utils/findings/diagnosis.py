@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 )
 from ansible_collections.warren.load.plugins.module_utils.host_trouble import Trouble, by_reason
 from ansible_collections.warren.load.plugins.module_utils.node import journald
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
@@ -103,7 +103,7 @@ def _restart(picture: ClusterSnapshot, advice: str, *, manager: bool = False, an
 
 
 def _names(names: t.Iterable[str]) -> str:
-    return some(list(dict.fromkeys(names)), MAX_NAMES)
+    return truncate_list(list(dict.fromkeys(names)), MAX_NAMES)
 
 
 def _grouped_finding(
@@ -363,7 +363,7 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "nodes",
             f"{_names(node['name'] for node in late)} sent no heartbeat for too long.",
             f"The oldest heartbeat is {max(ages, default=0):.0f} s old, and Warren lists "
-            f"{many(sum(node['status'] == 'down' for node in late), 'node')} as down.",
+            f"{pluralize(sum(node['status'] == 'down' for node in late), 'node')} as down.",
             _heartbeat_remedy(picture),
         )
     limit = cluster.get("_leader_ahead", 0.0) - MAX_CLOCK_SKEW
@@ -381,7 +381,7 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         yield Finding(
             "scheduler",
             f"There are {cluster['services']} services and no ready worker, so no container is placed.",
-            f"The cluster lists {many(len(cluster['node_list']), 'node')}.",
+            f"The cluster lists {pluralize(len(cluster['node_list']), 'node')}.",
             "See the workers above.",
         )
     counts = [sum(node["containers"].values()) for node in cluster["node_list"]]
@@ -463,7 +463,7 @@ def _container_age(line: str, ended: dict[str, float]) -> float | None:
 
 
 def _many(ended: dict[str, float]) -> str:
-    return f"{many(len(ended), 'container')} of existing services"
+    return f"{pluralize(len(ended), 'container')} of existing services"
 
 
 def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives import (
     causes,
     undeclared,
 )
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     Measurement,
     count_at,
@@ -196,7 +196,7 @@ class Evidence:
     def format_count(self, path: str, thing: str, things: str = "") -> str:
         """Format the count at a path with its noun: ``1 poll``, ``3 polls``, or ``? polls`` if it is missing."""
         count = count_at(self.measurements, path)
-        return f"? {things or thing + 's'}" if count is None else many(count, thing, things)
+        return f"? {things or thing + 's'}" if count is None else pluralize(count, thing, things)
 
     @property
     def clock_factor(self) -> float:

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     IMITATED_WORKER,
     MANAGER_OUTAGE,
 )
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, fault_proof
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     counts_at,
@@ -83,7 +83,7 @@ def bystanders(evidence: Evidence) -> Iterator[Finding]:
     count = evidence.count("loss.bystanders")
     if not count or not evidence.count("loss.ready_end"):  # if all workers were lost, lost_workers() says so
         return
-    names, stopped = " and ".join(map(str, evidence.rows("loss.targets"))), many(count, "healthy container")
+    names, stopped = " and ".join(map(str, evidence.rows("loss.targets"))), pluralize(count, "healthy container")
     if starting := evidence.count("recovery.bystanders_starting"):
         stopped += f" (and {starting} still starting)"
     if not evidence.get("failover.imposed"):
@@ -118,7 +118,7 @@ def writes_kept(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"writes-{defect}",
                 "problem",
-                f"{many(count, 'service')} {verb} {text}" + (f" ({managers})" if managers else ""),
+                f"{pluralize(count, 'service')} {verb} {text}" + (f" ({managers})" if managers else ""),
                 "Each write in the journal was checked against the leader; measurements.audit_writes in results.json "
                 "lists the service names.",
             )
@@ -209,17 +209,19 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
         again += f"after {number(restored)} s" if restored is not None else ""
         when = f"was marked down {detection} s after the fault"
         if not single:
-            when = f"were hit, and Warren marked {many(down, 'worker')} down, each within {detection} s of its fault"
+            when = (
+                f"were hit, and Warren marked {pluralize(down, 'worker')} down, each within {detection} s of its fault"
+            )
             again += ", counted from the first fault" if again else ""
         yield Finding("workers-down", "note", f"{names} {when}{again}")
     if (missing := evidence.count("loss.missing")) and down and evidence.count("loss.ready_end"):
-        sentence = f"{many(missing, 'container')} did not run again ({evidence.get('loss.why') or 'in time'})"
+        sentence = f"{pluralize(missing, 'container')} did not run again ({evidence.get('loss.why') or 'in time'})"
         yield Finding("containers-missing", "problem", sentence, objective="replicas-missing")
     if placed := evidence.count("loss.placed_on_lost"):
         yield Finding(
             "placed-on-lost",
             "note",
-            f"{many(placed, 'container')} were placed on a worker that had already failed",
+            f"{pluralize(placed, 'container')} were placed on a worker that had already failed",
             "A worker can receive containers until it is marked down.",
         )
 

@@ -8,7 +8,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    all_of,
+    number,
+    pluralize,
+    quantity,
+    truncate_list,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, side_effects
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
@@ -51,7 +57,7 @@ def disagreements(evidence: Evidence) -> Iterator[Finding]:
             if row["missing_on"]
             else f"differs in {all_of(texts_at(row, 'fields'))}"
         )
-        records = many(count_at(row, "records") or 0, "record")
+        records = pluralize(count_at(row, "records") or 0, "record")
         sentence = f"{row['manager']} differs from the leader {leader} in {records}; for example, {record} {how}"
         yield Finding("managers-disagree", "problem", sentence, objective="managers-agree")
 
@@ -68,11 +74,11 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.count("invariants.containers_changed") <= explained:
         return
     ended, extra, moved = (evidence.count(f"invariants.containers_{name}") for name in ("ended", "extra", "moved"))
-    parts = [f"{many(ended, 'container')} stopped or failed before the service was deleted"] if ended else []
+    parts = [f"{pluralize(ended, 'container')} stopped or failed before the service was deleted"] if ended else []
     if moved:
-        parts.append(f"Warren moved {many(moved, 'container')} to another node")
+        parts.append(f"Warren moved {pluralize(moved, 'container')} to another node")
     if extra:
-        parts.append(f"Warren created {many(extra, 'container')} beyond the services' replicas")
+        parts.append(f"Warren created {pluralize(extra, 'container')} beyond the services' replicas")
     examples = texts_at(evidence.measurements, "invariants.examples.containers")
     if parts:
         yield Finding(
@@ -92,7 +98,7 @@ def harmed_services(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"side-effects-{key}".rstrip("-"),
                 "problem",
-                f"{step} changed {many(count, 'service')} in a way that it had not asked for",
+                f"{step} changed {pluralize(count, 'service')} in a way that it had not asked for",
                 f"For example, {_describe_harm(rows_at(effects, 'examples')[0])}.",
                 objective="side-effects",
             )
@@ -106,9 +112,9 @@ def _describe_harm(harm: Measurements) -> str:
     if fields := texts_at(harm, "fields"):
         changes.append(f"has a different {all_of(fields)} field")
     if stopped := count_at(harm, "stopped"):
-        changes.append(f"lost {many(stopped, 'container')} that should have stayed")
+        changes.append(f"lost {pluralize(stopped, 'container')} that should have stayed")
     if added := count_at(harm, "added"):
-        changes.append(f"got {many(added, 'container')} too many")
+        changes.append(f"got {pluralize(added, 'container')} too many")
     return f"{name} {all_of(changes)}"
 
 
@@ -119,7 +125,7 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
             "containers-not-stopped",
             "problem",
             f"{count} of the {evidence.format_count('retired.observed', 'container')} that Warren retired still ran on "
-            f"{some(list(evidence.counts('retired.nodes')), 2)} {evidence.read('retired.timeout')} s later",
+            f"{truncate_list(list(evidence.counts('retired.nodes')), 2)} {evidence.read('retired.timeout')} s later",
             f"For example, {evidence.get('retired.example')}.",
             objective="containers-stopped",
         )
@@ -136,7 +142,7 @@ def writes(evidence: Evidence) -> Iterator[Finding]:
     for kind, key, effect in (("create", "lost", "does not exist"), ("delete", "undeleted", "still existed")):
         if count := evidence.count(f"invariants.{kind}s_lost"):
             names = texts_at(evidence.measurements, f"invariants.examples.{key}")
-            sentence = f"Warren acknowledged {many(count, kind)} without effect"
+            sentence = f"Warren acknowledged {pluralize(count, kind)} without effect"
             yield Finding(
                 f"writes-{key}",
                 "problem",
@@ -153,7 +159,7 @@ def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
     for row in evidence.table("rpcs.rows"):
         method, from_generator = text_at(row, "method"), row["caller"] == GENERATOR
         caller = "" if from_generator else " from hollow workers"
-        calls = many(count_at(row, "calls") or 0, "call") + caller
+        calls = pluralize(count_at(row, "calls") or 0, "call") + caller
         unreported = from_generator and row["failed"] and not overloaded and method not in (*judged, "CreateService")
         if row["refused"] or unreported:
             errors = format_counts(
@@ -174,7 +180,7 @@ def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
             method in judged if from_generator else method == "Heartbeat" and evidence.count("hollow.missed_deadlines")
         )
         if not covered and (slow := _describe_slow_latency(row, tail=not overloaded)):
-            answered = many((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
+            answered = pluralize((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
             sentence = f"{method} took {slow} of {answered + caller if row['failed'] else calls}"
             yield Finding(f"rpc-slow-{method}", "warning", sentence, families=("calls", "containers"))
 
@@ -196,7 +202,7 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
     calls = Counter[str]()
     for row in evidence.table("rpcs.rows"):
         calls[text_at(row, "method")] += count_at(row, "calls") or 0
-    most = " and ".join(f"{many(count, 'call')} of {name}" for name, count in calls.most_common(2))
+    most = " and ".join(f"{pluralize(count, 'call')} of {name}" for name, count in calls.most_common(2))
     because = f"The run made {most}." if most else ""
     hit = {text_at(fault, "target") for fault in evidence.table("faults.faults")}
     for row in evidence.processes("managers"):

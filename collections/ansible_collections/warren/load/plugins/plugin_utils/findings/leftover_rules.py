@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     RECORDS,
     REMOVED_NODES,
 )
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     read,
     require,
@@ -80,8 +80,8 @@ def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "churn-records",
             "warning",
-            f"{many(deleted, 'service')} that {'was' if deleted == 1 else 'were'} replaced left "
-            f"{many(left, 'container record')} behind{rest}",
+            f"{pluralize(deleted, 'service')} that {'was' if deleted == 1 else 'were'} replaced left "
+            f"{pluralize(left, 'container record')} behind{rest}",
             _why_left(left, fates),
             defects=_defects(left, fates),
         )
@@ -90,7 +90,9 @@ def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
         sentence = f"{churn['late']} of {cycles} took longer than the churn interval"
         yield Finding("churn-late", "note", f"{sentence}: raise warren_load_churn_interval")
     if churn["slow"]:
-        sentence = f"The containers of {many(int(require(churn, 'slow')), 'replaced service')} did not run within 60 s"
+        sentence = (
+            f"The containers of {pluralize(int(require(churn, 'slow')), 'replaced service')} did not run within 60 s"
+        )
         yield Finding("churn-slow", "warning", sentence, families=("creates",))
 
 
@@ -146,7 +148,7 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "left-on-hosts",
             "warning",
-            f"Warren left {many(running + stopped, 'container')} of the run on the hosts: {running} were running, "
+            f"Warren left {pluralize(running + stopped, 'container')} of the run on the hosts: {running} were running, "
             f"{stopped} had exited; {removed} {'was' if removed == 1 else 'were'} removed",
             FORGOTTEN_CONTAINERS.link,
             ("cleanup", "containers"),
@@ -176,7 +178,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.keep:
         services = evidence.count("create.created") + evidence.count("create.found")
         lost = evidence.count("invariants.creates_lost") or evidence.count("cleanup.services_vanished")
-        stayed = many(services - lost, "service")
+        stayed = pluralize(services - lost, "service")
         if evidence.get("settle"):  # the settle step has deleted the created services
             records = evidence.format_count("settle.records_left", "container record")
             stayed = f"{evidence.format_count('settle.services_left', 'service')} and {records} of deleted services"
@@ -187,7 +189,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "services-left",
             "problem",
-            f"{many(services, 'service')} of the run could not be deleted",
+            f"{pluralize(services, 'service')} of the run could not be deleted",
             advice=_REMOVE,
             offer=CLEANUP,
         )
@@ -196,7 +198,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "records-stuck",
             "problem",
-            f"{many(stuck, 'container record')} of the run could not be removed, and their node is gone",
+            f"{pluralize(stuck, 'container record')} of the run could not be removed, and their node is gone",
             REMOVED_NODES.link,
             defects=[REMOVED_NODES.id],
         )
@@ -205,7 +207,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "records-left",
             "problem",
-            f"{many(left - stuck, 'container record')} of the run {'was' if left - stuck == 1 else 'were'} left "
+            f"{pluralize(left - stuck, 'container record')} of the run {'was' if left - stuck == 1 else 'were'} left "
             f"because the cleanup ended early{f' ({why})' if why else ''}",
             "Run cleanup.yml to remove them.",
             objective="no-leftover",
@@ -214,7 +216,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         )
     orphans = evidence.count("cleanup.orphans_found")
     if orphans and not evidence.get("leaks"):
-        sentence = f"Cleanup found {many(orphans, 'container record')} whose service had been deleted earlier"
+        sentence = f"Cleanup found {pluralize(orphans, 'container record')} whose service had been deleted earlier"
         yield Finding("orphans", "note", sentence)
     yield from _cleaned_records(evidence)
 
@@ -228,12 +230,12 @@ def _cleaned_records(evidence: Evidence) -> Iterator[Finding]:
         discarded = evidence.value("cleanup.containers_discarded") is not None
         fate = "they went away with the cluster" if discarded else f"the run removed {purged}{within}"
         who = "Hollow workers" if fates.forgotten == behind else "DeleteService"
-        sentence = f"{who} left {many(behind, 'container record')} behind; {fate}"
+        sentence = f"{who} left {pluralize(behind, 'container record')} behind; {fate}"
         yield Finding("records-purged", "note", sentence, _why_left(behind, fates))
     elif purged:
-        yield Finding("records-purged", "note", f"The cleanup removed {many(purged, 'container record')}{within}")
+        yield Finding("records-purged", "note", f"The cleanup removed {pluralize(purged, 'container record')}{within}")
     if removed := evidence.count("cleanup.containers_removed_by_warren"):
-        sentence = f"Warren itself removed {many(removed, 'container record')} of the deleted services"
+        sentence = f"Warren itself removed {pluralize(removed, 'container record')} of the deleted services"
         yield Finding("records-removed", "note", sentence)
 
 

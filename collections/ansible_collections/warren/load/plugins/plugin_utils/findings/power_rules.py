@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 
 from .evidence import NOTICE, Evidence, Finding, about
@@ -23,7 +23,7 @@ def unsynced_writes(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "writes-unwritten",
             "problem",
-            f"{many(unwritten, 'acknowledged create')} had not even reached the manager's files",
+            f"{pluralize(unwritten, 'acknowledged create')} had not even reached the manager's files",
             advice="Check that the manager commits a write before it acknowledges it.",
         )
     if unwritten < evidence.count("audit_writes.lost"):

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import CONNECTION_ERRORS, FAULT
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, some
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, number, pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_exits import own_exits
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -107,7 +107,10 @@ def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
 def _logged(kind: str, severity: str, noun: str, groups: list[_Lines], because: str = "") -> Iterator[Finding]:
     totals = sum((Counter({lines.process: lines.total}) for lines in groups), Counter[str]())
     for name, most in totals.most_common(1):
-        amount, first = many(totals.total(), noun), next((lines.first for lines in groups if lines.process == name), "")
+        amount, first = (
+            pluralize(totals.total(), noun),
+            next((lines.first for lines in groups if lines.process == name), ""),
+        )
         who = f"{name} logged {amount}; the first was"
         if len(totals) > 1:
             who = f"{len(totals)} processes logged {amount}; {name} logged the most ({most}), starting with"
@@ -133,7 +136,7 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
     if journaled := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
         first = f"For {journaled[0].get('name')}, see {lookup(journaled[0], 'log.place')}"
         yield Finding(
-            "log-journal", "note", f"The sampler read {many(len(journaled), 'log')} from the journal. {first}"
+            "log-journal", "note", f"The sampler read {pluralize(len(journaled), 'log')} from the journal. {first}"
         )
 
 
@@ -246,7 +249,7 @@ def processes_not_found(evidence: Evidence) -> Iterator[Finding]:
     yield Finding(
         "not-found-processes",
         "warning",
-        f"Warren's process was not found for {some(names, 2)} ({why}). "
+        f"Warren's process was not found for {truncate_list(names, 2)} ({why}). "
         + (f"Not judged: {all_of(labels)}. " if labels else "")
         + "Check that Warren runs there, log in as root, and set warren_load_api_address to the address that the "
         "manager itself listens on.",

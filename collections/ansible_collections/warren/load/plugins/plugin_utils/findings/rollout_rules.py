@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ROLLING_UPDATE
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     counts_at,
     read,
@@ -33,7 +33,7 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
         because = ""
         if step["refused"]:
             because = (
-                f"Warren refused {many(int(require(step, 'refused')), 'request')}"
+                f"Warren refused {pluralize(int(require(step, 'refused')), 'request')}"
                 f"{format_counts(counts_at(step, 'causes'))}."
             )
         elif step.get("same_image") and not step["retired"]:
@@ -45,8 +45,8 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             f"unconverged-{key}",
             "problem",
-            f"Step {key}: {step['unconverged']} of {many(int(require(step, 'services')), 'service')} had not converged "
-            f"after {read(step, 'time')} s; {step['running']} replicas were available{replaced}, and "
+            f"Step {key}: {step['unconverged']} of {pluralize(int(require(step, 'services')), 'service')} had not "
+            f"converged after {read(step, 'time')} s; {step['running']} replicas were available{replaced}, and "
             f"{step['desired']} were requested",
             because,
             objective="update-finished" if "images" in step else "scale-converged",
@@ -57,7 +57,7 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
 def downtime(evidence: Evidence) -> Iterator[Finding]:
     for key, step in rollouts(evidence.measurements).items():
         seen, possible = value_at(step, "services_down"), value_at(step, "services_down.high")
-        services, resolution = many(int(require(step, "services")), "service"), read(step, "resolution")
+        services, resolution = pluralize(int(require(step, "services")), "service"), read(step, "resolution")
         if seen:
             known = f" {ROLLING_UPDATE.link}" if "images" in step else ""
             yield Finding(
@@ -96,8 +96,8 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"not-stopped-{key}",
                 severity,
-                f"Step {key}: {step['not_stopped']} of the {many(int(require(step, 'retired')), 'container')} that "
-                "Warren marked for shutdown were still recorded as running "
+                f"Step {key}: {step['not_stopped']} of the {pluralize(int(require(step, 'retired')), 'container')} "
+                "that Warren marked for shutdown were still recorded as running "
                 f"{number(require(step, 'duration') - require(step, 'time'))} s after the services had converged",
                 because,
             )

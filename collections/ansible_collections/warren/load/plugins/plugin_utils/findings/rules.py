@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     require,
@@ -96,11 +96,11 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
         # Count a damaged journal only once, although every measurement that reads the journal reports the damage.
         rows = source_rows[:1] if source == "journal.jsonl" else source_rows
         places = list(dict.fromkeys(filter(None, (text_at(row, "process") or text_at(row, "host") for row in rows))))
-        where = f" ({some(places, 1)})" if places else ""
+        where = f" ({truncate_list(places, 1)})" if places else ""
         yield Finding(
             "unreadable-records",
             "warning",
-            f"{many(sum(int(require(row, 'count')) for row in rows), 'record')} of {source} could not be "
+            f"{pluralize(sum(int(require(row, 'count')) for row in rows), 'record')} of {source} could not be "
             f"parsed{where}; the first: {rows[0]['example'] or 'an empty line'}",
             "An objective that depends on these records can fail but not pass. Unless a disk was full, report this as "
             "a bug, with the version of the program that wrote them.",

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DATA_FOLDER, SEEN, START_PANIC
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, text_at, texts_at
@@ -66,7 +66,7 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             HEADLINE,
             "problem",
-            f"{started} of {many(expected, 'container')} started{after}",
+            f"{started} of {pluralize(expected, 'container')} started{after}",
             objective=missed,
         )
     reasons = evidence.table("failed_starts.reasons")
@@ -76,12 +76,12 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
     texts = [text_at(row, "text") for row in reasons]
     remedy = next((advice for words, advice in _SHIM_REMEDIES.items() if any(words in text for text in texts)), remedy)
     for row in reasons:
-        who = f"{some(names, 2)} logged" if (names := texts_at(row, "processes")) else "Warren recorded"
+        who = f"{truncate_list(names, 2)} logged" if (names := texts_at(row, "processes")) else "Warren recorded"
         times = "once" if row["count"] == 1 else f"{row['count']} times"
         severity, sentence = "problem" if evidence.missed else "warning", f"{who} {times}: {row['text']}"
         yield Finding(REASON, severity, sentence, role=CAUSE if is_cause else "", advice=remedy if is_cause else "")
     if is_cause and not reasons:
-        nodes = some(list(evidence.counts("failed_starts.nodes")), 2)
+        nodes = truncate_list(list(evidence.counts("failed_starts.nodes")), 2)
         failed = f"{evidence.format_count('failed_starts.attempts', 'attempt')} failed on {nodes}"
         why, advice, command = _where_to_look(next(iter(evidence.table("failed_starts.logs")), {}))
         yield Finding(

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     require,
@@ -70,7 +70,10 @@ def _cpu(excess: Measurements, evidence: Evidence) -> Iterator[Finding]:
 
 
 def _work(excess: Measurements) -> str:
-    return f"{many(count_at(excess, 'calls') or 0, 'call')} and {many(count_at(excess, 'records') or 0, 'record')}"
+    return (
+        f"{pluralize(count_at(excess, 'calls') or 0, 'call')} and "
+        f"{pluralize(count_at(excess, 'records') or 0, 'record')}"
+    )
 
 
 def _amounts(excess: Measurements) -> str:

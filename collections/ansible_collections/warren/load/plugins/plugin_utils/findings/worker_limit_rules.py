@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     Defect,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 
 from .evidence import (
     CAUSE,
@@ -32,26 +32,27 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
         yield _finding(
             evidence,
             REPLY_SIZE,
-            f"Hollow workers rejected the reply to {many(rejected, 'poll')} as larger than {MAX_REPLY_BYTES >> 20} "
-            "MiB, and meanwhile started and stopped no container",
+            f"Hollow workers rejected the reply to {pluralize(rejected, 'poll')} as larger than "
+            f"{MAX_REPLY_BYTES >> 20} MiB, and meanwhile started and stopped no container",
         )
     if forgotten := evidence.count("hollow.limits.forgotten_stops"):
         yield _finding(
             evidence,
             STOP_REPORTS,
-            f"Hollow workers forgot {many(forgotten, 'stopped container')} before a heartbeat reported the stop",
+            f"Hollow workers forgot {pluralize(forgotten, 'stopped container')} before a heartbeat reported the stop",
         )
     # The run's own purge also removes records, so the count alone says nothing about Warren.
     by_warren = any(map(evidence.count, ("retired.not_stopped", "settle.fates.removed", "hold.churn.fates.removed")))
     if by_warren and (kept := evidence.count("hollow.limits.kept_without_record")):
-        sentence = f"Hollow workers went on running {many(kept, 'container')} that Warren no longer listed"
+        sentence = f"Hollow workers went on running {pluralize(kept, 'container')} that Warren no longer listed"
         yield _finding(evidence, ORPHANS, sentence)
     if slow := evidence.count("hollow.limits.slow_reconnects"):
         waited = evidence.count("hollow.limits.seconds_waited") / slow / evidence.clock_factor
         yield _finding(
             evidence,
             RECONNECT,
-            f"Before {many(slow, 'successful reconnect')}, hollow workers backed off for {number(waited)} s on average",
+            f"Before {pluralize(slow, 'successful reconnect')}, hollow workers backed off for {number(waited)} s on "
+            "average",
         )
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Sequence
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, quantity, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clip
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.run_summaries import measures_of
@@ -52,16 +52,16 @@ def short_report(runs: Runs, groups: Sequence[Group]) -> Report:
     """Return the report with only the first few groups and change points. Groups with changes come first."""
     newest = judge_newest_runs(runs, groups)
     omitted = (
-        [Fact("Not shown", f"{many(len(groups) - MAX_SHORT_REPORT_ITEMS, 'more group')}.")]
+        [Fact("Not shown", f"{pluralize(len(groups) - MAX_SHORT_REPORT_ITEMS, 'more group')}.")]
         if groups[MAX_SHORT_REPORT_ITEMS:]
         else []
     )
     if hidden := newest.problems[MAX_SHORT_REPORT_ITEMS:]:
-        omitted.append(Fact("Not shown", f"{many(len(hidden), 'more problem')}."))
+        omitted.append(Fact("Not shown", f"{pluralize(len(hidden), 'more problem')}."))
     if runs.unfinished:
         omitted.append(Fact("Left out", f"{wording.describe_unfinished(runs)}."))
     more = (
-        [f"{many(len(runs.skipped) - MAX_SHORT_REPORT_ITEMS, 'more file')}."]
+        [f"{pluralize(len(runs.skipped) - MAX_SHORT_REPORT_ITEMS, 'more file')}."]
         if runs.skipped[MAX_SHORT_REPORT_ITEMS:]
         else []
     )
@@ -98,8 +98,8 @@ def _short_section(group: Group, groups: Sequence[Group]) -> Section:
             )
             facts.append(Fact(f"  {change.measure.label}", f"{text} (or {leeway})" if leeway else text, change.style))
     if earlier := sum(map(len, points[MAX_SHORT_REPORT_ITEMS:])):
-        facts.append(Fact("Not shown", f"{many(earlier, 'earlier change point')}."))
-    differences = some([clip(text, 60) for text in wording.differences(group, groups)], 2, "; ")
+        facts.append(Fact("Not shown", f"{pluralize(earlier, 'earlier change point')}."))
+    differences = truncate_list([clip(text, 60) for text in wording.differences(group, groups)], 2, "; ")
     return Section(f"group-{group.id}", wording.title(group), facts, paragraphs=_introduction(group, differences))
 
 
@@ -120,7 +120,7 @@ def _full_section(group: Group, groups: Sequence[Group], runs: Runs, *, charted:
 def _change_row(change: Change, runs: Runs) -> tuple[str | Note, ...]:
     named = (change.previous.program, change.run.program)
     programs = {run.program.identity: run.program for run in change.possible}
-    others = some([str(program) for program in programs.values() if program not in named], _MAX_NAMED_BUILDS)
+    others = truncate_list([str(program) for program in programs.values() if program not in named], _MAX_NAMED_BUILDS)
     leeway = wording.describe_uncertainty(change)
     return (
         Note(change.run.id, link=runs.folders[change.run.id], detail=leeway and f"or {leeway}"),

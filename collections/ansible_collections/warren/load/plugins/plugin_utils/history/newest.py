@@ -14,7 +14,7 @@ import math
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, quantity, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.cause_blocks import Block, merged, named
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import tolerance_of
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.compared_measures import SEND_LAG
@@ -76,7 +76,7 @@ def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
             ]
         if len(compared) < 2 * IN_A_ROW:
             why = f", because earlier runs had {_differences(others[0], group)}" if others else ""
-            unjudged.append(f"{load}{many(len(compared), 'comparable run')} of the {2 * IN_A_ROW} needed{why}")
+            unjudged.append(f"{load}{pluralize(len(compared), 'comparable run')} of the {2 * IN_A_ROW} needed{why}")
     if problems:
         problems = merged(problems)
         return State(problems, named(problems))
@@ -90,7 +90,7 @@ def _load(group: Group) -> dict[str, str]:
 
 
 def _differences(group: Group, other: Group) -> str:
-    return some(wording.condition_differences(group.runs[0], other.runs[0]), 2, "; ")
+    return truncate_list(wording.condition_differences(group.runs[0], other.runs[0]), 2, "; ")
 
 
 def _compared_runs(group: Group, runs: Runs) -> list[Record]:
@@ -148,7 +148,7 @@ def _regressions(runs: Sequence[Record], load: str) -> Iterator[tuple[Record, Bl
             "fail",
             f"{load}{main.label} is {now}, and was {before} before run {first.id}.",
             evidence=["The program is unchanged, so suspect the hosts." if same else change],
-            effects=[f"Also worse: {some([other.label for other in others])}."] if others else [],
+            effects=[f"Also worse: {truncate_list([other.label for other in others])}."] if others else [],
             advice="If the new level is expected, add -e accept=latest.",
         )
         yield first, block

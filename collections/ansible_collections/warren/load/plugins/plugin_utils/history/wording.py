@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, quantity
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -28,16 +28,16 @@ def run_date(run: Record) -> str:
 def overview(runs: Runs, groups: Sequence[Group]) -> str:
     """Summarize a history, such as ``40 runs in 2 groups of comparable runs, 1 change point.``"""
     changes = sum(len(group.changes) for group in groups)
-    text = f"{many(len(runs.records), 'run')} in {many(len(groups), 'group')} of comparable runs"
+    text = f"{pluralize(len(runs.records), 'run')} in {pluralize(len(groups), 'group')} of comparable runs"
     if any(group.searched for group in groups):
-        text += f", {many(changes, 'change point') if changes else 'no change point'}"
+        text += f", {pluralize(changes, 'change point') if changes else 'no change point'}"
     return f"{text}."
 
 
 def describe_unfinished(runs: Runs) -> str:
     """Describe the unfinished runs, such as ``2 runs that errored, were killed or have not ended``."""
     verbs = "was killed or has" if len(runs.unfinished) == 1 else "were killed or have"
-    return f"{many(len(runs.unfinished), 'run')} that errored, {verbs} not ended"
+    return f"{pluralize(len(runs.unfinished), 'run')} that errored, {verbs} not ended"
 
 
 def title(group: Group) -> str:
@@ -45,7 +45,7 @@ def title(group: Group) -> str:
     first, last = group.runs[0], group.runs[-1]
     days = " to ".join(dict.fromkeys((run_date(first), run_date(last))))
     load = ", ".join(filter(None, (first.scenario, first.scale)))
-    return f"{load}: {many(len(group.runs), 'run')}, {days} (group {group.id})"
+    return f"{load}: {pluralize(len(group.runs), 'run')}, {days} (group {group.id})"
 
 
 def no_change_message(group: Group) -> str:
@@ -98,5 +98,5 @@ def describe_uncertainty(change: Change) -> str:
     """Describe how far a change point may be off, such as ``up to 1 run earlier or 2 runs later``, or "" if exact."""
     earlier = next(index for index, run in enumerate(change.possible) if run is change.run)
     sides = {"earlier": earlier, "later": len(change.possible) - 1 - earlier}
-    text = " or ".join(f"{many(count, 'run')} {side}" for side, count in sides.items() if count)
+    text = " or ".join(f"{pluralize(count, 'run')} {side}" for side, count in sides.items() if count)
     return text and f"up to {text}"

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
@@ -141,8 +141,8 @@ def login_failure(facts: Facts, login: FailedLogin) -> str:
         remedy = "fix that error"
     user = f" as {clean(login['user'])}" if login["user"] else ""
     others = int(login["running"]) - 1
-    billed = f"{host} and {many(others, 'other host')} cost" if others else f"{host} costs"
-    pending = f"; {many(int(login['pending']), 'more host')} will be created once the login works"
+    billed = f"{host} and {pluralize(others, 'other host')} cost" if others else f"{host} costs"
+    pending = f"; {pluralize(int(login['pending']), 'more host')} will be created once the login works"
     return (
         f"Cannot log in to {host}{user}, because {cause}: {remedy}, then run hosts-up again. {billed} money until you "
         f"run hosts-down{pending if int(login['pending']) else ''}."

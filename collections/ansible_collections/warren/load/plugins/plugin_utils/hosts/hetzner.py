@@ -10,7 +10,7 @@ import ipaddress
 import re
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from . import hetzner_types
 from .first_boot import cloud_config
@@ -139,7 +139,7 @@ def _check_location(facts: Facts, own_servers: t.Sequence[Row], findings: Findin
     place, limits = facts["place"], _typed(facts["capacity"])
     zones = {subnet["network_zone"] for network in limits.get("networks", []) for subnet in network["subnetworks"]}
     if hidden := [row["place"] for row in own_servers if row["place"] != place]:
-        counts = " and ".join(f"{many(hidden.count(name), 'server')} in {name}" for name in sorted(set(hidden)))
+        counts = " and ".join(f"{pluralize(hidden.count(name), 'server')} in {name}" for name in sorted(set(hidden)))
         go_back = (
             f"set locations in hcloud.yml back to {hidden[0]}, or "
             if hidden.count(hidden[0]) == len(own_servers)

@@ -10,7 +10,7 @@ import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from . import lima_records as records
 from .lima_checks import Machine, Wanted, gib, size
@@ -94,7 +94,7 @@ class Sizing:
         room = (free - others + self._running(fullest)) // GIB * GIB
         if len(grown) == 1 and room >= DEFAULT_MEMORY:
             most = containers_in(room / MIB, self.use["container_memory"])
-            remedies.insert(0, f"choose a load of at most {many(most, 'container')} (-e services=… -e replicas=…)")
+            remedies.insert(0, f"choose a load of at most {pluralize(most, 'container')} (-e services=… -e replicas=…)")
         else:
             remedies.insert(0, "choose a smaller load (-e services=… -e replicas=…)")
         fewest = [*[vm for vm in self.requested if vm.role == "manager"][:1], fullest]
@@ -123,7 +123,7 @@ class Sizing:
         return on_fullest_worker(self.use, len(self._workers)) if gets_replicas else self.use["per_node"]
 
     def _load_on(self, vm: Wanted) -> str:
-        return f"{many(self._containers(vm), 'container')} of {self.use['container_memory']:g} MB"
+        return f"{pluralize(self._containers(vm), 'container')} of {self.use['container_memory']:g} MB"
 
     def _needed(self, vm: Wanted) -> int:
         containers = self._containers(vm)

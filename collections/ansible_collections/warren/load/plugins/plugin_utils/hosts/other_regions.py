@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
 from .provider import Facts, Row
@@ -58,4 +58,4 @@ def unsearched_regions_note(facts: Facts) -> list[str]:
 
 def _by_region(hosts: t.Sequence[Row]) -> str:
     regions = [row["region"] for row in hosts]
-    return " and ".join(f"{many(regions.count(region), 'host')} in {region}" for region in sorted(set(regions)))
+    return " and ".join(f"{pluralize(regions.count(region), 'host')} in {region}" for region in sorted(set(regions)))

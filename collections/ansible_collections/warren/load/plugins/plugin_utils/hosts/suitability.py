@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     check_platform,
     detect_dialect,
 )
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import (
     ARCH_PLACEHOLDER,
@@ -215,7 +215,8 @@ def _check_memory(
     where = f"all {fullest} containers on one worker"
     if use["per_node"] or sharing > 1:
         where = (
-            f"{many(fullest, 'container')} on {'the fullest' if use['containers'] and sharing == 1 else 'each'} worker"
+            f"{pluralize(fullest, 'container')} on {'the fullest' if use['containers'] and sharing == 1 else 'each'} "
+            "worker"
         )
     if fullest > most:
         needed = memory_for(fullest, container_mb) / 1024

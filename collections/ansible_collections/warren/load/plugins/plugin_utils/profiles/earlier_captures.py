@@ -9,7 +9,7 @@ import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -90,8 +90,8 @@ def _describe_load(rows: list[Row]) -> str:
             # Warren's container gauge may keep its last value after the last container is gone.
             # Omit the count if there are no services, because it may then be stale.
             containers = count_at(row, "load.containers")
-            running = f", {many(containers, 'running container')}" if services and containers else ""
-            return many(services, "service") + running
+            running = f", {pluralize(containers, 'running container')}" if services and containers else ""
+            return pluralize(services, "service") + running
     return ""
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     require,
@@ -70,7 +70,10 @@ def summary(profiles: Mapping[str, object]) -> Iterator[tuple[str, str]]:
         if parts:
             yield process, ", ".join(parts)
     if len(ordered) > MAX_SUMMARIZED_PROCESSES:
-        yield "Others", f"{many(len(ordered) - MAX_SUMMARIZED_PROCESSES, 'process', 'processes')} more, see index.json"
+        yield (
+            "Others",
+            f"{pluralize(len(ordered) - MAX_SUMMARIZED_PROCESSES, 'process', 'processes')} more, see index.json",
+        )
 
 
 def _cpu_seconds(kinds: dict[str, Row]) -> float:
@@ -88,7 +91,7 @@ def cost(profiles: Mapping[str, object]) -> str:
     overhead = rows_at(profiles, "overhead")
     captures = rows_at(profiles, "captures")
     processes = len(overhead) or len({capture["process"] for capture in captures})
-    text = many(len(captures), "profile") + " of " + many(processes, "process", "processes")
+    text = pluralize(len(captures), "profile") + " of " + pluralize(processes, "process", "processes")
     measured = [row for row in overhead if count_at(row, "cpu.n")]
     if not measured:
         return text

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading, remarks, views
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import make_private
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -91,7 +91,7 @@ def top_of(profile: Profile, kind: str) -> Top | None:
     return {
         "function": views.strip_import_path(where),
         "share": round(100 * counts[where] / total, 1),
-        "total": many(total, "goroutine") if kind == "goroutine" else total_text,
+        "total": pluralize(total, "goroutine") if kind == "goroutine" else total_text,
     }
 
 

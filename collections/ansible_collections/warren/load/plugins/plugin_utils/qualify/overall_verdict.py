@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.report import wording
@@ -94,7 +94,7 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
 def outcome_text(part: PartResult) -> str:
     """Return a part's verdict, with the known defects that it saw."""
     defects = part.run.defects if part.run else []
-    return f"{part.verdict}, with {many(len(defects), 'known defect')}" if defects and part.green else part.verdict
+    return f"{part.verdict}, with {pluralize(len(defects), 'known defect')}" if defects and part.green else part.verdict
 
 
 def of_part(problem: Problem, part: str) -> Problem:
@@ -129,7 +129,7 @@ def _reason(
 
     names = [part.name for part in parts if part.verdict == verdict]
     if failed := labels(FAILED):
-        yield f"{many(len(failed), 'row')} failed: {', '.join(failed)}."
+        yield f"{pluralize(len(failed), 'row')} failed: {', '.join(failed)}."
     elif verdict == "invalid":
         yield f"Something other than Warren disturbed the {'parts' if len(names) > 1 else 'part'} {all_of(names)}."
     elif problems and verdict != "inconclusive":

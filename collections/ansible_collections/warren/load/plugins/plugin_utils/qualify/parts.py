@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.api import known_defec
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
 from ansible_collections.warren.load.plugins.module_utils.faults import network
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import span_text
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
@@ -39,9 +39,14 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._phases.base import Span
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-NAMES = LOAD, SERVICES, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT = (
-    *("load", "services", "worker-loss", "leader-loss", "outage", "restart", "power-cut"),
-)
+LOAD = "load"
+SERVICES = "services"
+WORKER_LOSS = "worker-loss"
+LEADER_LOSS = "leader-loss"
+OUTAGE = "outage"
+RESTART = "restart"
+POWER_CUT = "power-cut"
+NAMES = (LOAD, SERVICES, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
 FILES = Path(COLLECTION, "roles/load/files")
 KINDS = str(FILES / "qualify/kinds/small.yml")
 SMALL_LOAD: dict[str, object] = {"scale": "small", "services": 10, "replicas": 3, "services_file": KINDS}
@@ -258,7 +263,7 @@ def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "
         + max((spans[name][end] for name in overlapping), default=0.0)
         for end in (0, 1)
     ]
-    heading, done = f"{many(len(plan.parts), 'part')}, each on a new cluster", len(plan.parts) - len(pending)
+    heading, done = f"{pluralize(len(plan.parts), 'part')}, each on a new cluster", len(plan.parts) - len(pending)
     if not done:
         yield f"{heading}: {span_text(total)}"
     else:

@@ -11,7 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANUAL
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import reservation
-from ansible_collections.warren.load.plugins.module_utils.units import clock, many
+from ansible_collections.warren.load.plugins.module_utils.units import clock, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
     WIDTH,
@@ -62,7 +62,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
     parts, rows, problems, verdict, green, defects, reason = judge(series, plan)
     headline = verdict.upper()
     if defects and green:
-        headline += f", with {many(len(defects), 'known defect')}"
+        headline += f", with {pluralize(len(defects), 'known defect')}"
     caveats = list(_caveats(parts, defects))
     warnings = [
         dataclasses.replace(warning, sentence=f"{part.name}: {warning.sentence}")
@@ -105,7 +105,7 @@ def _subject(parts: Sequence[PartResult], seconds: float) -> str:
     program = next(
         (wording.program_text(run["environment"]) for run in documents if run["environment"].get("program")), ""
     )
-    took = f"{many(len(parts), 'part')} in {clock(seconds)}"
+    took = f"{pluralize(len(parts), 'part')} in {clock(seconds)}"
     loads = (part.run.document["run"] for part in parts if part.run and part.name == LOAD)
     size = next((f"{run.get('services')} services of {run.get('replicas')}" for run in loads), "")
     return "; ".join(filter(None, (program, size, took)))

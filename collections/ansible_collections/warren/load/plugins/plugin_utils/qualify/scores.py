@@ -249,7 +249,7 @@ def _obstacle(check: Check, plan: Qualification) -> str:
 def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
     """Return why a part did not decide a check, and whether it should have. Return None if it did."""
     if part.run is None:
-        return f"the part {part.name} broke off", True
+        return f"the part {part.name} was aborted", True
     excused = {causes.objective(miss) for miss, _defect in part.run.misses}
     judgements = [row for row in part.judgements if _proves(row, check)]
     for name in dict.fromkeys([*check.proof, *map(causes.objective, judgements)]):
@@ -284,7 +284,7 @@ def untested_defects(plan: Qualification, parts: Sequence[PartResult]) -> Mappin
     judged = {row.get("defect") for part in parts for row in part.judgements if row["verdict"] in ("pass", "fail")}
     notes = {(part.name, row.get("defect")): row["note"] for part in parts for row in part.judgements}
     return {
-        defect: (part.name, notes.get((part.name, defect), "the part broke off"))
+        defect: (part.name, notes.get((part.name, defect), "the part was aborted"))
         for part in plan.parts
         for defect in part.tests
         if defect in plan.fixed and defect not in judged

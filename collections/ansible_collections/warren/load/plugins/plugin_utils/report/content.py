@@ -13,7 +13,7 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.units import many, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity, standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
@@ -117,7 +117,7 @@ def _subject(document: Results, *, sized: bool) -> str:
     parts = [] if run.get("scenario") in (None, "load") else [str(run["scenario"])]
     parts.append(f"scale {run.get('scale') or 'custom'}")
     if nodes.only_global(document) and sized:
-        parts.append(many(run["services"], "global service"))
+        parts.append(pluralize(run["services"], "global service"))
     elif run.get("services") and run.get("replicas") and sized:
         parts.append(f"{run['services']} services of {run['replicas']}")
     if isinstance(run.get("duration"), (int, float)):
@@ -158,7 +158,7 @@ def _findings(document: Results) -> t.Iterator[Finding]:
         ):
             yield finding
         elif seen[kind] == MAX_HOSTS_NAMED:
-            more = f"results.json has {many(totals[kind] - MAX_HOSTS_NAMED, 'more finding')} of this kind."
+            more = f"results.json has {pluralize(totals[kind] - MAX_HOSTS_NAMED, 'more finding')} of this kind."
             yield dataclasses.replace(finding, sentence=f"{finding.sentence} {more}")
 
 

@@ -12,7 +12,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, fact, main_fact
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -128,7 +128,9 @@ def section(document: Results) -> Iterator[Entry]:
 def counts_text(counts: list[int]) -> str:
     """Describe the containers per node, such as ``100 nodes with 0 to 4 containers (median 3), 2 with none``."""
     if min(counts) == max(counts):
-        return f"{many(len(counts), 'node')} with {many(counts[0], 'container')}{' each' if counts[1:] else ''}"
+        return (
+            f"{pluralize(len(counts), 'node')} with {pluralize(counts[0], 'container')}{' each' if counts[1:] else ''}"
+        )
     text = f"{len(counts)} nodes with {min(counts)} to {max(counts)} containers (median {statistics.median(counts):g})"
     return text + (f", {counts.count(0)} with none" if 0 in counts else "")
 
@@ -140,9 +142,9 @@ def slowest_text(document: Results) -> str:
     if not start_times:
         return ""
     if idle := [node for node in counts_at(awaited, "placement") if node not in start_times.seconds]:
-        return f"{some(idle, 3)}, on which no container ran"
+        return f"{truncate_list(idle, 3)}, on which no container ran"
     if waiting := count_at(awaited, "not_running"):
-        return f"unknown, because {many(waiting, 'container')} never ran"
+        return f"unknown, because {pluralize(waiting, 'container')} never ran"
     longest = number(max(start_times.seconds.values()))
     if not (slow := start_times.slow):
         return f"none stands out (up to {longest}s)"
@@ -155,5 +157,5 @@ def _missed_deadlines(hollow: Measurements) -> Iterator[Entry]:
     # Earlier releases stored the counts of only one process, since its start. Those can differ from the run's total.
     if missed and missed.total() == count_at(hollow, "missed_deadlines"):
         most = max(missed.values())
-        worst = some([node for node, count in missed.items() if count == most], 2)
-        yield fact("Missed Deadlines", f"{missed.total()} on {many(len(missed), 'node')}, most {most} ({worst})")
+        worst = truncate_list([node for node, count in missed.items() if count == most], 2)
+        yield fact("Missed Deadlines", f"{missed.total()} on {pluralize(len(missed), 'node')}, most {most} ({worst})")

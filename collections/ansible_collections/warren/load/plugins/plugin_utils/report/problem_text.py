@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 from ansible_collections.warren.load.plugins.module_utils.objectives import cause_table, causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import is_failing, miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, some
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
     BUSY,
@@ -165,11 +165,11 @@ def _miss(group: Group, document: Results) -> Problem:
     elif group.verdict == "inconclusive":
         title = f"{lead['label']} may or may not meet its limit"
     elif lead.get("failing") and text_at(document, "measurements.resources.small_host.host"):
-        brief = f"The host is too small to judge {many(len(group.rows), 'objective')}"
+        brief = f"The host is too small to judge {pluralize(len(group.rows), 'objective')}"
     elif lead.get("failing") and (
         text_at(document, "audit.managers.disturbance") or shortages_by_phase(document["measurements"])
     ):
-        brief = f"The host was too busy to judge {many(len(group.rows), 'objective')}"
+        brief = f"The host was too busy to judge {pluralize(len(group.rows), 'objective')}"
     with_advice = [finding for finding in symptoms if causes.family(lead) in finding.families and finding.advice]
     step = _next_step(group, [*named, *head, *with_advice], document)
     effects = _effects(
@@ -214,7 +214,7 @@ def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Seq
     failed = [row["label"] for row in rows if row["verdict"] == "fail"]
     failed += [f"the phase {finding.phase}" for finding in findings if finding.phase and finding not in quoted]
     parts = {"Also failed": failed, "Also in doubt": [row["label"] for row in rows if row["verdict"] != "fail"]}
-    return [f"{name}: {some(labels, MAX_LABELS)}." for name, labels in parts.items() if labels]
+    return [f"{name}: {truncate_list(labels, MAX_LABELS)}." for name, labels in parts.items() if labels]
 
 
 def _timer_limits(rows: Sequence[Judgement]) -> Iterator[str]:

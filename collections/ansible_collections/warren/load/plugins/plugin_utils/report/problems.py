@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives import caus
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import NOT_UNDONE, START_CRASH
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import BUSY, Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import LAST_PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
@@ -53,9 +53,11 @@ def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
     reason, others = deciding[0].brief, deciding[1:]
     if back.keys() & deciding[0].objectives:
         verb = "are" if len(back) > 1 else "is"
-        reason = f"The run saw {many(len(back), 'defect')} that {verb} listed as fixed: {all_of(list(back.values()))}"
+        reason = (
+            f"The run saw {pluralize(len(back), 'defect')} that {verb} listed as fixed: {all_of(list(back.values()))}"
+        )
         others = [problem for problem in others if back.keys().isdisjoint(problem.objectives)]
-    return f"{reason}. The run has {many(len(others), 'more failure')}" if others else reason
+    return f"{reason}. The run has {pluralize(len(others), 'more failure')}" if others else reason
 
 
 class _Unsorted:

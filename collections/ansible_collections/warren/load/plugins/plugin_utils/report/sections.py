@@ -9,7 +9,7 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import rate_text
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, standalone_phase
@@ -138,7 +138,7 @@ def _configuration(document: Results) -> Iterator[Entry]:
     planned = run.get("services") or 0
     if (beyond := (created or 0) - planned) < 0 or (beyond and in_rounds(measured)):
         label = "Planned for Each Round" if beyond > 0 else "Planned"
-        yield main_fact(label, f"{many(planned, 'service')}, {tasks} tasks")
+        yield main_fact(label, f"{pluralize(planned, 'service')}, {tasks} tasks")
     yield main_fact("Profiling", "true" if run.get("profiling") else "false")
 
 

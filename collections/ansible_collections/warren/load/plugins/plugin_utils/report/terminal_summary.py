@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
     WIDTH,
     clean,
@@ -96,7 +96,7 @@ def _objectives(report: Report, columns: int) -> Iterator[Line]:
         yield [(name, style), (numbers, ""), (first, "dim")]
         yield from ([(" " * width(name + numbers) + part, "dim")] for part in more)
     if folded := sum(row.verdict == "pass" and not row.listed for row in report.objectives):
-        checks = many(folded, "other check" if rows else "check")
+        checks = pluralize(folded, "other check" if rows else "check")
         yield from _text(f"{checks} passed (-v lists them)", "✓ ", columns, "pass")
 
 
@@ -127,7 +127,7 @@ def _warnings(report: Report, columns: int) -> Iterator[Line]:
     if left and not any(problem.offers(CLEANUP) for problem in report.problems):
         yield from with_command(left[0].advice, left[0].command, "! ", columns, "warning")
     if hidden:
-        yield from _text(f"The report has {many(len(hidden), 'more finding')}.", "  ", columns, "dim")
+        yield from _text(f"The report has {pluralize(len(hidden), 'more finding')}.", "  ", columns, "dim")
 
 
 def _caveats(report: Report, columns: int) -> Iterator[Line]:

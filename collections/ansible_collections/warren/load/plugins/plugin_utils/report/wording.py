@@ -12,7 +12,14 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import reservation
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, dimension, many, number, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    all_of,
+    dimension,
+    number,
+    pluralize,
+    quantity,
+    truncate_list,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path as shown
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
@@ -254,11 +261,11 @@ def build_text(program: Mapping[str, object]) -> str:
     if not digests:
         return "not checked, because Warren was not running or could not be inspected"
     name = " ".join(filter(None, (text_at(program, "name"), text_at(program, "version"))))
-    text = f"{name}, sha256 {some([digest[:_HASH_DIGITS] for digest in digests], 3)}"
+    text = f"{name}, sha256 {truncate_list([digest[:_HASH_DIGITS] for digest in digests], 3)}"
     if lookup(program, "replaced"):
         text += ", started before its file was replaced"
     if unchecked := count_at(program, "unchecked_nodes"):
-        text += f"; not checked on {many(unchecked, 'node')}"
+        text += f"; not checked on {pluralize(unchecked, 'node')}"
     return text
 
 
@@ -269,17 +276,17 @@ def environment_facts(document: Results) -> list[tuple[str, str]]:
     managers = environment.get("managers")
     if isinstance(managers, list) and managers:
         names = [str(row.get("name")) if isinstance(row, dict) else str(row) for row in managers]
-        facts.append(("Managers", f"{len(names)} ({some(names, 4)})"))
+        facts.append(("Managers", f"{len(names)} ({truncate_list(names, 4)})"))
     if isinstance(ready := environment.get("workers_ready"), int):
         hollow = environment.get("hollow_workers") or 0
         facts.append(("Workers", f"{ready} ready" + (f", {hollow} hollow" if hollow else "")))
     groups = _hosts_by_description(environment)
     facts += [
-        ("Host" if len(names) == 1 else "Hosts", f"{some(names, 4)}: {kind}")
+        ("Host" if len(names) == 1 else "Hosts", f"{truncate_list(names, 4)}: {kind}")
         for kind, names in groups[:_MAX_KINDS_OF_HOST]
     ]
     if others := [name for _kind, names in groups[_MAX_KINDS_OF_HOST:] for name in names]:
-        facts.append(("Other hosts", f"{some(others, 4)}: see results.json"))
+        facts.append(("Other hosts", f"{truncate_list(others, 4)}: see results.json"))
     if generator := environment.get("generator"):
         generators = environment.get("generators") or [generator]
         facts.append(("Load sent from", ", ".join(map(str, generators))))
@@ -299,7 +306,7 @@ def host_text(host: Host) -> str:
     if host.get("kernel"):
         parts.append(f"kernel {host['kernel']}")
     if host.get("cores") or host.get("cpu_model"):
-        cores = many(int(count), "core") if (count := host.get("cores")) else "cores"
+        cores = pluralize(int(count), "core") if (count := host.get("cores")) else "cores"
         parts.append(cores + (f" of {host['cpu_model']}" if host.get("cpu_model") else ""))
     if isinstance(memory := host.get("memory"), (int, float)):
         parts.append(quantity(memory, "MB"))

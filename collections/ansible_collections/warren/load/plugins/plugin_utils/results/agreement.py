@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
 
 from .measurement import require, rows_at, texts_at, tree_at
 from .model import Measurements, Record
@@ -24,7 +24,7 @@ def agreement_metrics(records: Iterable[Record]) -> Measurements:
     count: Measurements = {
         "value": _differing(worst),
         "unit": "records",
-        "coverage": many(len(compared) + 1, "manager"),
+        "coverage": pluralize(len(compared) + 1, "manager"),
     }
     # Only the preflight's record lists managers. Nothing is expected of one that did not answer it.
     managers = (manager for record in records for manager in rows_at(record, "managers"))

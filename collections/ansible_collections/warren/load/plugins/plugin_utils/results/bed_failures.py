@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.state_folder impo
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import FULL_DISK, OWN_PROCESS
 from ansible_collections.warren.load.plugins.module_utils.objectives.causes import Causes
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 
 from .measurement import lookup, rows_at, text_at, tree_at, value_at
 from .model import Measurements
@@ -57,7 +57,7 @@ def _full_disk(measurements: Measurements, records: Iterable[Mapping[str, object
             roles.setdefault(text_at(crash, "node"), kinds.get(text_at(crash, "node"), "worker"))
     return {
         "kind": FULL_DISK,
-        "failure": f"the disk of {some(sorted(full), 2)} was full",
+        "failure": f"the disk of {truncate_list(sorted(full), 2)} was full",
         "remedy": "Free disk space there, or set warren_load_state_dir to a folder on a larger disk.",
         "nodes": sorted(roles),
         "roles": sorted({*roles.values(), *(["generator"] if generator in full else [])}),

@@ -23,7 +23,7 @@ from statistics import median
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.checks.reported import Reported
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, summary
-from ansible_collections.warren.load.plugins.module_utils.units import number, some
+from ansible_collections.warren.load.plugins.module_utils.units import number, truncate_list
 
 from .clocks import Clocks
 from .container_records import RunContainers, Service, Watch
@@ -173,11 +173,11 @@ def from_converted(
     workers = {*workers, *hosts}
     first = min((duty.since for duty in duties.values()), default=math.inf)
     partial = {host for host in workers if host not in hosts or not _watched_throughout(hosts[host], first)}
-    unwatched = [f"{some(sorted(partial), 1)} not watched throughout"] if partial else []
+    unwatched = [f"{truncate_list(sorted(partial), 1)} not watched throughout"] if partial else []
     unreadable = [{**row, "host": host} for host, watch in hosts.items() for row in watch.get("unreadable") or []]
     garbled = {text_at(row, "host") for row in unreadable}
     gone = {host for host, watch in hosts.items() if any(end is None for _start, end, _why in watch["silent"])}
-    no_events = [f"no events from {some(sorted(gone), 1)} at the end"] if gone else []
+    no_events = [f"no events from {truncate_list(sorted(gone), 1)} at the end"] if gone else []
     missed = [*unwatched, *_unreadable_on(garbled), *no_events, *damaged]
     partial |= garbled | gone
     # If a container's host was not watched the whole time, take the container's end time from Warren's records.
@@ -218,7 +218,7 @@ def from_converted(
         report[key] = sum(int(require(result, name)) for result in cleaned) if cleaned and complete else None
     skipped = workers - {_host(result) for result in removed}
     lists = [{**row, "host": _host(result)} for result in cleaned for row in rows_at(result, "unreadable")]
-    unchecked = [f"{some(sorted(skipped), 1)} not checked"] if skipped else []
+    unchecked = [f"{truncate_list(sorted(skipped), 1)} not checked"] if skipped else []
     report["left"] = _annotated_count(
         count_at(report, "left"), unchecked + _unreadable_on({text_at(row, "host") for row in lists}) + damaged
     )
@@ -249,7 +249,7 @@ def _count_exits(hosts: dict[str, Watch], ids: set[str]) -> int:
 
 
 def _unreadable_on(hosts: set[str]) -> list[str]:
-    return [f"unreadable records on {some(sorted(hosts), 1)}"] if hosts else []
+    return [f"unreadable records on {truncate_list(sorted(hosts), 1)}"] if hosts else []
 
 
 def _watched_throughout(watch: Watch, first: float) -> bool:

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_AFTER
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import describe_wait, is_starved
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from . import cpu_waits, failed_starts
 from .measurement import (
@@ -117,5 +117,5 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits], *, by_r
         return ""
     name = max(starved, key=starved.__getitem__)
     when = f"for {NODE_DOWN_AFTER:g} s, and in the end no worker was ready" if lost else "during that phase"
-    others = f" ({many(len(starved), 'process', 'processes')} starved)" if len(starved) > 1 else ""
+    others = f" ({pluralize(len(starved), 'process', 'processes')} starved)" if len(starved) > 1 else ""
     return f"the hosts had too little CPU{others}: {describe_wait(name, starved[name], by_run=by_run)} {when}"

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .measurement import lookup, require, rows_at, text_at, tree_at, value_at
 from .model import Measurements
@@ -82,7 +82,7 @@ def _longest(restarts: Sequence[Restart]) -> Number:
 
 def outcome_text(restart: Restart) -> str:
     name, polls = restart.manager, restart.polls
-    records = many(int(value_at(polls, "records") or 0), "record")
+    records = pluralize(int(value_at(polls, "records") or 0), "record")
     if restart.crash:
         return f"{name} {'crashed' if restart.crash['stack'] else 'exited'} when it was started on its data"
     if restart.served:

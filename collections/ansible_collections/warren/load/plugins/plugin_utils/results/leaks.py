@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.host_trouble import by
 from ansible_collections.warren.load.plugins.module_utils.node.footprint import PROFILE_LABELS
 from ansible_collections.warren.load.plugins.module_utils.stats.slopes import quantile, slope
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 
 from .measurement import (
@@ -107,7 +107,10 @@ def leaks(
     undecided = int(value_at(last, "fates.undecided") or 0)
     records = _exact(require(last, "orphans") - undecided, churned[-1], "records")
     if undecided:
-        records |= {"complete": False, "coverage": f"without {many(undecided, 'record')} that Warren may still remove"}
+        records |= {
+            "complete": False,
+            "coverage": f"without {pluralize(undecided, 'record')} that Warren may still remove",
+        }
     unavailable: list[str] = []
     metrics: Row = {
         "rounds": len(rounds),
@@ -207,7 +210,9 @@ def _coverage_fields(
     wanted = sum(kind in kinds for kind in expected.values()) + len(hybrids)
     seen = len({(row["host"], row["process"]) for row in rows if len(list_at(row, "points")) == footprints})
     return (
-        {} if seen >= wanted else {"coverage": f"{seen} of {many(wanted, 'process', 'processes')}", "complete": False}
+        {}
+        if seen >= wanted
+        else {"coverage": f"{seen} of {pluralize(wanted, 'process', 'processes')}", "complete": False}
     )
 
 

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.host_trouble import by
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, LOG_SOURCE
 from ansible_collections.warren.load.plugins.module_utils.stats import starvation
-from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 
 from .cpu_shortage import small_host
@@ -184,7 +184,7 @@ def _coverage(sampled_count: int, expected: int, what: str, share: float | None)
     ``sampled_count`` and ``expected`` are numbers of processes.
     ``share`` is the fraction of the load's duration that was sampled.
     """
-    text = f"{sampled_count} of {many(expected, what, 'processes' if what == 'process' else '')}"
+    text = f"{sampled_count} of {pluralize(expected, what, 'processes' if what == 'process' else '')}"
     if share is not None and share < 1:
         text += f", {100 * share:.0f} % of the load"
     return {"coverage": text, "complete": sampled_count >= expected and (share is None or share >= 1)}
@@ -239,7 +239,10 @@ def _highest_growth_rate(rates: list[tuple[str, Row]]) -> Row | None:
 
 def _unbounded(what: str, rates: list[tuple[str, Row]]) -> str:
     unknown = [name for name, rate in rates if not rate]
-    return f"Growth of {_words(what)} of {some(unknown, 1)} is unknown, so the true growth may be higher than reported."
+    return (
+        f"Growth of {_words(what)} of {truncate_list(unknown, 1)} is unknown, so the true growth may be higher than "
+        "reported."
+    )
 
 
 def _words(name: str) -> str:

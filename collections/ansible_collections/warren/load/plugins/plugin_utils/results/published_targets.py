@@ -12,7 +12,7 @@ import math
 import re
 from collections.abc import Sequence
 
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .measurement import (
     count_at,
@@ -49,7 +49,7 @@ def _busiest_worker_share(awaited: Measurements) -> Measurements | None:
     if not counts:
         return None
     workers = max(len(counts), count_at(awaited, "nodes_ready") or 0)
-    share = {"value": 100 * max(counts) / sum(counts), "unit": "%", "coverage": many(workers, "worker")}
+    share = {"value": 100 * max(counts) / sum(counts), "unit": "%", "coverage": pluralize(workers, "worker")}
     if workers < 2:
         share["unjudged"] = "the cluster has one worker"
     return share
@@ -98,7 +98,7 @@ def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
         return None
     total = buckets[-1][1]
     rank, low, below = math.ceil(0.99 * total), 0.0, 0.0
-    labels = {"unit": "s", "coverage": many(int(total), *noun)}
+    labels = {"unit": "s", "coverage": pluralize(int(total), *noun)}
     for high, count in buckets[:-1]:
         if count >= rank:
             value = low + (high - low) * (rank - below - 0.5) / (count - below)

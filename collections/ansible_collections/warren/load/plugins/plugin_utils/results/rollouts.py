@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 
 from .measurement import Value, count_at, lookup, read, require, tree_at, value_at
 from .model import Measurements
@@ -33,7 +33,7 @@ def rollout_facts(measurements: Measurements) -> Iterator[tuple[str, str]]:
         if "images" in rollout:
             change = f"{rollout['updated']} of {rollout['desired']} replicas replaced"
         took, unfinished = f"{read(rollout, 'time')}s", count_at(rollout, "unconverged")
-        end = f", {many(unfinished, 'service')} unfinished after {took}" if unfinished else f" in {took}"
+        end = f", {pluralize(unfinished, 'service')} unfinished after {took}" if unfinished else f" in {took}"
         yield key, f"{change}{end}, to within {read(rollout, 'resolution')}s"
         fewest = read(rollout, "fewest_available")
         text = f"{fewest} of a service"

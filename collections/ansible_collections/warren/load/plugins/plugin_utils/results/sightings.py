@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api import known_defec
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_WITHIN, RECONCILER_TICK
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
 from ansible_collections.warren.load.plugins.module_utils.stats.crowding import chance_of_crowding
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 
 from . import fault_episodes, fault_restarts
 from .heartbeat_commits import failed_heartbeat_share
@@ -92,11 +92,11 @@ class Run(t.NamedTuple):
 
 
 def _share(times: int, chances: int, noun: str, what: str) -> Sighting | None:
-    return Sighting(times, chances, f"{times} of {many(chances, noun)} {what}") if chances else None
+    return Sighting(times, chances, f"{times} of {pluralize(chances, noun)} {what}") if chances else None
 
 
 def _only_seen(times: int, noun: str, what: str) -> Sighting | None:
-    return Sighting(times, times, f"{many(times, noun)} {what}") if times else None
+    return Sighting(times, times, f"{pluralize(times, noun)} {what}") if times else None
 
 
 def _placed_by_node(run: Run) -> list[int]:
@@ -154,11 +154,11 @@ def _heartbeats(run: Run) -> Sighting | None:
     # The second limit holds for a worker that reports less often, too.
     few = commits - others < reports / 4 and commits - most < containers / 2
     if few and reported and others <= 2 * reports:
-        return Sighting(0, reports, f"{many(commits, 'commit')} in all, beside {reports} unchanged reports")
+        return Sighting(0, reports, f"{pluralize(commits, 'commit')} in all, beside {reports} unchanged reports")
     return None
 
 
-def _fates(run: Run) -> Fates:
+def _deletion_outcomes(run: Run) -> Fates:
     settle = record_fates(run.measurements, "settle")
     # Unlike a purge, a settle step does not wait for the reconciler, which may not have seen the last round's deletes.
     if (value_at(run.measurements, "settle.seconds") or 0.0) * run.clock_factor < 2 * RECONCILER_TICK:
@@ -177,7 +177,7 @@ def _records(run: Run) -> Sighting | None:
 
     A record does not count if it stayed because a hollow worker forgot to report the stop.
     """
-    fates = _fates(run)
+    fates = _deletion_outcomes(run)
     # A marked record waits for its worker's report, which a fault or an overload can hold up.
     if fates.untouched:
         return _share(fates.untouched + (fates.marked if run.undisturbed else 0), sum(fates), "record", "stayed")
@@ -188,7 +188,7 @@ def _records(run: Run) -> Sighting | None:
 
 def _orphans(run: Run) -> Sighting | None:
     """Seen if a deleted service's container was never told to stop, or kept running. Absent if all of them stopped."""
-    fates = _fates(run)
+    fates = _deletion_outcomes(run)
     if fates.untouched:
         return _share(fates.untouched, sum(fates), "container", "had no order to stop")
     running = count_at(run.measurements, "containers.left_running")
@@ -205,7 +205,7 @@ def _orphans(run: Run) -> Sighting | None:
 
 def _revived_records(run: Run) -> Sighting | None:
     back = run.total("defect_signs.revived")
-    retired = run.total("retired.observed", "failing.ended") + _fates(run).removed
+    retired = run.total("retired.observed", "failing.ended") + _deletion_outcomes(run).removed
     return _share(back, max(back, retired), "retired record", "came back")
 
 
@@ -220,7 +220,7 @@ def _back_off(run: Run) -> Sighting | None:
         return None
     cycle = (value_at(run.measurements, "failing.seconds") or 0.0) / (1 + replaced / replicas)
     scaled = cycle * run.clock_factor
-    note = f"{many(replaced, 'replacement')}, of each replica every {number(cycle)} s"
+    note = f"{pluralize(replaced, 'replacement')}, of each replica every {number(cycle)} s"
     if scaled <= PROMPT_CYCLE and replaced >= MIN_REPLACEMENTS * replicas:
         return Sighting(replaced, replaced, note)
     # Containers that live long before they exit also make the cycle long, but leave no gaps.
@@ -309,14 +309,14 @@ def _manager_restart(run: Run) -> Sighting | None:
     ]
     if failed := [restart for restart in restarts if restart.failed]:
         full_disk = all(lookup(restart.crash, "full_disk") for restart in failed)
-        note = f"{len(failed)} of {many(len(restarts), 'restart')} failed"
+        note = f"{len(failed)} of {pluralize(len(restarts), 'restart')} failed"
         return Sighting(len(failed), len(restarts), note, "the disk was full" if full_disk else "")
     # If a manager exits later, its stored data may be the cause.
     crashed = texts_at(run.measurements, "resources.crashed_nodes")
     if not restarts or not all(restart.served and restart.manager not in crashed for restart in restarts):
         return None
     snapshots = sum(bool(restart.snapshot) for restart in restarts)
-    return Sighting(0, len(restarts), f"{many(len(restarts), 'restart')}, {snapshots or 'none'} after a snapshot")
+    return Sighting(0, len(restarts), f"{pluralize(len(restarts), 'restart')}, {snapshots or 'none'} after a snapshot")
 
 
 def _manager_faults(run: Run) -> Iterator[tuple[Run, str, float]]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 
 from .model import FindingRow, Results, Truncation
 from .plain_data import encode
@@ -63,7 +63,7 @@ def _with_truncation_notice(document: Results, cuts: dict[str, Truncation]) -> R
     finding: FindingRow = {
         "id": "truncated",
         "severity": "warning",
-        "sentence": f"The results were too large for one document, and were truncated: {some(described)}.",
+        "sentence": f"The results were too large for one document, and were truncated: {truncate_list(described)}.",
         "because": "results.json is limited to 1 MB, and its key `truncated` lists what was cut. The complete "
         "series are in samples/.",
     }

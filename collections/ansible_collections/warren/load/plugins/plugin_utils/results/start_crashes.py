@@ -10,7 +10,7 @@ from collections.abc import Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, some
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, truncate_list
 
 from .fault_exits import own_exits
 from .measurement import count_at, rows_at, text_at, tree_at
@@ -51,7 +51,7 @@ def distinct(measurements: object) -> list[Crash]:
 
 def _nodes(crashes: Sequence[Crash]) -> str:
     names = sorted(crash["node"] for crash in crashes)
-    return some(names, 2) if len(names) > 3 else all_of(names)
+    return truncate_list(names, 2) if len(names) > 3 else all_of(names)
 
 
 def title(crash: Crash) -> str:

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory i
 from ansible_collections.warren.load.plugins.module_utils.engine.canary_writes import MAX_CANARIES
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import samples_needed
 from ansible_collections.warren.load.plugins.module_utils.timing.methods import WRITES, parse_mix
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of, timing
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import NOTE, Remark, Span
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import ObjectiveRow, Options, RunOptions
@@ -241,10 +241,10 @@ class Plan:
     def lines(self, data: PlanData) -> list[Fact]:
         run, seconds = self._run, data["seconds"]
         name = f"{run['name']}: " if run["name"] else ""
-        managers = many(self.managers, "manager") + (" (simulator)" if "simulator" in run["marks"] else "")
-        workers = many(self.workers - self.real_workers, "hollow worker" if "hollow" in run["marks"] else "worker")
+        managers = pluralize(self.managers, "manager") + (" (simulator)" if "simulator" in run["marks"] else "")
+        workers = pluralize(self.workers - self.real_workers, "hollow worker" if "hollow" in run["marks"] else "worker")
         if self.real_workers:
-            workers = f"{many(self.real_workers, 'real worker')}, {workers}"
+            workers = f"{pluralize(self.real_workers, 'real worker')}, {workers}"
         parts = ", ".join(f"{name} {span_text(span)}" for name, span in seconds.items() if name != "total")
         timers = {
             "scheduler": SCHEDULER_TICK,
@@ -309,7 +309,7 @@ def _describe_assumptions(options: RunOptions) -> str:
     if not options["real_workers"]:
         return ""
     if options["earlier"]:
-        runs = many(len(options["earlier"]), "earlier run")
+        runs = pluralize(len(options["earlier"]), "earlier run")
         return f"that containers start and stop as fast as in {runs} of this cluster"
     low, high = timing.estimate_container_start(options)
     known = {True: "already pulled", False: "not yet pulled", None: "possibly not yet pulled"}[options["image_at_hand"]]
@@ -321,7 +321,7 @@ def _profiles(profiles: Profiling) -> str:
     managers, workers = profiles.get("managers", 0), profiles.get("workers", 0)
     if not managers + workers:
         return ""
-    whose = [many(count, kind) for count, kind in ((managers, "manager"), (workers, "worker")) if count]
+    whose = [pluralize(count, kind) for count, kind in ((managers, "manager"), (workers, "worker")) if count]
     interval = f", every {number(profiles['interval'])} s" if profiles["interval"] else ""
     cpu = f"; CPU, {number(profiles['seconds'])} s at a time" if managers else ""
     return f"heap and goroutines of {' and '.join(whose)} before{interval} and after{cpu}"

@@ -59,7 +59,9 @@ class Readable(t.NamedTuple):
     unreported: Collection[str] = ()  # `goroutines` and `open_files`, if any process did not report them
 
 
-def owed_verdicts(rows: Sequence[Row], built_in: Collection[str], schedule: Schedule, hosts: Readable) -> list[Owed]:
+def required_objectives(
+    rows: Sequence[Row], built_in: Collection[str], schedule: Schedule, hosts: Readable
+) -> list[Owed]:
     """Return the verdicts that the run owes on ``rows``. One that is not in ``built_in`` is owed if it is required."""
     verdicts = []
     for case in per_step.cases(rows, _planned_calls(schedule), {}, schedule.separately_judged_steps):

@@ -15,7 +15,7 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.template import Templar
 
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
@@ -99,7 +99,8 @@ def check_hosts(variables: Variables) -> None:
     raw = {host: ansible_compat.raw_host_vars(magic["hostvars"], host)[0] for host in hosts}
     if added := [host for host in hosts if raw[host].get("inventory_file", "") is None]:
         raise ResultsError(
-            f"The runs cannot get the hosts that your playbook has added ({some(added, 3)}): list them in an inventory."
+            f"The runs cannot get the hosts that your playbook has added ({truncate_list(added, 3)}): list them in an "
+            "inventory."
         )
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
-from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import MIN_RUNS
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
@@ -108,7 +108,9 @@ def resolve_playbook(playbook: str, cluster: Settings) -> tuple[str, dict[str, o
     )
     name = playbook.removeprefix("warren.load.").removesuffix(".yml").replace("_", "-")
     if name not in known:
-        raise ResultsError(f"playbook is {playbook!r}: give the path of a load test, or one of {some(known, 20)}.")
+        raise ResultsError(
+            f"playbook is {playbook!r}: give the path of a load test, or one of {truncate_list(known, 20)}."
+        )
     return f"warren.load.{name.replace('-', '_')}", {}
 
 

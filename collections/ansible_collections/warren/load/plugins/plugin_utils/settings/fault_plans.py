@@ -34,7 +34,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
     UNRESPONSIVE_KINDS,
 )
 from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import MAX_DURATION
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .model import FaultPlan, FaultTarget, Manager, Sampler
 from .values import Public
@@ -191,7 +191,7 @@ def count_error(fault: FaultPlan) -> str:
     remedies.append(ADD_WORKERS if fault["role"] == "worker" else "start more managers")
     return (
         f"warren_load_fault_count is {fault['count']}, and each fault hits another node, but the cluster has only "
-        f"{many(targets, fault['role'])}: {', or '.join(remedies)}."
+        f"{pluralize(targets, fault['role'])}: {', or '.join(remedies)}."
     )
 
 

@@ -16,7 +16,7 @@ from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import has_enough_samples
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 
 from . import charts_base as base
@@ -161,7 +161,7 @@ def heat_map(run: Run) -> Iterator[Chart]:
     yield Chart(
         "latency-heat",
         base.title_with_caveats(run, "Latency heat map", "simulator"),
-        f"All {many(len(calls), 'answered call')} by time and response time; the color shows the number of calls.",
+        f"All {pluralize(len(calls), 'answered call')} by time and response time; the color shows the number of calls.",
         base.over_time(
             run, [heat, *failures], _log_axis(min([low, *failed]), max([high, *failed])), 310, hovermode="closest"
         ),

@@ -13,7 +13,7 @@ import math
 import typing as t
 from collections import defaultdict
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
@@ -177,7 +177,7 @@ def _missed_heartbeats_text(run: Run) -> str:
     The misses cannot be plotted, because their times are not recorded.
     """
     missed = run.get("measurements.hollow.missed_deadlines")
-    return f"; workers missed {many(missed, 'heartbeat deadline')} in all" if missed else ""
+    return f"; workers missed {pluralize(missed, 'heartbeat deadline')} in all" if missed else ""
 
 
 def containers(run: Run) -> Iterator[Chart]:

@@ -71,7 +71,7 @@ def test_it_waits_until_all_run_and_measures_by_the_servers_stamps(run_phase, cl
 
 
 @pytest.mark.parametrize("delay", [-1e6, -0.5, 1e6])
-def test_times_that_cannot_be_pass_nothing(run_phase, cluster, delay):
+def test_impossible_times_never_pass(run_phase, cluster, delay):
     """The clock of a manager was set between a service and its containers, or it does not stamp them."""
     create_services(run_phase, services=1, replicas=3)
     (service,) = cluster.services.values()

@@ -180,7 +180,7 @@ def test_a_slow_create_stands_for_the_slots_that_it_blocked():
 
 
 @pytest.mark.parametrize("placed", [50.0, 1e6])
-def test_timestamps_that_cannot_be_pass_nothing(placed):
+def test_impossible_timestamps_never_pass(placed):
     probes = [Probe("p", 0.0, 0.1, id="a", created=100.0, placed=at, polled=3.0) for at in (102.0, placed)]
     p99 = measurements(probes)["scheduling_latency"]["p99"]
     assert (p99["value"], p99["complete"]) == (2.0, False)
