@@ -90,6 +90,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     suite_name,
     suite_properties,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import CaseState
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes, sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import SecretCollector, masked_verdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, run_folder
@@ -341,7 +342,7 @@ class CallbackModule(CallbackBase):
                     self._add_case(objective_case(judgement), write=False)
 
     def _record_phase(
-        self, result: t.Any, phase: str, state: str, message: str = "", seconds: float | None = None
+        self, result: t.Any, phase: str, state: CaseState, message: str = "", seconds: float | None = None
     ) -> None:
         """Create or update the test case for a phase.
 

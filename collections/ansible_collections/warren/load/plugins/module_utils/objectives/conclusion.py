@@ -11,14 +11,13 @@ from ansible_collections.warren.load.plugins.module_utils.units import all_of, n
 
 from . import causes
 from .cause_table import NOT_UNDONE, UNPROVEN
-from .model import Conclusion, Judgement
+from .model import Conclusion, Judgement, RunVerdict, Verdict
 from .type_narrowing import as_dict
 from .validity import audit_reasons
 
-VERDICTS = ("pass", "fail", "inconclusive", "invalid", "not judged")
-"""The verdicts of a row. A run can also get ``error``: no objective failed, but a phase did."""
-
-RUN_VERDICTS = (*VERDICTS, "error")
+VERDICTS: tuple[Verdict, ...] = t.get_args(Verdict)
+RUN_VERDICTS: tuple[RunVerdict, ...] = t.get_args(RunVerdict)
+_WORST_FIRST: tuple[Verdict, ...] = ("fail", "invalid", "inconclusive", "pass")
 
 
 def conclude(
@@ -48,7 +47,7 @@ def conclude_with_reason(
     judgements: t.Sequence[Judgement], audit: object, broken: t.Sequence[str], unjudged: str, leading: str
 ) -> tuple[Conclusion, str]:
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
-    verdict = next((entry for entry in ("fail", "invalid", "inconclusive", "pass") if counts[entry]), "not judged")
+    verdict: RunVerdict = next((candidate for candidate in _WORST_FIRST if counts[candidate]), "not judged")
     reason = _reason(verdict, judgements, leading) if judgements else unjudged or "no objectives"
     open_rows = [entry for entry in judgements if entry.get("required") and entry["verdict"] == "not judged"]
     if open_rows and verdict in ("pass", "inconclusive"):
@@ -71,12 +70,12 @@ def conclude_with_reason(
     return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}, reason
 
 
-def reservation(verdict: str, audit: object) -> str:
+def reservation(verdict: RunVerdict, audit: object) -> str:
     """Return the caveat to append to a verdict, or ""."""
     return ", but the generator was not fit to measure" if verdict == "pass" and audit_reasons(audit) else ""
 
 
-def _reason(verdict: str, judgements: t.Sequence[Judgement], leading: str) -> str:
+def _reason(verdict: RunVerdict, judgements: t.Sequence[Judgement], leading: str) -> str:
     worst = [entry for entry in judgements if entry["verdict"] == verdict]
     if verdict == "pass":
         left = [entry["label"] for entry in judgements if entry.get("incomplete")]

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
 )
 
 from .measured import Measured, is_sampled
-from .model import Judgement
+from .model import Judgement, Verdict
 from .rows import Row
 
 LEVELS = ("target", "acceptable", "missed", "critical")
@@ -76,7 +76,7 @@ class LimitCheck:
         """Return whether a value fails the limit. An unknown value (None) always fails."""
         return value is None or LEVELS.index(self.level(value)) >= self._worst
 
-    def verdict(self, measured: Measured) -> tuple[str, str]:
+    def verdict(self, measured: Measured) -> tuple[Verdict, str]:
         """Return (verdict, basis). The verdict is pass, fail or inconclusive.
 
         The basis is "interval" if the confidence interval was compared with the limit, or "point" if a single value

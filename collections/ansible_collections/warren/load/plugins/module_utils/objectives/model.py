@@ -7,6 +7,11 @@ from __future__ import annotations
 
 import typing as t
 
+Verdict = t.Literal["pass", "fail", "inconclusive", "invalid", "not judged"]
+"""The verdict on an objective."""
+RunVerdict = t.Literal[Verdict, "error"]
+"""A run gets ``error`` if no objective failed, but a phase did."""
+
 
 class Judgement(t.TypedDict):
     """The verdict on one objective. The optional keys may be absent from results saved by older releases."""
@@ -31,7 +36,7 @@ class Judgement(t.TypedDict):
     largest: t.NotRequired[float]  # the largest sample, if it decided a pass because the interval has no upper bound
     level: str | None
     failing: t.NotRequired[bool]  # whether the measured value violates the limit, ignoring its confidence interval
-    verdict: str
+    verdict: Verdict
     limit: float | None
     limits: dict[str, float]
     marks: list[str]
@@ -49,15 +54,15 @@ class Judgement(t.TypedDict):
     incomplete: t.NotRequired[bool]  # whether gaps in the data prevent the objective from passing
     partial: t.NotRequired[bool]  # whether it misses its limit on data with gaps, so the true value may be worse
     exempt: t.NotRequired[bool]  # whether it was measured, but the limit does not apply, as to a capped rate
-    advisory: t.NotRequired[str]  # the verdict that a report-only objective would get if it were enforced
+    advisory: t.NotRequired[Verdict]  # the verdict that a report-only objective would get if it were enforced
 
 
 class Conclusion(t.TypedDict):
     """The verdict on a run."""
 
-    verdict: str
+    verdict: RunVerdict
     green: bool  # whether the playbook exits with 0
-    counts: dict[str, int]  # the number of objectives with each verdict
+    counts: dict[Verdict, int]  # the number of objectives with each verdict
     summary: str
 
 

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
 )
 
 from .measured import Measured, quantile_of
-from .model import Judgement
+from .model import Judgement, Verdict
 from .rows import Row
 
 _LOG_SCALE = ("mean", "rate")  # statistics whose confidence interval is computed on a log scale
@@ -31,7 +31,7 @@ def samples_needed(statistic: str, direction: str = "below") -> int:
     return samples_to_bound(1 - quantile if direction == "above" else quantile)
 
 
-def explain(row: Row, judgement: Judgement, measured: Measured, verdict: str) -> str:
+def explain(row: Row, judgement: Judgement, measured: Measured, verdict: Verdict) -> str:
     """Return a note that explains the verdict, or "" if none is needed."""
     if verdict == "inconclusive" and judgement["limit"] is not None:
         return _inconclusive_note(row, judgement, measured, judgement["limit"])

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
 from .causes import Causes, family
 from .limits import LimitCheck
 from .measured import Measured, format_value, parse_measurement, percentile_to_maximum
+from .model import Verdict
 from .rows import Row, search
 
 
@@ -46,7 +47,7 @@ def _collect_reasons(audit: object, flag: str, reasons: str, default: str) -> li
 
 
 def why_invalid(
-    row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured, verdict: str
+    row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured, verdict: Verdict
 ) -> str:
     """Return a message if the test setup, rather than Warren, may have caused ``verdict``. Otherwise return "".
 

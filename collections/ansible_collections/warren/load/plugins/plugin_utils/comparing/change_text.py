@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
     truncate_list,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import ChangeVerdict
 
 from .cause_blocks import Block, at_size
 from .changes import MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, is_ratio_comparable
@@ -32,7 +33,11 @@ _MAX_USEFUL_BOUND = 100  # percent
 
 
 def moved(
-    changes: Sequence[Change], verdict: str, functions: Sequence[Gain], size: str = "", step: tuple[str, str] = ("", "")
+    changes: Sequence[Change],
+    verdict: ChangeVerdict,
+    functions: Sequence[Gain],
+    size: str = "",
+    step: tuple[str, str] = ("", ""),
 ) -> list[Block]:
     """Return one block for the changes with this verdict. ``step`` is the advice if no function explains a loss."""
     worse, measured = verdict == SLOWER, {change.measure.id for change in changes}

@@ -16,6 +16,7 @@ import statistics
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, mean, student_critical_value, welch
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import ChangeVerdict
 
 from .compared_measures import SEND_LAG
 
@@ -24,7 +25,10 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
-SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
+SLOWER: t.Final = "slower"
+FASTER: t.Final = "faster"
+NO_CHANGE: t.Final = "no change"
+UNKNOWN: t.Final = "not enough runs"
 ALPHA = 0.01  # intervals have 99 % confidence, because a comparison tests about twenty measures
 # Tail latencies are noisier than any useful tolerance, so only the confidence interval prevents false alarms.
 TAIL_TOLERANCE, TAIL_ALPHA = 50.0, 0.001
@@ -43,7 +47,7 @@ class Change:
     measure: Measure
     base: Sequence[float]
     new: Sequence[float]
-    verdict: str
+    verdict: ChangeVerdict
     tolerance: float
     percent: float | None = None
     low: float | None = None

@@ -9,7 +9,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note
-from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, CaseState
 
 from .cause_blocks import Block, at_size
 from .defects import NOT_FIXED, NOT_RULED_OUT, RARER, RELAPSED, REPAIRED, UNDECIDED, DefectChange
@@ -99,7 +99,8 @@ def remarks(changes: Sequence[DefectChange]) -> list[Note]:
 
 def case(change: DefectChange) -> Case:
     decided = change.new.absent or change.differs if change.listed else change.verdict != UNDECIDED
-    state, text = "failure" if not change.green else "passed" if decided else "skipped", _line(change)
+    state: CaseState = "failure" if not change.green else "passed" if decided else "skipped"
+    text = _line(change)
     test_case = Case(JUNIT_CLASS, f"{change.defect.id}: no relapse", state, kind=change.verdict, output=text)
     return with_blocks(test_case, text, list(relapses([change])))
 

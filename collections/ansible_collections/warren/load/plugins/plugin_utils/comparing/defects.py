@@ -34,9 +34,16 @@ if t.TYPE_CHECKING:
 
     from .sets import RunSet
 
-RELAPSED, NOT_FIXED, REPAIRED = "relapsed", "not fixed", "repaired"
-MORE_FREQUENT, RARER, UNDECIDED = "more frequent", "rarer", "undecided"
-NOT_RULED_OUT = "not ruled out"
+DefectVerdict = t.Literal[
+    "relapsed", "not fixed", "repaired", "more frequent", "rarer", "undecided", "not ruled out", "no change"
+]
+RELAPSED: t.Final = "relapsed"
+NOT_FIXED: t.Final = "not fixed"
+REPAIRED: t.Final = "repaired"
+MORE_FREQUENT: t.Final = "more frequent"
+RARER: t.Final = "rarer"
+UNDECIDED: t.Final = "undecided"
+NOT_RULED_OUT: t.Final = "not ruled out"
 ALPHA = 0.01  # shared by all rare defects; each other defect is tested at this level
 # The p-value if a defect is ruled out in 3 of 3 base rounds, but in only 1 of 3 new rounds.
 _LOST_EVIDENCE = 0.2
@@ -76,7 +83,7 @@ class DefectChange:
     defect: Defect
     base: Tally
     new: Tally
-    verdict: str
+    verdict: DefectVerdict
     listed: bool
     note: str = ""  # the note from the last new run that showed the defect
 
@@ -135,7 +142,7 @@ def _is_relapse(base: Tally, new: Tally) -> bool:
     return fisher(base.seen, base.tested, new.seen, new.tested) <= ALPHA
 
 
-def _verdict(base: Tally, new: Tally, new_runs: int) -> str:
+def _verdict(base: Tally, new: Tally, new_runs: int) -> DefectVerdict:
     if _is_relapse(base, new):
         return RELAPSED
     at_worst = new._replace(seen=max(new.seen, new_runs - new.absent))
@@ -148,7 +155,7 @@ def _verdict(base: Tally, new: Tally, new_runs: int) -> str:
     return NO_CHANGE if same else UNDECIDED
 
 
-def _rare_verdict(base: Tally, new: Tally, alpha: float) -> str:
+def _rare_verdict(base: Tally, new: Tally, alpha: float) -> DefectVerdict:
     if fisher(base.seen, base.trials, new.seen, new.trials) <= alpha:
         return MORE_FREQUENT
     if fisher(new.seen, new.trials, base.seen, base.trials) <= alpha:

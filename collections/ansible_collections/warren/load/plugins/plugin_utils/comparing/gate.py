@@ -10,6 +10,7 @@ import dataclasses
 import math
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import ComparisonVerdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from . import crashes, outcomes
@@ -22,7 +23,9 @@ if t.TYPE_CHECKING:
 
     from .sets import RunSet
 
-BROKEN, INVALID, ERROR = "fails", "invalid", "error"
+BROKEN: t.Final = "fails"
+INVALID: t.Final = "invalid"
+ERROR: t.Final = "error"
 THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
 # A comparison passes only if, for each primary measure, it rules out a loss of this many times the tolerance,
 # and the estimate is within the tolerance.
@@ -35,7 +38,7 @@ _STALL_FACTOR = 10
 class Gate:
     """The outcome of a comparison. ``undecided`` has the changes that may hide a loss."""
 
-    verdict: str
+    verdict: ComparisonVerdict
     green: bool
     changes: list[Change]
     undecided: list[Change]
@@ -89,7 +92,7 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
     return Gate(verdict, green, changes, undecided, excesses, defects)
 
 
-def conclude(changes: Sequence[Change]) -> tuple[str, bool, list[Change]]:
+def conclude(changes: Sequence[Change]) -> tuple[ComparisonVerdict, bool, list[Change]]:
     """Return (verdict, whether the comparison passes, the undecided changes that may hide a loss)."""
     changes = [change for change in changes if change.measure.part_of not in {other.measure.id for other in changes}]
     if any(change.verdict == SLOWER for change in changes):

@@ -12,10 +12,12 @@ import math
 import statistics
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import mean
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case, objective_case
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import CaseState
 
 from .cause_blocks import merged, named
 from .changes import is_ratio_comparable
@@ -34,7 +36,7 @@ METHOD = (
     "Values are geometric means of the runs, with a 95 % interval. Spread is the standard deviation between runs. "
     "Values that can be zero or negative have an arithmetic mean and no spread."
 )
-_WORST_FIRST = ("error", "fail", "invalid", "inconclusive", "not judged", "pass")
+_WORST_FIRST: tuple[RunVerdict, ...] = ("error", "fail", "invalid", "inconclusive", "not judged", "pass")
 
 
 class _Row(t.TypedDict):
@@ -67,7 +69,7 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
         sentence = f"No run failed, but {verdicts.count(verdict)} of {runs.attempts} had too few samples to be sure."
     values = runs.values()
     rows = [_row(measure, readings) for measure, readings in values.items()]
-    state = "passed" if green else "error" if verdict == "error" else "failure"
+    state: CaseState = "passed" if green else "error" if verdict == "error" else "failure"
     table = Table(
         ("", "Value", "95 % interval", "Spread", "Range"),
         [_cells(row) for row in rows],

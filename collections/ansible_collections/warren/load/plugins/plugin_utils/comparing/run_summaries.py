@@ -17,6 +17,7 @@ import json
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results, RunInfo
@@ -55,7 +56,7 @@ class Record:
     started: datetime.datetime
     scenario: str
     scale: str
-    verdict: str
+    verdict: RunVerdict
     program: Program
     group: str
     conditions: dict[str, str]
@@ -81,7 +82,7 @@ def record(document: Results) -> Record:
         started=_started(run),
         scenario=_text(run.get("scenario") or "load"),
         scale=_text(run.get("scale")),
-        verdict=_text(document["judgement"].get("verdict")),
+        verdict=t.cast("RunVerdict", _text(document["judgement"].get("verdict"))),
         program=Program(*(_text(program.get(name), name) for name in Program._fields)),
         group=_digest(run_conditions),
         green=bool(document["judgement"].get("green")),

@@ -10,6 +10,7 @@ import dataclasses
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, with_command
@@ -23,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import (
 )
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
-from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem, Report
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, ComparisonVerdict, Problem, Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text import MAX_EVIDENCE
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import COLUMNS, verbose
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import (
@@ -79,7 +80,7 @@ class SetReport(Report):
 
 def build_set_report(
     title: str,
-    outcome: tuple[str, bool],
+    outcome: tuple[RunVerdict | ComparisonVerdict, bool],
     story: Story,
     sides: Mapping[str, RunSet],
     sections: Sequence[Section],

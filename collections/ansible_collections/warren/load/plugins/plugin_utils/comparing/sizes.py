@@ -29,7 +29,8 @@ if t.TYPE_CHECKING:
 
     from .sets import RunSet
 
-SKIPPED = "skipped"
+SizeVerdict = t.Literal["fails", "slower", "invalid", "skipped", "faster", "no change"]
+SKIPPED: t.Final = "skipped"
 TOLERANCE_FACTOR = 4  # a size has few rounds, and its managers are busy
 # A write waits for the disk and for the heartbeats' commits, so its median varies much more than that of a read.
 WRITE_FACTOR = 10
@@ -103,7 +104,7 @@ class SizeOutcome:
     """
 
     rounds: SizeRounds
-    verdict: str
+    verdict: SizeVerdict
     changes: Sequence[Change] = ()
     gains: Sequence[Gain] = ()
     savings: Sequence[Gain] = ()

@@ -13,7 +13,12 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import qualify_command
-from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Problem
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import (
+    Case,
+    CaseState,
+    ComparisonVerdict,
+    Problem,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
 from . import defect_report, size_report
@@ -60,6 +65,7 @@ METHOD = (
     "its 99 % interval excludes zero and it grew by more than {} %. For tails, means, disk and log, those are 99.9 % "
     "and {} %."
 )
+_RED_WORST_FIRST: tuple[ComparisonVerdict, ...] = (BROKEN, SLOWER, INVALID)
 HOLLOW = "Changed worker code did not run, because the workers were hollow."
 UNLIKE = "These runs had different test conditions, so their values cannot be compared."
 AT_LEAST = "Some searches ended before they found Warren's limit, so their largest size held is only a lower bound."
@@ -154,7 +160,7 @@ def report(
         ]
     if gate.green and any("hollow" in (document["run"].get("marks") or ()) for document in documents):
         story.postscript = HOLLOW
-    state = "passed" if gate.green else "error" if gate.verdict == ERROR else "failure"
+    state: CaseState = "passed" if gate.green else "error" if gate.verdict == ERROR else "failure"
     cases = [_case(change, story.problems) for change in gate.changes]
     cases += [*map(defect_report.case, defects), *map(_size_case, sizes)]
     cases.append(Case(GATE, "The new program passes", state, kind=gate.verdict, output=story.sentence))
@@ -181,9 +187,9 @@ def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
     """Return the gate of the small rounds. If it passes, a large size can fail it, or make it `faster`."""
     if not gate.green:
         return gate
-    if red := [size for size in sizes if not size.green]:
-        verdict = min((size.verdict for size in red), key=(BROKEN, SLOWER, INVALID).index)
-        return dataclasses.replace(gate, verdict=verdict, green=False)
+    for verdict in _RED_WORST_FIRST:
+        if any(size.verdict == verdict for size in sizes):
+            return dataclasses.replace(gate, verdict=verdict, green=False)
     if any(size.verdict == FASTER for size in sizes):
         verdict = FASTER if gate.verdict == NO_CHANGE else gate.verdict
         return dataclasses.replace(gate, verdict=verdict, gains_at_scale=True)
@@ -305,14 +311,14 @@ def _case(change: Change, problems: Sequence[Problem]) -> Case:
     label, base, new, moved, _verdict = _row(change)
     moved = moved and (f", {moved}" if change.scale else f", change in % {moved}")
     text = f"{label}: {base}, now {new}{moved}: {verdict_text(change)}"
-    state = {SLOWER: "failure", UNKNOWN: "skipped"}.get(change.verdict, "passed")
+    state: CaseState = "failure" if change.verdict == SLOWER else "skipped" if change.verdict == UNKNOWN else "passed"
     name = f"{change.measure.id}: not worse than the base"
     related = [problem for problem in problems if state == "failure" and change.measure.id in problem.objectives]
     return with_blocks(Case(CHANGES, name, state, kind=change.verdict, output=text), text, related)
 
 
 def _size_case(size: SizeOutcome) -> Case:
-    state = "skipped" if size.verdict == SKIPPED else "passed" if size.green else "failure"
+    state: CaseState = "skipped" if size.verdict == SKIPPED else "passed" if size.green else "failure"
     name = f"many {size.rounds.id}: not worse than the base"
     text = size_report.sentence(size)
     return with_blocks(Case(CHANGES, name, state, kind=size.verdict, output=text), text, size_report.problems(size))

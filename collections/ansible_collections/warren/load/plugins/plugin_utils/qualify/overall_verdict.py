@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
@@ -25,6 +26,7 @@ from .scores import (
     NOT_TESTED,
     PASSED,
     PartResult,
+    RowState,
     Score,
     outage_too_short,
     scores,
@@ -39,14 +41,14 @@ if t.TYPE_CHECKING:
 
     from .parts import Qualification
 
-_WORST_FIRST = ("fail", "invalid", "error", "not judged", "inconclusive", "pass")
+_WORST_FIRST: tuple[RunVerdict, ...] = ("fail", "invalid", "error", "not judged", "inconclusive", "pass")
 
 
 class Outcome(t.NamedTuple):
     parts: list[PartResult]
     rows: list[Score]
     problems: list[Problem]
-    verdict: str
+    verdict: RunVerdict
     green: bool
     defects: list[str]
     """The known defects that belong to the rows, except those that are listed as fixed."""
@@ -122,9 +124,13 @@ def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score
 
 
 def _reason(
-    verdict: str, plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score], problems: Sequence[Problem]
+    verdict: RunVerdict,
+    plan: Qualification,
+    parts: Sequence[PartResult],
+    rows: Sequence[Score],
+    problems: Sequence[Problem],
 ) -> Iterator[str]:
-    def labels(state: str) -> list[str]:
+    def labels(state: RowState) -> list[str]:
         return [row.check.id for row in rows if row.state == state]
 
     names = [part.name for part in parts if part.verdict == verdict]

@@ -28,14 +28,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.report import reports,
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import problem_lines, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
-from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Report
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, CaseState, Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text import MAX_EVIDENCE
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, write
 
 from . import part_warnings
 from .overall_verdict import judge, of_part, outcome_text, untested_ids
 from .parts import LOAD
-from .scores import FAILED, GUIDE, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, Score, untested_defects
+from .scores import FAILED, GUIDE, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, RowState, Score, untested_defects
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -46,8 +46,9 @@ if t.TYPE_CHECKING:
     from .parts import Qualification
 
 ROWS = "warren.load.scorecard"  # the JUnit class of the rows
-_SIGNS = {PASSED: "✓", FAILED: "✗", KNOWN_DEFECT: "~", NOT_TESTED: "–"}
-_STYLES = {PASSED: "pass", FAILED: "fail", KNOWN_DEFECT: "warning", NOT_TESTED: "not judged"}
+_SIGNS: dict[RowState, str] = {PASSED: "✓", FAILED: "✗", KNOWN_DEFECT: "~", NOT_TESTED: "–"}
+_CASE_STATES: dict[RowState, CaseState] = {PASSED: "passed", FAILED: "failure"}
+_STYLES: dict[RowState, str] = {PASSED: "pass", FAILED: "fail", KNOWN_DEFECT: "warning", NOT_TESTED: "not judged"}
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -68,7 +69,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         dataclasses.replace(warning, sentence=f"{part.name}: {warning.sentence}")
         for part, warning in part_warnings.of_parts(parts)
     ]
-    state = ("skipped" if plan.only else "passed") if green else "failure" if verdict == "fail" else "error"
+    state: CaseState = ("skipped" if plan.only else "passed") if green else "failure" if verdict == "fail" else "error"
     texts = [warning.sentence for warning in warnings]
     gate = Case(GATE, "The build is sound", state, series.seconds, verdict, output="\n".join(texts))
     return Scorecard(
@@ -224,7 +225,7 @@ def _aligned(name: str, middle: str, text: str, style: str, columns: int) -> Ite
 
 
 def _case(row: Score) -> Case:
-    state = {PASSED: "passed", FAILED: "failure"}.get(row.state, "error" if row.owed else "skipped")
+    state = _CASE_STATES.get(row.state, "error" if row.owed else "skipped")
     case = Case(ROWS, f"{row.check.id}: {row.check.label}", state, row.part.seconds if row.part else 0.0, row.state)
     message = "" if row.state == PASSED else f"{row.state}: {row.reason}"
     red = row.part.problems if row.part and state in ("failure", "error") else ()

@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.api import known_defec
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, rows_at, value_at
 
 from .excuses import TARGETS, Excused
@@ -24,7 +25,11 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
     from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
 
-PASSED, FAILED, KNOWN_DEFECT, NOT_TESTED = "passed", "failed", "known defect", "not tested"
+RowState = t.Literal["passed", "failed", "known defect", "not tested"]
+PASSED: t.Final = "passed"
+FAILED: t.Final = "failed"
+KNOWN_DEFECT: t.Final = "known defect"
+NOT_TESTED: t.Final = "not tested"
 
 
 class Check(t.NamedTuple):
@@ -108,7 +113,7 @@ class PartResult:
     """What a part found. Without ``run``, it left no results."""
 
     name: str
-    verdict: str
+    verdict: RunVerdict
     green: bool
     seconds: float
     problems: Sequence[Problem]
@@ -124,7 +129,7 @@ class PartResult:
 @dataclasses.dataclass(frozen=True)
 class Score:
     check: Check
-    state: str
+    state: RowState
     reason: str = ""
     part: PartResult | None = None
     """The part that decided the state."""

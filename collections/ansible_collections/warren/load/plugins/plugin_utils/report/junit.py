@@ -28,7 +28,7 @@ from pathlib import Path
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
-from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement, RunVerdict
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
@@ -38,7 +38,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import R
 from .banner import problem_lines
 from .banner import render as render_lines
 from .content import run_problems
-from .model import Case, Problem, Suite
+from .model import Case, CaseState, Problem, Suite
 from .wording import audit_text, sentence
 
 __all__ = [
@@ -77,12 +77,13 @@ PHASES, OBJECTIVES = "warren.load.phases", "warren.load.objectives"
 PLAYBOOK, TASKS, HOSTS = "warren.load.playbook", "warren.load.tasks", "warren.load.hosts"
 """The JUnit class names."""
 ATTACHED = ("report.md", "report.txt", "results.json")
-STATES = ("passed", "skipped", "failure", "error")
+STATES: tuple[CaseState, ...] = ("passed", "skipped", "failure", "error")
 RED = ("failure", "error")
 
 _ILLEGAL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f\ud800-\udfff\ufdd0-\ufdef\ufffe\uffff]")
 _ATTACHMENT = re.compile(r"^\[\[ATTACHMENT\|.+\]\]$", re.MULTILINE)
-_STATE_OF_VERDICT = {
+_STATE_OF_PHASE: dict[str, CaseState] = {"ok": "passed", "failed": "error"}
+_STATE_OF_VERDICT: dict[RunVerdict, CaseState] = {
     "pass": "passed",
     "fail": "failure",
     "invalid": "error",
@@ -206,7 +207,7 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
     judgement = document["judgement"]
     cases = []
     for phase in document["run"]["phases"]:
-        state = {"ok": "passed", "failed": "error"}.get(str(phase.get("status")), "skipped")
+        state = _STATE_OF_PHASE.get(str(phase.get("status")), "skipped")
         message = str(phase.get("error") or "") or ("the phase was not reached" if state == "skipped" else "")
         cases.append(
             Case(
@@ -262,7 +263,7 @@ def _attach_report(cases: t.Sequence[Case]) -> t.Sequence[Case]:
 
 def objective_case(judgement: Judgement, problem: Problem | None = None) -> Case:
     """Return the JUnit test case of a judged objective. Its name omits values, so it is stable across runs."""
-    verdict = str(judgement.get("verdict"))
+    verdict = judgement["verdict"]
     state = _STATE_OF_VERDICT.get(verdict, "error")
     value, unit, limit = judgement.get("value"), str(judgement.get("unit", "")), judgement.get("limit")
     shown = str(judgement.get("shown") or "") or (

@@ -10,10 +10,17 @@ PRIVATE to the collection. Texts are plain and may come from a server or a user,
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 from collections.abc import Mapping, Sequence
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict, Verdict
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart, Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Finding
+
+ChangeVerdict = t.Literal["slower", "faster", "no change", "not enough runs"]
+"""The verdict on one measure of a comparison."""
+ComparisonVerdict = t.Literal[ChangeVerdict, "fails", "invalid", "error"]
+CaseState = t.Literal["passed", "failure", "error", "skipped"]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -23,8 +30,8 @@ class Objective:
     sentence: str
     kind: str
     """``judged``, ``advisory`` (measured, but does not count) or ``not judged``."""
-    verdict: str
-    advisory: str
+    verdict: Verdict
+    advisory: Verdict | t.Literal[""]
     """For an objective that is measured but does not count, the verdict that it would get if it counted."""
     sign: str
     level: str
@@ -56,7 +63,7 @@ class Objective:
 class Problem:
     """One cause of a run's verdict. Every format shows its parts in this order."""
 
-    verdict: str
+    verdict: RunVerdict
     title: str
     """What happened."""
     stack: Sequence[str] = ()
@@ -103,7 +110,7 @@ class Case:
 
     classname: str
     name: str
-    state: str = "passed"
+    state: CaseState = "passed"
     seconds: float = 0.0
     kind: str = ""
     message: str = ""
@@ -132,7 +139,7 @@ class Report:
     """Replaces the title in a terminal."""
     subject: str = ""
     """One line on what the report covers, such as ``scale small, 50 services of 3, 109 s``."""
-    verdict: str = ""
+    verdict: RunVerdict | ComparisonVerdict | t.Literal[""] = ""
     green: bool = False
     style: str = ""
     """The objective verdict whose symbol and color the headline uses."""

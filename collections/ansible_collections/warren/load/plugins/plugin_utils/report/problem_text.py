@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_JOIN
 from ansible_collections.warren.load.plugins.module_utils.objectives import cause_table, causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import is_failing, miss_text
-from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement, RunVerdict
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
@@ -46,7 +46,7 @@ _SAMPLES |= dict.fromkeys(("reads", "creates", "containers", "cleanup"), "servic
 class Group:
     """The objectives and findings that have one cause. The first objective, or else finding, is the main one."""
 
-    verdict: str
+    verdict: RunVerdict
     rows: list[Judgement]
     findings: list[Finding]
     test_bed: Finding | None = None

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import NOT_UNDONE, START_CRASH
-from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement, Verdict
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import BUSY, Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import LAST_PHASES
@@ -108,7 +108,7 @@ class _Unsorted:
         table = causes.Causes(self._document["measurements"], rows)
         return any(table.follows_from(row, miss) for row in rows)
 
-    def _group(self, verdict: str, rows: list[Judgement]) -> Group:
+    def _group(self, verdict: Verdict, rows: list[Judgement]) -> Group:
         """Give a group the findings that relate to its objectives, and the failed phases that it explains."""
         families, named = set(map(causes.family, rows)), self._named(rows)
         objectives = set(map(causes.objective, rows))
@@ -176,7 +176,7 @@ class _Unsorted:
         more = self._take_rows(lambda row: causes.family(row) in shared or self._follows(rows, row))
         return self._group("fail", rows + more)
 
-    def _undecided(self, verdict: str) -> list[Group]:
+    def _undecided(self, verdict: Verdict) -> list[Group]:
         """Group the objectives with this verdict. The invalid ones have one cause, which is not Warren."""
         rows = sorted(self._take_rows(lambda row: row["verdict"] == verdict), key=lambda row: not row.get("failing"))
         groups = self._by_cause(rows)

@@ -40,7 +40,10 @@ MAX_FACTS = 16  # in one section; a scenario can repeat a fault many times
 
 def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
     """Return the problems, main figures, objectives, warnings, caveats and verdict of a run, and the report's path."""
-    verdict = [[("Verdict: ", ""), (report.headline, report.verdict)], *_text(report.sentence, "  ", columns)]
+    verdict: list[Line] = [
+        [("Verdict: ", ""), (report.headline, report.verdict)],
+        *_text(report.sentence, "  ", columns),
+    ]
     if path:
         verdict.append([("Report: ", ""), (clean(path), "")])  # never wrapped, so that it can be copied
     incomplete = report.trust and report.trust.incomplete

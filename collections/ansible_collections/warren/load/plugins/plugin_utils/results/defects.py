@@ -13,7 +13,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     NOT_TESTED,
     SEEN,
     Defect,
+    DefectState,
 )
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Verdict
 
 from .measurement import count_at, tree_at
 from .sightings import RULES, Run
@@ -25,7 +27,11 @@ if t.TYPE_CHECKING:
 
     from .model import DefectRow, Measurements, Record
 
-_VERDICTS = {SEEN: ("fail", "missed"), ABSENT: ("pass", "target"), NOT_TESTED: ("not judged", None)}
+_VERDICTS: dict[DefectState, tuple[Verdict, str | None]] = {
+    SEEN: ("fail", "missed"),
+    ABSENT: ("pass", "target"),
+    NOT_TESTED: ("not judged", None),
+}
 
 
 def signs(records: Collection[Record]) -> Measurements:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DefectState
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Conclusion, Judgement
 
 Measurements = dict[str, object]
@@ -191,7 +192,7 @@ class AnatomyRow(t.TypedDict):
 class DefectRow(t.TypedDict):
     """What a run saw of a known defect, in ``measurements.defects``. It showed in ``count`` of ``of`` chances."""
 
-    state: str  # seen, absent or not tested
+    state: DefectState
     count: t.NotRequired[int]
     of: t.NotRequired[int]
     doubtful: t.NotRequired[bool]  # its symptom showed, but a crash or failed heartbeats may explain that
