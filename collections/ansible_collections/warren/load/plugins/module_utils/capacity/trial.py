@@ -311,7 +311,7 @@ def _objective_failure(cause: str, judged: Data, generator: ResourceUsage | None
     return _failure(cause, f"{text}, but the generator's own delay may be the cause", GENERATOR)
 
 
-def _value(measured: t.Any, path: tuple[str, ...]) -> float | None:
+def _value(tree: t.Any, path: tuple[str, ...]) -> float | None:
     for key in path:
-        measured = measured[key]
-    return t.cast("float | None", measured["value"])
+        tree = tree[key]
+    return t.cast("float | None", tree["value"])

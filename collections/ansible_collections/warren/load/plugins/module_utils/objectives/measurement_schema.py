@@ -254,10 +254,12 @@ _CALLS_AROUND = Fields({"calls": Leaf("calls"), "failed": Leaf("calls"), "respon
 _AROUND_FAULT = Fields(
     {"began": Leaf(), "method": Leaf(), **dict.fromkeys(("before", "during", "after"), _CALLS_AROUND)}
 )
+_SLOWEST = Items(Fields({"waited": Leaf("ms"), **dict.fromkeys(("due", "method", "error"), Leaf())}))
 _LATENCY = Fields(
     {
         "around_faults": Items(_AROUND_FAULT),
         "excused": Leaf("calls"),
+        "slowest": _SLOWEST,
         "probes": _PROBE_SERVICES,
         **_CALLS,
         "timeouts": _COUNTS,
@@ -317,6 +319,7 @@ _READS = Fields(
         **{name: shape for name, shape in _CALLS.items() if name != "service_time"},
         "response_time": _distribution("ms"),
         "rate_planned": Leaf("1/s"),
+        "slowest": _SLOWEST,
         "started": Leaf(),
         "ended": Leaf(),
     }
@@ -929,7 +932,7 @@ MEASUREMENTS = Fields(
 
 _NUMBER_KEYS = (
     *("value", "unit", "low", "high", "n", "effective", "largest", "timers", "at_least", "coverage", "complete"),
-    *("unjudged", "example", "starved", "max", "missing", "worst"),
+    *("unjudged", "example", "starved", "max", "missing", "worst", "capped"),
 )
 
 

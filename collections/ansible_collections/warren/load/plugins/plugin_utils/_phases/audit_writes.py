@@ -44,8 +44,8 @@ def _at_risk(run: FoldInput) -> Iterator[write_check.AtRisk]:
     """Yield each step that injected a fault into a manager."""
     faults, probes = ([step["key"] for step in run.steps if step["phase"] == name] for name in ("faults", "probe"))
     for fault, probe in zip(faults, probes, strict=False):
-        measured, polls = tree_at(run.records.get(fault), "measurements"), tree_at(run.records.get(probe))
-        if rows_at(measured, "rows") and (text_at(measured, "role") or run.seen.fault_target) != "worker":
+        injection, polls = tree_at(run.records.get(fault), "measurements"), tree_at(run.records.get(probe))
+        if rows_at(injection, "rows") and (text_at(injection, "role") or run.seen.fault_target) != "worker":
             injected = rows_at(tree_at(run.measurements, f"steps.{fault}") or run.measurements, "faults.faults")
             times = t.cast("list[float]", polls.get("_acknowledged_at", []))
             starts = [require(row, "start") for row in injected]

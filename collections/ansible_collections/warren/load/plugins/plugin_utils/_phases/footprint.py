@@ -105,8 +105,8 @@ class Footprint(Phase):
             )
 
     def fold(self, run: FoldInput) -> Measurements:
-        footprints = [rows_at(measured, "hosts") for measured in run.of_phase(self.name) if "hosts" in measured]
+        footprints = [rows_at(footprint, "hosts") for footprint in run.of_phase(self.name) if "hosts" in footprint]
         # A side-by-side round times its deletes, but does not count what they leak.
-        settled = [measured for measured in run.of_phase(Settle.name) if "deleted" in measured]
+        settled = [footprint for footprint in run.of_phase(Settle.name) if "deleted" in footprint]
         leaked = leaks(settled, footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
         return {"leaks": leaked} if leaked else {}
