@@ -94,10 +94,16 @@ def test_sample_output_is_what_a_run_prints(page: Path, outputs: list[str]) -> N
         assert set(sample.splitlines()) <= set(golden.read_text(encoding="utf-8").splitlines())
 
 
-def test_the_readme_is_short_and_names_every_page() -> None:
+def test_the_readme_is_short_and_links_the_index() -> None:
     text = README.read_text(encoding="utf-8")
     assert len(text.splitlines()) <= 150
-    assert [page.name for page in (COLLECTION / "docs").glob("*.md") if f"docs/{page.name}" not in text] == []
+    assert "docs/README.md)" in text
+
+
+def test_the_index_links_every_page() -> None:
+    index = COLLECTION / "docs/README.md"
+    text = index.read_text(encoding="utf-8")
+    assert [page.name for page in index.parent.glob("*.md") if page != index and f"]({page.name})" not in text] == []
 
 
 def test_every_playbook_and_inventory_is_listed() -> None:
