@@ -7,6 +7,10 @@
 The handlers of v1.6.0 return plain Go errors, so nearly every error has code UNKNOWN and only the text tells them
 apart. A proper status code means the same whatever its text. gRPC has no code for a change of leader, so texts about
 the leadership count under every code.
+
+A failed call is counted under its message, an ErrorText, which also carries facts such as TIMEOUT. Other code decides
+by those facts, and writes them to fields before they leave the process. Only stored results, samples, and the error of
+a manager that cannot start in a round are judged by their wording.
 """
 
 from __future__ import annotations

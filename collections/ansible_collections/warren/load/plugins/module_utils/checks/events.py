@@ -4,7 +4,7 @@
 """The journal events that the checks replay, and the fields that each must have. PRIVATE to the collection.
 
 Damaged events are filtered out here. The code that replays the others therefore catches no exceptions, so a bug in it
-cannot silently drop evidence.
+cannot silently drop evidence. A damaged event counts as missing evidence.
 """
 
 from __future__ import annotations

@@ -4,6 +4,9 @@
 """Create, list and remove canaries: services without replicas, which show whether Warren keeps a write.
 
 Canaries are not part of the load, so these calls are excluded from the run's RPC statistics.
+
+Only the checks of writes look at canaries. The `probe` step sends some around a fault on a manager
+(phases/writes_at_risk.py), and the cleanup and the small rounds read others back (checks/read_back.py).
 """
 
 from __future__ import annotations

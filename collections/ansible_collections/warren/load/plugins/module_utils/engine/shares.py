@@ -5,6 +5,8 @@
 
 With n generators, generator k (from 0) sends calls k, k + n, k + 2n and so on. All generators measure time from the
 same start, so the merged statistics are the same as if one generator had sent every call.
+
+The first generator's engine merges the samples, so the step's record has the same form as with one generator.
 """
 
 from __future__ import annotations

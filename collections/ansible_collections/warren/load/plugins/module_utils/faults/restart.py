@@ -3,6 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The fault `restart`: kill a manager, and later run the same command on the same data.
 
+Module `process` saves each manager's command beside its pid file. The command runs again under that pid file, so
+samplers and cleanup find the new process.
+
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on nodes.
 """
 

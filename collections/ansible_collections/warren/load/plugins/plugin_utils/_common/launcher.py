@@ -4,6 +4,10 @@
 """Takes the place of the AnsiballZ wrapper for a module that runs from its installed files. PRIVATE to the collection.
 
 ansible_compat.py executes this file in the module's process, before the collection can be imported.
+
+Ansible packs a module with all that it imports, and the host compiles that at every start. A module is spared this if
+it runs on the controller or on a namespace host, in Ansible's own Python and without `become`. With
+ANSIBLE_KEEP_REMOTE_FILES=1, every module is packed. tests/unit/test_imports.py limits the imports of frequent modules.
 """
 
 from __future__ import annotations

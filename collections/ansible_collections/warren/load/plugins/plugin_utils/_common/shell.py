@@ -5,6 +5,8 @@
 
 In a message, a command comes last, after a colon and a line break, and without a full stop. To build a Command, see
 `command_line.typed` for the present playbook, and `settings/follow_up.py` for another playbook on the same cluster.
+
+A finding stores only which command it offers, so report.yml can format it for another account or folder.
 """
 
 from __future__ import annotations

@@ -4,6 +4,7 @@
 """End a run whose only manager stays down after the fault `power_loss`.
 
 That fault exists only in the sandbox, so the controller can read the journal and the manager's files itself.
+It does the write check on those files, and the run skips the cleanup.
 """
 
 from __future__ import annotations

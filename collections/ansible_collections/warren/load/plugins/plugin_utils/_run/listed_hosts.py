@@ -5,6 +5,8 @@
 
 The endpoint may be a load balancer or a tunnel, and the inventory may be that of another cluster. So a process is
 measured only if it matches a member that the endpoint reports.
+
+With an endpoint, the listed hosts are only in the setting `_read_only`, so nothing acts on them.
 """
 
 from __future__ import annotations

@@ -4,6 +4,9 @@
 """Map Warren's nodes to hosts, from the inspection of the hosts. PRIVATE to the collection.
 
 The inventory says only where to look. Its names need not be node ids, and its groups need not say who runs containers.
+
+Module `host_info` reports each Warren process with its node id and its containerd. The resulting map, ``Run.nodes``,
+decides what is sampled, checked and cleaned.
 """
 
 from __future__ import annotations

@@ -1,7 +1,11 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Map stage names to their functions, in the order in which the `load` role calls them."""
+"""Map stage names to their functions, in the order in which the `load` role calls them.
+
+A role cannot import playbooks, so roles/load/tasks/main.yml imports the same task files as playbooks/load.yml, in one
+play. A test fails if its stages come in another order.
+"""
 
 from __future__ import annotations
 

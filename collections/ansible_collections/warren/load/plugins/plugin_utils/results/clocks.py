@@ -5,6 +5,8 @@
 
 The steps are timed on the first generator. Results from all other hosts are converted here first, so later code can
 compare times directly, and only has to allow for their uncertainty.
+
+The conversion precedes the fold. List any new time of a sampler or profiler in ``TIME_PATHS``.
 """
 
 from __future__ import annotations

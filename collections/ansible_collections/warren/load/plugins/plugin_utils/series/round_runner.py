@@ -1,7 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Have a host run the rounds of a side-by-side comparison, and store their results. PRIVATE to the collection."""
+"""Have a host run the rounds of a side-by-side comparison, and store their results. PRIVATE to the collection.
+
+A round is one call of the module `_round` on the first generator, with a lease like a phase's. Its program
+(module_utils/paired/) runs in its own namespaces, starts two clusters with the roles' commands, makes each call on
+both, and returns step records and a sampler's result for each side. round_results.py folds and judges those.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run a side-by-side comparison: the small rounds, then the large ones, and the traces of what changed."""
+"""Run a side-by-side comparison: the small rounds, then the large ones, and the traces of what changed.
+
+Each large size is a series of its own below `large/`, which comparing/sizes.py judges.
+"""
 
 from __future__ import annotations
 
