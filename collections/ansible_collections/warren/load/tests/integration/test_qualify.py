@@ -10,6 +10,7 @@ import signal
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.paired import namespaces
 from ansible_collections.warren.load.tests.support.plays import ROOT, Place
 from ansible_collections.warren.load.tests.support.worlds import free_ports
 
@@ -57,3 +58,27 @@ def test_ctrl_c_leaves_nothing_and_the_part_can_be_resumed(place):
     assert len(list(place.results.glob("qualify-*"))) == 1
     _summary, rows = scorecard(place)
     assert rows["leader-loss"] == rows["writes"] == "passed"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGKILL], ids=["ctrl-c", "kill-9"])
+def test_parts_in_flight_leave_nothing_and_can_be_resumed(place, number):
+    for reason, _remedy in namespaces.obstacles():
+        pytest.skip(f"this machine {reason}")
+    play = place.start("qualify", warren_load_clock_factor=3)
+
+    def are_in_flight():
+        logs = place.results.glob("latest-qualify/logs/*.log")
+        return sum("\ncreate " in log.read_text() for log in logs) >= 4
+
+    play.until(are_in_flight, "three parts after the load")
+    assert play.strike(number) != 0
+    place.wait_until_gone()
+    assert [folder.name for folder in place.state.iterdir()] == ["sandbox"]
+
+    play = place.start("qualify", warren_load_clock_factor=3, resume="latest")
+    assert play.wait() == 0, play.output
+    assert "run side by side" in play.output
+    summary, rows = scorecard(place)
+    assert [part["name"] for part in summary["parts"]] == ["load", "services", "worker-loss", "leader-loss", "outage"]
+    assert rows["scale"] == rows["worker-loss"] == rows["writes"] == "passed"
