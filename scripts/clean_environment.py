@@ -33,7 +33,7 @@ folder.with_name("less_gc.pth").write_text("import atexit, gc; gc.set_threshold(
 PIP = """\
 import os, sys
 if sys.argv[1] == "install":
-    options = [each for each in sys.argv[2:] if each != "--disable-pip-version-check"]
+    options = [option for option in sys.argv[2:] if option != "--disable-pip-version-check"]
     uv = [{python!r}, "-m", "uv", "pip", "install", "--quiet", "--compile-bytecode"]
     options += ["--python", sys.executable, "--overrides", {overrides!r}]
     os.execve(uv[0], uv + options, {{**os.environ, **{variables!r}}})

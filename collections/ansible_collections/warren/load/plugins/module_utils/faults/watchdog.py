@@ -268,7 +268,7 @@ class Watchdog:
     """Applies the fault that is recorded in the given folder, and later undoes it."""
 
     def __init__(self, fault_dir: str) -> None:
-        self.own = fault_dir
+        self.fault_dir = fault_dir
         self.told = False
         state = read(fault_dir)
         if state is None:
@@ -286,7 +286,7 @@ class Watchdog:
         If applying the fault fails, roll back any partial changes and raise FaultError.
         """
         self.state.state = "armed"
-        _write_state(self.own, self.state)
+        _write_state(self.fault_dir, self.state)
         final_state, undone_by = "failed", "failed"
         try:
             self.kind.lead_in(self.state.plan)
@@ -343,7 +343,7 @@ class Watchdog:
         altered.
         """
         try:
-            return os.stat(os.path.join(self.own, "lease")).st_mtime_ns
+            return os.stat(os.path.join(self.fault_dir, "lease")).st_mtime_ns
         except OSError:
             return None
 
@@ -362,7 +362,7 @@ class Watchdog:
         A stale record only causes a second, harmless undo.
         """
         try:
-            _write_state(self.own, self.state)
+            _write_state(self.fault_dir, self.state)
         except OSError:
             pass
 

@@ -43,7 +43,7 @@ class Lanes:
         is_aborted: Callable[[], bool] = lambda: False,
     ) -> None:
         folder.mkdir(exist_ok=True)
-        self._folder, self._own, self._pause, self._is_aborted = folder, lane, pause, is_aborted
+        self._folder, self._lane, self._pause, self._is_aborted = folder, lane, pause, is_aborted
 
     def busy_for(self, seconds: float) -> None:
         self._set_limit(time.monotonic() + seconds + GRACE)
@@ -82,6 +82,6 @@ class Lanes:
             self._pause(POLL)
 
     def _set_limit(self, moment: float) -> None:
-        file = self._folder / f"{self._own}.lane"
+        file = self._folder / f"{self._lane}.lane"
         file.touch()
         os.utime(file, (moment, moment))

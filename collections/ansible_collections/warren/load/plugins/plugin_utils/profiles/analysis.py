@@ -116,7 +116,7 @@ def study(
             if position < MAX_GRAPHED:
                 compared = services > 0 and not restarted
                 analysis.pages.update(
-                    _flame_graphs(process.first, process.own, folder, first_create, compared=compared)
+                    _flame_graphs(process.first, process.captures, folder, first_create, compared=compared)
                 )
                 analysis.pages.update(_diff_flame_graphs(process, before))
         except ProfileError as error:
@@ -141,7 +141,7 @@ class _Process:
     """
 
     def __init__(self, first: Row, captures: dict[tuple[str, str], Row], folder: Path) -> None:
-        self.first, self.own, self.folder = first, captures, folder
+        self.first, self.captures, self.folder = first, captures, folder
         self.name = str(first["process"])
         self.cpu: Profile | None = None
         self.steady_cpu: Profile | None = None
@@ -153,9 +153,9 @@ class _Process:
 
     def read(self) -> None:
         """Load the process's individual CPU and heap profiles. Raises ProfileError."""
-        self.cpu = _read(self.own, self.folder, "cpu", "load", "now")
-        self.steady_cpu = _read(self.own, self.folder, "cpu", "steady")
-        self.heap = _read(self.own, self.folder, "heap", "load", "now")
+        self.cpu = _read(self.captures, self.folder, "cpu", "load", "now")
+        self.steady_cpu = _read(self.captures, self.folder, "cpu", "steady")
+        self.heap = _read(self.captures, self.folder, "heap", "load", "now")
 
     def load_growth_series(self, rows: list[Row], services: int, before: dict[str, Path], held: Held | None) -> None:
         """Load the series of heap and goroutine profiles from which growth is measured. Raises ProfileError."""
@@ -179,7 +179,7 @@ class _Process:
                 self.churned = services
 
     def _read_at(self, profile: str, moment: str) -> Profile | None:
-        return _read(self.own, self.folder, profile, moment)
+        return _read(self.captures, self.folder, profile, moment)
 
     @staticmethod
     def _pair(old: Profile | None, new: Profile | None) -> list[Profile]:
@@ -352,7 +352,7 @@ def _flame_graphs(
 
 def _diff_flame_graphs(process: _Process, before: dict[str, Path]) -> Iterator[tuple[str, str]]:
     """Yield the file name and HTML of a flame graph of the heap's change since an earlier capture, if there is one."""
-    row = process.own.get(("now", "heap"))
+    row = process.captures.get(("now", "heap"))
     if "heap" in before and row is not None and process.heaps:
         title = f"{clean(process.name)}: heap in use, now compared with {clean(before['heap'].name)}"
         name = row["file"].replace("-now-heap.pb.gz", "-heap-change.html")

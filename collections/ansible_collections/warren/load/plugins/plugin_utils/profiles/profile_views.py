@@ -150,7 +150,7 @@ class _Intervals:
     """The confidence intervals for one grouping, such as by function or by line. Empty if the profile has none."""
 
     def __init__(self, bars: _ErrorBars, places: sampling.Places, prefix: str = "", *, tested: bool = False) -> None:
-        self.found = bars.by_location(places, test_significance=tested) if bars.available else {}
+        self.intervals = bars.by_location(places, test_significance=tested) if bars.available else {}
         self.prefix = prefix
 
     def for_location(self, place: Hashable, value: int) -> Measurements:
@@ -159,7 +159,7 @@ class _Intervals:
         ``value`` is the number shown in the table. If the interval was computed for a different number, {} is returned.
         That happens for a recursive function, whose value is not the sum of its lines' values.
         """
-        interval = self.found.get(place)
+        interval = self.intervals.get(place)
         if interval is None or interval["value"] != value:
             return {}
         return {self.prefix + name: field_value for name, field_value in interval.items() if name != "value"}

@@ -63,14 +63,14 @@ class Site(t.TypedDict):
 
 
 class _Stack(t.NamedTuple):
-    own: tuple[Frame, ...]  # the frames in Warren's code, from the innermost one to the RPC handler
+    warren_frames: tuple[Frame, ...]  # from the innermost one to the RPC handler
     rpc: str
     state: str
     applies: bool
 
     @property
     def function(self) -> str:
-        return _name(self.own[0]) if self.own else ""
+        return _name(self.warren_frames[0]) if self.warren_frames else ""
 
     @property
     def key(self) -> tuple[str, str]:
@@ -125,7 +125,7 @@ def _most_common_site(
     """Yield the most common function and state of the goroutines that match the predicate ``wanted``."""
     stacks = Counter[_Stack]()
     for dump in dumps:
-        stacks.update({stack: count for stack, count in dump.items() if stack.own and wanted(stack)})
+        stacks.update({stack: count for stack, count in dump.items() if stack.warren_frames and wanted(stack)})
     groups = _group_stacks(stacks, lambda stack: stack.key)
     if stacks.total() < MIN_GOROUTINES:
         return
@@ -155,7 +155,9 @@ def _largest_stalled_group(groups: Sequence[Counter[_Stack]], total: int) -> Cou
 
 def _raft_applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
     """Return the most common stack of the goroutine that applies Raft commits. Stacks in a disk sync are ignored."""
-    stacks = Counter(stack for dump in dumps for stack in dump if stack.applies and stack.own and stack.state != DISK)
+    stacks = Counter(
+        stack for dump in dumps for stack in dump if stack.applies and stack.warren_frames and stack.state != DISK
+    )
     group = next(iter(_group_stacks(stacks, lambda stack: stack.key)), None)
     if group is None or group.total() < len(dumps) / 2:
         return None
@@ -182,7 +184,7 @@ def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], 
     few = len(free) < MIN_UNCONTENDED_DUMPS
 
     def may_hold(stack: _Stack) -> bool:
-        if not stack.own or stack.state == LOCK:
+        if not stack.warren_frames or stack.state == LOCK:
             return False
         return not few or "" != stack.rpc == waiter.rpc or bool(free and stack.state != IDLE)
 
@@ -199,7 +201,7 @@ def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], 
 
 def _largest(kind: str, stacks: Counter[_Stack], total: float) -> list[Site]:
     groups = _group_stacks(
-        Counter({stack: value for stack, value in stacks.items() if stack.own}), lambda stack: stack.function
+        Counter({stack: value for stack, value in stacks.items() if stack.warren_frames}), lambda stack: stack.function
     )
     return [
         _site(kind, group, stacks.total(), total)
@@ -233,7 +235,7 @@ def _format_frames(group: Counter[_Stack]) -> list[str]:
 
     The first caller shown is the direct one. The second is the nearest caller outside the FORWARDING packages.
     """
-    site, *outer = group.most_common(1)[0][0].own
+    site, *outer = group.most_common(1)[0][0].warren_frames
     callers = [frame for frame in outer if _name(frame) != _name(site)]
     further = [frame for frame in callers[1:] if _name(frame) != _name(callers[0])]
     shown = [site, *callers[:1], *[frame for frame in further if _package(frame) not in FORWARDING][:1]]
@@ -280,7 +282,7 @@ def _serves(rpc: str, stack: _Stack) -> bool:
 
 
 def _in_package(stack: _Stack, package: str) -> bool:
-    return any(_package(frame) == package for frame in stack.own)
+    return any(_package(frame) == package for frame in stack.warren_frames)
 
 
 def _percent(part: float, whole: float) -> float:

@@ -279,7 +279,7 @@ class _StepSettings:
             if fault:
                 settings = self._derived(fault, self._paced_services(fault) | step["fault"]["settings"])
             else:
-                settings = self._settings if entry.tasks else self._own(entry)
+                settings = self._settings if entry.tasks else self._step_settings(entry)
             step["settings"] = {name: value for name, value in settings.items() if value != self._settings.get(name)}
             phase.apply(self._load, step, settings)
         except SettingsError as error:
@@ -298,7 +298,7 @@ class _StepSettings:
         if phase.standalone and (step["rounds"] > 1 or any(others)):
             raise StepError(f"phase {phase.name} makes its own load: run it once, with no other phase in the scenario.")
 
-    def _own(self, entry: Entry) -> Settings:
+    def _step_settings(self, entry: Entry) -> Settings:
         if self._derive is None:
             return self._settings
         if "replicas" in entry.given and self._settings["kinds"]:

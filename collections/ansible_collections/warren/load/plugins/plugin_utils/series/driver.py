@@ -46,14 +46,14 @@ class Progress(t.NamedTuple):
         number: The number of the current run or round, counted from 1.
         total: The total number of runs or rounds.
         begun: The monotonic time at which the current run or round started.
-        each: The mean duration of the earlier runs or rounds, in seconds.
+        mean_seconds: The mean duration of the earlier runs or rounds, in seconds.
     """
 
     number: int
     total: int
     side: str
     begun: float
-    each: float | None
+    mean_seconds: float | None
     unit: str = "run"
 
     def name(self) -> str:
@@ -61,9 +61,11 @@ class Progress(t.NamedTuple):
 
     def format_time_left(self) -> str:
         """Format the remaining time, such as ``12:30 left``. Empty during the first run."""
-        if self.each is None:
+        if self.mean_seconds is None:
             return ""
-        seconds = self.each * (self.total - self.number) + max(0.0, self.each - (time.monotonic() - self.begun))
+        seconds = self.mean_seconds * (self.total - self.number) + max(
+            0.0, self.mean_seconds - (time.monotonic() - self.begun)
+        )
         return f"{clock(seconds)} left"
 
 

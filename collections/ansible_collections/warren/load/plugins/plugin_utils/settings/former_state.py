@@ -59,7 +59,7 @@ def listing_script(former: str = HOST_STATE_DIR) -> str:
     Modules check the folder again before they use it.
     """
     return (
-        'has() { for one in "$1"/*/pid.json; do [ -f "$one" ] && return; done; false; }; '
+        'has() { for file in "$1"/*/pid.json; do [ -f "$file" ] && return; done; false; }; '
         'mine() { [ -d "$1" ] && [ ! -L "$1" ] && [ -O "$1" ]; }; '
         f'for old in "{former}"/*; do new="$state/${{old##*/}}"; '
         f'if mine "{former}" && mine "$old" && {{ [ ! -e "$new" ] || {{ has "$old" && ! has "$new"; }}; }}; '

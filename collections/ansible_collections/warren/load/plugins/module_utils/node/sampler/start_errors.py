@@ -45,7 +45,7 @@ class StartErrors:
     """Counts the reasons in a log that is fed to it line by line."""
 
     def __init__(self) -> None:
-        self._found: dict[str, StartError] = {}
+        self._by_reason: dict[str, StartError] = {}
 
     def add(self, raw: bytes) -> None:
         if raw.endswith(_AT_EVERY_COMMIT) or not _HINT.search(raw.lower()):
@@ -61,14 +61,14 @@ class StartErrors:
         if not (certain or (ids and cause and (error or _TROUBLE.search(words)))):
             return
         reason = failure_reasons.generalise(_TASK.sub("", text))
-        if reason in self._found or len(self._found) < (MAX_REASONS if certain else MAX_REASONS // 2):
-            row = self._found.setdefault(reason, {"text": reason, "count": 0, "ids": [], "certain": certain})
+        if reason in self._by_reason or len(self._by_reason) < (MAX_REASONS if certain else MAX_REASONS // 2):
+            row = self._by_reason.setdefault(reason, {"text": reason, "count": 0, "ids": [], "certain": certain})
             row["count"] += 1
             row["ids"] += sorted({full_id[:ID_CHARS] for full_id in ids})[: MAX_IDS - len(row["ids"])]
 
     def rows(self) -> list[StartError]:
         """Return the most frequent reasons, those that are certain first."""
-        return sorted(self._found.values(), key=lambda row: (not row["certain"], -row["count"]))[:REASONS_RETURNED]
+        return sorted(self._by_reason.values(), key=lambda row: (not row["certain"], -row["count"]))[:REASONS_RETURNED]
 
 
 def _parse(line: str) -> tuple[str, str, str]:
