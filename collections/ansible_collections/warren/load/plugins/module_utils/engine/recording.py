@@ -225,22 +225,22 @@ def stalled_midway(stalled: Callable[[float, float], float], ready: float, done:
     return stalled(start, end) if start < end else 0.0
 
 
-def merged(parts: Sequence[Recording], calls_each: int, duration: float) -> Recording:
+def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:
     """Merge the recordings of concurrent callers into one, in order of completion.
 
-    ``calls_each`` is the number of calls per caller. Calls are renumbered so that their numbers stay unique.
+    ``each`` is the number of calls per caller. Calls are renumbered so that their numbers stay unique.
     """
     whole = Recording()
     whole.sending = whole.duration = duration
     whole.origin = min((part.origin for part in parts), default=0.0)
     rows = [
         (done, first + index, intended, sent, failure)
-        for first, part in zip(range(0, len(parts) * calls_each, calls_each), parts, strict=True)
+        for first, part in zip(range(0, len(parts) * each, each), parts, strict=True)
         for index, (intended, sent, done, failure) in zip(part.index, part.rows(), strict=True)
     ]
     for done, index, intended, sent, failure in sorted(rows):
         whole.add(index, intended, sent, done, failure or None)
-    for first, part in zip(range(0, len(parts) * calls_each, calls_each), parts, strict=True):
+    for first, part in zip(range(0, len(parts) * each, each), parts, strict=True):
         for reply in part.replies.kept:
             whole.replies.add(dataclasses.replace(reply, calls=array.array("l", (first + at for at in reply.calls))))
     whole.unanswered = [call for part in parts for call in part.unanswered]

@@ -39,7 +39,7 @@ def message(*paths, error=None):
 
 def test_sound_results_are_not_blamed_for_our_bug():
     text = message(STORED, STORED.parent)
-    assert re.match(r"warren.load has a bug in tests/.*test_errors.py, line \d+ \(TypeError: a mistake", text)
+    assert re.match(r"warren.load has a bug in tests/.*test_results_error.py, line \d+ \(TypeError: a mistake", text)
     assert "Traceback (most recent call last)" in Path(text.rpartition(" ")[2].rstrip(".")).read_text()
 
 
