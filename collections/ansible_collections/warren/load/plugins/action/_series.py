@@ -152,7 +152,7 @@ class ActionModule(ControllerAction):
                 with raise_on_signals(), contextlib.closing(host):
                     stopped = SideBySide(series, programs, Rounds(host, programs, seen), display, threshold).run()
             else:
-                verify = _verifier(children, playbook, lambda _side: variables)
+                verify = _verifier(t.cast(Children, children), playbook, lambda _side: variables)
                 stopped = Driver(series, programs, launcher, display.say, verify=verify).run()
         with reporting_damaged_results(series.folder):
             report = _build_report(series, threshold, stopped, programs.get("new"))
@@ -286,11 +286,9 @@ def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterat
 
 
 def _verifier(
-    children: Children | None, playbook: str, variables_of: Callable[[str], Mapping[str, object]]
-) -> Callable[[RunSpec, Results], str] | None:
+    children: Children, playbook: str, variables_of: Callable[[str], Mapping[str, object]]
+) -> Callable[[RunSpec, Results], str]:
     """Return a function that checks a run against its plan. ``variables_of`` gives a side's or a part's variables."""
-    if children is None:
-        return None
     return lambda spec, results: children.mismatch(playbook, {**variables_of(spec.side), **spec.variables}, results)
 
 

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import io
 import tarfile
 import time
@@ -42,7 +43,8 @@ class ActionModule(ReachingAction):
             sudo_owner.hand_over(target)
             result["fetched"] = str(target)
         except (AnsibleError, OSError, EOFError, ValueError, tarfile.TarError, zlib.error) as error:
-            target.unlink(missing_ok=True)
+            with contextlib.suppress(OSError):  # the file, or even its folder, may not have been created
+                target.unlink()
             result["unavailable"] = " ".join(str(error).split())
         finally:
             self._low_level_execute_command(f"rm -f {self._connection._shell.quote(archive)}")

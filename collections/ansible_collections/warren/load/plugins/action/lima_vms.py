@@ -43,7 +43,7 @@ class ActionModule(ControllerAction):
                 return {"changed": False, "vms": [_row(instance, options["mark"]) for instance in maker.all()]}
             change = maker.down() if options["state"] == "absent" else self._up(maker, options, task_vars)
         except OSError as error:
-            return {"failed": True, "msg": f"{error.filename} cannot be used: {error.strerror}."}
+            return {"failed": True, "msg": f"{error.filename or 'A file'} cannot be used: {error.strerror}."}
         if change.failed:
             return {"failed": True, "msg": "\n".join(change.failed), "warnings": change.warnings}
         return {"changed": bool(change.done), "done": change.done, "warnings": change.warnings}

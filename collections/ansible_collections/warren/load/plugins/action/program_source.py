@@ -30,5 +30,6 @@ class ActionModule(ControllerAction):
         except SourceError as error:
             return {"failed": True, "msg": str(error)}
         except OSError as error:
-            return {"failed": True, "msg": f"warren_load_binary: {error.filename or 'it'}: {error.strerror or error}."}
+            file = f"{error.filename}: " if error.filename else ""
+            return {"failed": True, "msg": f"warren_load_binary: {file}{error.strerror or error}."}
         return {"changed": False, "files": files}

@@ -13,6 +13,8 @@ from unittest.mock import Mock
 
 import pytest
 from ansible.errors import AnsibleConnectionFailure
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.plugin_utils.report import screen
 
@@ -42,3 +44,13 @@ def shown(monkeypatch):
     monkeypatch.setattr(screen, "Display", lambda: display)
     monkeypatch.setattr(screen, "ANSIBLE_COLOR", False)
     return lines
+
+
+def make_action(plugin, arguments, *, check=False, variables=None, transport="local"):
+    """Return the action of a task. It runs its commands on this machine, until ``_connection.broken`` is set."""
+    task = Mock(args=arguments, check_mode=check, async_val=0, no_log=False, delegate_to=None, module_defaults=[])
+    host, loader = Host(), DataLoader()
+    host.transport = transport
+    action = plugin.ActionModule(task, host, Mock(), loader, Templar(loader, variables or {}), Mock())
+    action._low_level_execute_command = host.execute
+    return action

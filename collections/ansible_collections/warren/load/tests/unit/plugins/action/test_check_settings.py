@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible import context
@@ -21,11 +22,16 @@ from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
+from ansible_collections.warren.load.plugins.action import _check_settings
 from ansible_collections.warren.load.plugins.action._check_settings import _Check
 from ansible_collections.warren.load.plugins.filter._seconds import seconds
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils.settings import unused
+from ansible_collections.warren.load.plugins.plugin_utils.settings import other_account, unused
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
+
+from .conftest import make_action
 
 HOSTS = "[managers]\nm1\nm2\nm3\n[generators]\ng\n[all:vars]\nansible_connection=local\n"
 SANDBOX = "warren_load_sandbox=true\n"
@@ -33,10 +39,10 @@ REAL = f"warren_load_binary={sys.executable}"
 
 
 @pytest.fixture
-def check(tmp_path, monkeypatch):
-    """The problems, each as "refused: text" or "warning: text". ``inventory`` continues [all:vars]."""
+def load(tmp_path, monkeypatch):
+    """The variables, templar and loader of a task on localhost. ``inventory`` continues [all:vars]."""
 
-    def run(*options, playbook="run", inventory=SANDBOX, **play_vars):
+    def run(*options, inventory=SANDBOX, **play_vars):
         path = tmp_path / "hosts.ini"
         path.write_text(f"{HOSTS}warren_load_state_dir={tmp_path}/state\n{inventory}\n")
         monkeypatch.setattr(
@@ -48,7 +54,17 @@ def check(tmp_path, monkeypatch):
         manager = VariableManager(loader, hosts)
         HostVars(hosts, manager, loader)
         variables = manager.get_vars(host=hosts.get_host("localhost")) | play_vars | dict(load_extra_vars(loader))
-        found = _Check(playbook, variables, Templar(loader, variables), loader).problems(valid=True)
+        return variables, Templar(loader, variables), loader
+
+    return run
+
+
+@pytest.fixture
+def check(load):
+    """The problems, each as "refused: text" or "warning: text"."""
+
+    def run(*options, playbook="run", **sources):
+        found = _Check(playbook, *load(*options, **sources)).problems(valid=True)
         return [f"{'refused' if problem.fatal else 'warning'}: {problem.text}" for problem in found]
 
     return run
@@ -237,3 +253,53 @@ def test_a_name_with_a_unit_is_reported_without_a_correction(check, name):
 
 def test_ab_offers_its_own_argument_for_a_binary(check):
     assert check("binary=/w", playbook="ab") == ["warning: binary has no effect: did you mean new_binary?"]
+
+
+@pytest.fixture
+def act(load):
+    """Runs the whole action, and returns its result."""
+
+    def run(playbook, inventory=SANDBOX, errors=()):
+        variables, _templar, _loader = load(inventory=inventory, ansible_play_batch=["localhost"])
+        arguments = {"playbook": playbook, "errors": list(errors)}
+        return make_action(_check_settings, arguments, variables=variables).run(task_vars=variables)
+
+    return run
+
+
+@pytest.fixture
+def ordinary_user(monkeypatch, plain_shell):
+    monkeypatch.setattr("os.geteuid", lambda: 4242)
+    monkeypatch.setattr(sys, "platform", "linux")
+
+
+def test_an_untested_ansible_is_a_warning(act, monkeypatch):
+    warnings = []
+    monkeypatch.setattr(ansible_compat, "ansible_version", "99.0.0")
+    monkeypatch.setattr(_check_settings, "Display", lambda: Mock(warning=warnings.append))
+    assert "failed" not in act("run")
+    (warning,) = warnings
+    assert warning.startswith("warren.load is not tested with ansible-core 99.0.0")
+
+
+@pytest.mark.usefixtures("ordinary_user")
+def test_a_sandbox_that_runs_as_root_is_the_only_error_shown(act, monkeypatch, tmp_path):
+    manager = f"warren cluster init --data-dir {tmp_path}/state/sandbox/m1/data"
+    monkeypatch.setattr(process_table, "command_lines", lambda: {4711: manager})
+    monkeypatch.setattr(other_account, "_belongs_to", lambda _pid, uid: uid == 0)
+    (line,) = act("run", errors=["The state folder is unsafe."])["msg"].splitlines()
+    assert line.startswith("The sandbox runs as root, so use sudo: sudo ")
+
+
+@pytest.mark.usefixtures("ordinary_user")
+def test_namespace_hosts_that_belong_to_root_are_the_only_error_shown(act, monkeypatch, tmp_path):
+    monkeypatch.setattr(other_account, "_is_private_to_root", lambda folder: folder == f"{tmp_path}/netns")
+    inventory = f"warren_load_provider=netns\nwarren_load_netns_directory={tmp_path}/netns"
+    (line,) = act("run", inventory, errors=["The inventory has no hosts."])["msg"].splitlines()
+    assert line.startswith("The namespace hosts belong to root, so use sudo: sudo ")
+
+
+@pytest.mark.usefixtures("ordinary_user")
+def test_real_workers_in_the_sandbox_need_root(check):
+    (problem,) = check(f"{REAL} warren_load_worker_kind=real")
+    assert problem.startswith("refused: warren_load_worker_kind is real, which in the sandbox needs root")

@@ -11,6 +11,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.action import diagnose
 
+from .conftest import make_action
+
 ANSWERS = {
     "leader": "manager-1",
     "managers": [{"name": "manager-1", "reachable": True}],
@@ -54,3 +56,12 @@ def test_an_endpoint_that_does_not_answer_is_the_only_problem():
 
 def test_without_an_endpoint_a_missing_manager_is_a_problem():
     assert [finding["check"] for finding in run([MANAGER], ANSWERS, endpoint=False)["findings"]] == ["managers"]
+
+
+def test_an_archive_that_cannot_be_written_is_one_sentence(tmp_path):
+    (tmp_path / "diagnosis.tar.gz").mkdir()
+    action = make_action(diagnose, {"hosts": {}, "cluster": ANSWERS, "folder": str(tmp_path / "diagnosis")})
+    assert action.run(task_vars={}) == {
+        "failed": True,
+        "msg": f"{tmp_path}/diagnosis.tar.gz cannot be written: Is a directory.",
+    }

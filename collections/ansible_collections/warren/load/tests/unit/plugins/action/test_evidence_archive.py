@@ -14,6 +14,8 @@ import pytest
 from ansible_collections.warren.load.plugins.action import evidence
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 
+from .conftest import make_action
+
 
 def repacked(folder: Path, names: list[str], content: bytes = b"") -> Path:
     path = folder / "host.tar.gz"
@@ -46,3 +48,26 @@ def test_the_whole_archive_has_a_limit(
     monkeypatch.setattr(evidence, "MAX_UNPACKED_BYTES", 1 << 20)
     with pytest.raises(ValueError, match="more than 1 MB"):
         repacked(tmp_path, names, bytes(size))
+
+
+def fetch_evidence(archive, target):
+    action = make_action(evidence, {"fetch_to": str(target)})
+    action._execute_module = lambda **_options: {"seen": {"processes": []}, "archive": str(archive)}
+    return action.run(task_vars={})
+
+
+def test_an_archive_that_cannot_be_masked_is_not_kept(tmp_path):
+    archive = repacked(tmp_path, ["manager-1.log"], b"a line\n")
+    archive.write_bytes(archive.read_bytes()[:40])
+    result = fetch_evidence(archive, tmp_path / "fetched.tar.gz")
+    assert (set(result), result["seen"]) == ({"seen", "unavailable"}, {"processes": []})
+    assert result["unavailable"]
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_a_folder_that_cannot_be_made_costs_only_the_logs(tmp_path):
+    (tmp_path / "results").write_text("a file")
+    result = fetch_evidence(repacked(tmp_path, ["manager-1.log"]), tmp_path / "results/diagnosis/fetched.tar.gz")
+    assert result["seen"] == {"processes": []}
+    assert "Not a directory" in result["unavailable"]
+    assert list(tmp_path.iterdir()) == [tmp_path / "results"]

@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import configparser
+import errno
+import os
 from pathlib import Path
 
 import starter
@@ -72,3 +74,24 @@ def test_the_new_configuration_hides_no_collection(tmp_path, monkeypatch):
     written = configparser.ConfigParser()
     written.read(tmp_path / "ansible.cfg")
     assert written["defaults"]["collections_path"] == "collections:~/.ansible/collections:/srv/collections:/opt/all"
+
+
+def test_a_partly_written_file_is_removed_so_that_init_can_run_again(tmp_path, monkeypatch):
+    real_open = Path.open
+
+    def open_on_full_disk(path, *arguments, **options):
+        file = real_open(path, *arguments, **options)
+        if path == tmp_path / "load-small.yml":
+            file.write = fail_to_write
+        return file
+
+    def fail_to_write(_text):
+        raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+
+    with monkeypatch.context() as patch:
+        patch.setattr(Path, "open", open_on_full_disk)
+        result = _init.init(tmp_path)
+    assert result["failed"]
+    assert result["msg"].startswith(f"Cannot write {tmp_path}/load-small.yml (No space left on device): ")
+    assert "load-small.yml" in _init.init(tmp_path)["written"]
+    assert set(contents(tmp_path)) == set(contents(_init.STARTER))

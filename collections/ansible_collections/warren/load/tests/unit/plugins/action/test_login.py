@@ -13,6 +13,9 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 
 from ansible_collections.warren.load.plugins.action import login
+from ansible_collections.warren.load.plugins.plugin_utils.settings import former_state
+
+from .conftest import make_action
 
 SLOW = AnsibleConnectionFailure("Timeout (12s) waiting for privilege escalation prompt: ")
 GONE = AnsibleConnectionFailure("ssh: connect to host 10.0.0.1 port 22: No route to host")
@@ -66,3 +69,14 @@ def test_a_broken_pipe_does_not_hide_the_reason(monkeypatch):
     monkeypatch.setattr(login.ansible_compat, "is_pipelining_enabled", lambda _action: True)
     assert action.act({}, {})["_trouble"] == {"unreached": True, "msg": str(GONE)}
     assert execute.call_args.kwargs == {"in_data": None}
+
+
+def test_clusters_that_still_use_the_former_state_folder_are_listed(monkeypatch, tmp_path):
+    for folder in ("former/old", "former/moved", "current/moved"):
+        (tmp_path / folder).mkdir(parents=True)
+    listing = former_state.listing_script(str(tmp_path / "former"))
+    monkeypatch.setattr(login, "COMMAND", f'state={tmp_path}/current; {listing}; echo "{login.MARK}$state"')
+    action = make_action(login, {})
+    action._run_command = action._connection.execute
+    result = action.run(task_vars={})
+    assert (result["former_clusters"], result["state_dir"]) == (["old"], f"{tmp_path}/current")

@@ -15,11 +15,12 @@ import pytest
 from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.action import plan, report
-from ansible_collections.warren.load.plugins.plugin_utils.report import reports, screen
+from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
+from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit, reports, screen
 from ansible_collections.warren.load.plugins.plugin_utils.results import storage as results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
-from .conftest import Host
+from .conftest import Host, make_action
 
 PLAN = {"run_id": "20261123-120102-4f1a", "results_dir": "results", "services": "50", "replicas": 3}
 PASSED = {
@@ -328,3 +329,49 @@ def test_colours_go_to_the_terminal_only(shown, tmp_path, monkeypatch):
     assert on_screen == {"screen_only": True}
     assert "\x1b[" not in plain
     assert in_log == {"log_only": True}
+
+
+def test_a_plan_with_a_wrong_objective_is_refused(shown):
+    result = run(plan, {**PLAN, "objective_changes": [{"id": "no-such-objective", "enabled": False}]})
+    assert result["failed"]
+    assert "no-such-objective" in result["msg"]
+    assert shown == []
+
+
+def test_a_plan_with_a_work_folder_is_stored_in_case_the_run_is_killed(shown, tmp_path):
+    given = {**PLAN, "results_dir": str(tmp_path), "work_dir": "/work"}
+    run(plan, given, check=True)
+    assert os.listdir(tmp_path) == []
+    begun = unfinished.read_begun(Path(run(plan, given)["results_path"]))
+    assert (begun["run"]["id"], begun["run"]["containers"], begun["work_dir"]) == (PLAN["run_id"], 150, "/work")
+
+
+def test_the_results_replace_the_placeholder_junit_xml(shown, tmp_path):
+    placeholder = tmp_path / "junit.xml"
+    placeholder.write_text("The run ended without a verdict.")
+    result = run(report, args(tmp_path), variables={pending_junit.REGISTERED: {"path": str(placeholder)}})
+    assert placeholder.read_bytes() == Path(result["results_path"], "junit.xml").read_bytes()
+
+
+def test_a_placeholder_that_cannot_be_replaced_fails_the_task_and_keeps_the_results(shown, tmp_path):
+    (placeholder := tmp_path / "junit.xml").mkdir()
+    result = run(report, args(tmp_path), variables={pending_junit.REGISTERED: {"path": str(placeholder)}})
+    assert result["failed"]
+    assert "junit.xml cannot be written" in result["msg"]
+    assert Path(result["results_path"], "results.json").is_file()
+
+
+def test_a_missing_junit_library_is_a_warning(shown, tmp_path, monkeypatch):
+    for module in (report, reports):
+        monkeypatch.setattr(module, "MISSING", "No junit.xml is written.")
+    result = run(report, args(tmp_path))
+    assert result["warnings"] == ["No junit.xml is written."]
+    assert result["files"] == ["results.json", "report.txt", "report.md", "report.html"]
+
+
+def test_a_work_folder_in_the_home_of_the_generator_is_fetched(shown, tmp_path):
+    (tmp_path / "home/work").mkdir(parents=True)
+    (tmp_path / "home/work/journal.jsonl").write_text("")
+    action = make_action(report, args(tmp_path, work_dir="~/work"))
+    action._remote_expand_user = lambda path: path.replace("~", f"{tmp_path}/home", 1)
+    assert "samples/journal.jsonl" in action.run(task_vars={})["files"]

@@ -90,3 +90,15 @@ def test_a_claim_without_a_start_time_ends_with_its_pid():
         assert not owners.is_dead(claim)
     assert owners.is_dead(claim)
     assert not owners.is_dead(claim | {"machine": "another"})
+
+
+@pytest.mark.parametrize(("left_by", "advises_cleanup"), [("earlier", True), ("resumed", False)])
+def test_cleanup_is_advised_for_the_leftovers_of_other_runs(monkeypatch, playbook, action, left_by, advises_cleanup):
+    action._task.args["run_id"] = "resumed"
+    monkeypatch.setattr(action, "_execute_module", lambda **_words: {"findings": [], "leftovers": {left_by: 5}})
+    findings = action.run(None, {})["findings"]
+    assert len(findings) == advises_cleanup
+    for finding in findings:
+        sentence, command = finding.splitlines()
+        assert sentence == "The leftovers of earlier runs stay until you remove them:"
+        assert "cleanup" in command

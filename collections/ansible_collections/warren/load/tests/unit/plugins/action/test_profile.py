@@ -16,7 +16,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.action import profile, profile_report
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
-from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.profiles.test_summary import row
+from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.profiles.test_summary import earlier, row
 
 from .conftest import Host
 
@@ -99,3 +99,25 @@ def test_nothing_taken_leaves_nothing(tmp_path, report):
 def test_in_check_mode_nothing_is_read(tmp_path, report):
     with pytest.raises(AnsibleError, match="does not support check mode"):
         report(check=True, folder=str(tmp_path), show=True)
+
+
+@pytest.mark.parametrize("searched", ["results", "results/old/profiles"])
+def test_heaps_are_compared_with_those_of_an_earlier_run(tmp_path, report, searched):
+    (tmp_path / "results/old").mkdir(parents=True)
+    earlier(tmp_path / "results/old")
+    folder, heap = tmp_path / "results/new/profiles", row("now", "heap")
+    with tarfile.open(tmp_path / "profiles.tar", "w") as archive:
+        archive.add(HERE / "heap-after.pb.gz", arcname=heap["file"])
+    taken = fetched({"rows": [heap], "archive": str(tmp_path / "profiles.tar"), "unavailable": []}, folder)
+    results = [{**taken, "item": {"host": "node-1"}}]
+    _result, lines = report(results=results, folder=str(folder), earlier=str(tmp_path / searched), show=True)
+    assert "Heaps are compared with those captured 15 min earlier" in lines[0]
+    assert (folder / "manager-1-heap-change.html").is_file()
+
+
+def test_the_search_for_earlier_profiles_skips_the_current_ones_and_the_link_to_the_latest_run(tmp_path):
+    for name in ("old/profiles", "profiles-20261123", "new/profiles"):
+        (tmp_path / name).mkdir(parents=True)
+    (tmp_path / "latest").symlink_to("new")
+    folders = profile_report._earlier_profile_folders(str(tmp_path), tmp_path / "new/profiles")
+    assert sorted(folders) == [tmp_path / "old/profiles", tmp_path / "profiles-20261123"]

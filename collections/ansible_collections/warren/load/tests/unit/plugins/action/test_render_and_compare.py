@@ -10,10 +10,14 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import compare, render
+from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, point_latest
+from ansible_collections.warren.load.plugins.plugin_utils.settings import other_account
 from ansible_collections.warren.load.tests.support import stored_runs
+
+from .conftest import make_action
 
 RUN = {"scale": "small", "services": 50, "replicas": 3}
 OPTIONS = {
@@ -137,3 +141,28 @@ def test_a_damaged_document_is_one_sentence(shown, home, action):
     assert result["failed"]
     assert "results.json is damaged (" in result["msg"]
     assert shown == []
+
+
+def test_a_run_cannot_be_on_both_sides_of_a_comparison_of_sets(shown, home):
+    result = run(compare, home, base="latest", new="20261124-120102-77c0", threshold=5)
+    assert result == {
+        "failed": True,
+        "msg": "Run 20261124-120102-77c0 is in both `base` and `new`: name it on one side only.",
+    }
+
+
+@pytest.mark.parametrize(("transport", "advises_sudo"), [("local", True), ("ssh", False)])
+def test_a_killed_run_whose_journal_only_root_can_read_is_reported_with_advice(
+    shown, tmp_path, monkeypatch, transport, advises_sudo
+):
+    folder, private = tmp_path / "20261125-120102-0b1e", tmp_path / "private"
+    for path in (folder, private):
+        path.mkdir()
+    begun = {"run": {**RUN, "id": folder.name}, "work_dir": str(private / "work")}
+    (folder / unfinished.BEGUN).write_text(json.dumps(begun))
+    monkeypatch.setattr(other_account, "_is_private_to_root", lambda path: path == str(private))
+    action, warnings = make_action(render, {"results_dir": str(tmp_path)}, transport=transport), []
+    action._display = Mock(warning=warnings.append)
+    assert action.run(task_vars={})["verdict"] == "error"
+    advice = ["The run's journal belongs to root, so use sudo for a full report"] if advises_sudo else []
+    assert [warning.partition(":")[0] for warning in warnings] == advice

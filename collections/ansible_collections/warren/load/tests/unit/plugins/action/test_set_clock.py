@@ -12,6 +12,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.action import _set_clock
 
+from .conftest import make_action
+
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the commands run in Linux VMs")
 
 
@@ -55,3 +57,17 @@ def test_the_clock_of_a_host_that_we_did_not_create_is_never_set(correct):
 
 def test_check_mode_only_measures(correct):
     assert correct(600, check=True) == (True, None)
+
+
+def test_a_clock_that_cannot_be_set_is_a_warning():
+    def execute(command):
+        if command.startswith("date -s"):
+            return {"rc": 1, "stdout": "", "stderr": "date: Operation not permitted\n"}
+        return {"rc": 0, "stdout": f"now={time.time() + 600:.6f}\n", "stderr": ""}
+
+    action = make_action(_set_clock, {})
+    action._low_level_execute_command = execute
+    assert action.run(task_vars={"inventory_hostname": "worker-1"}) == {
+        "changed": False,
+        "warnings": ["The clock of worker-1 is off by 600 s, and could not be set (date: Operation not permitted)."],
+    }

@@ -155,3 +155,8 @@ def test_a_machine_that_cannot_cut_the_network_says_why(monkeypatch, platform, u
 
 def test_a_given_number_of_managers_is_named_as_the_obstacle(plan):
     assert plan(fixed="manager-join", managers=1).obstacles["leader-loss"] == "warren_load_managers is 1"
+
+
+def test_an_invalid_setting_is_refused_before_any_part_runs(plan):
+    with pytest.raises(ResultsError, match=r"^warren_load_scale is custom, which has no preset size"):
+        plan(scale="custom")

@@ -8,7 +8,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict, scores
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 
@@ -53,3 +53,27 @@ def test_a_row_whose_objective_is_missing_is_no_pass(stored):
     card = stored.card()
     assert not card.green
     assert "the part load did not measure api-latency-p50" in [row.reason for row in card.rows]
+
+
+def test_a_part_in_which_nothing_was_judged_gives_its_reason_as_the_problem(stored):
+    stored.runs["services"]["judgement"].update(
+        verdict="not judged", green=False, objectives=[], reason="no objectives", summary="not judged: no objectives"
+    )
+    card = stored.card()
+    assert (card.verdict, card.green) == ("not judged", False)
+    assert [problem.title for problem in card.problems] == ["services: no objectives."]
+
+
+def test_a_defect_that_is_listed_as_fixed_fails_its_own_row_whichever_part_saw_it(stored):
+    run = stored.runs["worker-loss"]
+    run["run"]["fixed"] = ["records"]
+    run["judgement"]["objectives"].append(stored.objective("worker-loss", "replicas-missing") | {"id": "fixed-records"})
+    stored.miss("worker-loss", "fixed-records", defect="records", family="defects")
+    assert stored.outcome() == ("fail", ["delete"])
+
+
+def test_only_an_outage_that_was_measured_can_be_too_short(stored):
+    parts = {attempt.side: overall_verdict.read_part(stored.series, attempt) for attempt in stored.series.attempts}
+    parts["worker-loss"].run.document["measurements"]["loss"]["undetected"] = 1
+    assert scores.outage_too_short(list(parts.values())) == "the build did not mark a dead worker down"
+    assert scores.outage_too_short([parts["worker-loss"]]) == ""

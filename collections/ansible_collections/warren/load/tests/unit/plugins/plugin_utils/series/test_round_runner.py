@@ -203,3 +203,22 @@ def test_a_failed_round_of_traces_does_not_fail_the_comparison(tmp_path):
     comparison.rounds.trace(Batch(comparison.series, comparison.rounds.load), ["ListServices"])
     assert [spec["trace"] for spec in comparison.specs] == [["ListServices"]]
     assert not (comparison.series.folder / TRACES).exists()
+
+
+def test_an_installed_program_is_described_with_its_bare_version(tmp_path):
+    (tmp_path / "warren").write_text("#!/bin/sh\n")
+    comparison = Comparison(tmp_path, None)
+    identity = {"path": "/programs/warren", "sha256": "ab" * 32, "dialect": "containers", "flags": {}}
+    comparison.answers["program"] = identity | {"changed": True, "version": "Warren version v1.6.0\nCommit: abc\n"}
+    installed = comparison.host._install(Program("new_binary", str(tmp_path / "warren")))
+    assert installed == identity | {"version": "v1.6.0"}
+
+
+def test_a_round_of_traces_stores_the_files_of_each_side_apart_from_the_runs(tmp_path):
+    names = ("base", "new")
+    sides = {name: {"error": "", "files": {"trace.json": base64.b64encode(name.encode()).decode()}} for name in names}
+    comparison = Comparison(tmp_path, lambda _spec: {"sides": sides})
+    (folder := comparison.series.folder).joinpath("logs").mkdir(exist_ok=True)
+    comparison.rounds.trace(Batch(comparison.series, comparison.rounds.load), ["ListServices"])
+    traces = {path.parent: path.read_text() for path in folder.rglob("trace.json")}
+    assert traces == {folder / TRACES / name: name for name in names}

@@ -105,3 +105,12 @@ def test_the_run_and_its_cleanup_each_read_all_variables():
     with supervisor._served(variables) as (argument,):
         pipe = Path(argument.partition("@")[2])
         assert [pipe.read_text() for _reader in range(3)] == [variables] * 3
+
+
+def test_a_last_line_without_a_newline_is_relayed(tmp_path, monkeypatch):
+    (python := tmp_path / "python").write_text("#!/bin/sh\nprintf 'first\\nlast words'; exit 3\n")
+    python.chmod(0o755)
+    monkeypatch.setattr(sys, "executable", str(python))
+    lines = []
+    assert supervisor._play("load", {"arguments": []}, lines.append, lambda: False) == 3
+    assert lines == ["first", "last words"]

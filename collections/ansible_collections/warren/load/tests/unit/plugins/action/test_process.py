@@ -1,0 +1,27 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The advice for a program that needs root."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.action import process
+
+from .conftest import make_action
+
+
+def start_without_root(transport):
+    action = make_action(process, {}, transport=transport)
+    action._execute_module = lambda **_options: {"failed": True, "msg": "Use sudo.", "_needs_root": True}
+    return action.run(task_vars={})
+
+
+@pytest.mark.usefixtures("plain_shell")
+def test_on_the_controller_the_command_is_repeated_with_sudo():
+    assert start_without_root("local")["msg"].startswith("Use sudo:\nsudo ")
+
+
+def test_on_a_remote_host_no_command_is_offered():
+    assert start_without_root("ssh") == {"failed": True, "msg": "Use sudo."}
