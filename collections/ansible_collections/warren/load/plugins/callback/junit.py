@@ -371,6 +371,8 @@ class CallbackModule(CallbackBase):
         if action != "report":
             return
         self._green = data.get("green", self._green)
+        if not self._folder:
+            return  # a results.json in the current folder would be another run's
         try:
             document = load(Path(self._folder) / "results.json")
         except ResultsError:

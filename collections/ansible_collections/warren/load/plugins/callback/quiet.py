@@ -378,6 +378,7 @@ class CallbackModule(Default):
     def v2_runner_retry(self, result: Any) -> None:
         text = self._format_task_line("retrying", self.host_label(result), result.task)
         if self._display.verbosity:
+            self._collect_secrets(result)
             super().v2_runner_retry(result)
         elif text not in self._already_shown:
             self._already_shown.add(text)

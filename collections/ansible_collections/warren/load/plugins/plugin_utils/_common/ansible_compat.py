@@ -444,13 +444,18 @@ def modules_in(path: str, task: Task, loader: DataLoader) -> list[str]:
 
         try:
             play = AnsiblePlay.load(source, variable_manager=task.get_variable_manager(), loader=loader)
-            tasks = list(_tasks(play.tasks))
-            for loaded_task in tasks:
-                if not (loaded_task.resolved_action or "{{" in loaded_task.action):
-                    raise AnsibleError(f"there is no module {loaded_task.action}", obj=loaded_task.get_ds())
+            return [_module_of(loaded_task) for loaded_task in _tasks(play.tasks)]
         except AnsibleError as error:
             raise ValueError(f"{_place(error) or path}: {' '.join(error.message.split()).rstrip('.')}.") from error
-        return [loaded_task.resolved_action or loaded_task.action for loaded_task in tasks]
+
+
+def _module_of(task: Task) -> str:
+    """Return the full name of a task's module, or its template. Raises AnsibleError if there is no such module."""
+    if "{{" in task.action:  # Ansible warns if it is asked to resolve a template
+        return str(task.action)
+    if not (module := task.resolved_action):
+        raise AnsibleError(f"there is no module {task.action}", obj=task.get_ds())
+    return str(module)
 
 
 def _place(error: AnsibleError) -> str:

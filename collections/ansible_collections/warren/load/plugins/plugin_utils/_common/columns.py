@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import unicodedata
 
@@ -63,7 +64,7 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
             lines.append(line)
             line, used, filled = below, width(below), False
         rest, size = (f" {word}", size + 1) if filled else (word, size)
-        while used + size > columns:
+        while used < columns < used + size:  # a word stays whole if the prefix leaves no room
             head, rest = _split(rest, columns - used)
             if (cut := head.rfind("/") + 1) > 1:  # break a path between its parts
                 head, rest = head[:cut], head[cut:] + rest
@@ -99,10 +100,6 @@ def _columns(character: str) -> int:
 
 def _split(text: str, columns: int) -> tuple[str, str]:
     """Split text into the longest prefix that fits, which is at least one character, and the rest."""
-    used = 0
-    for position, character in enumerate(text):
-        used += _columns(character)
-        if used > columns:
-            position = max(position, 1)
-            return text[:position], text[position:]
-    return text, ""
+    widths = itertools.accumulate(map(_columns, text))
+    position = max(1, sum(1 for _used in itertools.takewhile(lambda used: used <= columns, widths)))
+    return text[:position], text[position:]

@@ -9,6 +9,7 @@ there are some, because Ansible compiles it anew for every host.
 
 from __future__ import annotations
 
+import abc
 import re
 import tempfile
 import typing as t
@@ -114,6 +115,6 @@ class RecordingAction(FramedAction):
         fetch_files(self, str((task_vars or {}).get("inventory_hostname") or "the host"), self.replies(result))
         return result
 
+    @abc.abstractmethod
     def replies(self, result: dict[str, t.Any]) -> list[Reply]:
         """Return the parts of the module's result that may name files."""
-        raise NotImplementedError

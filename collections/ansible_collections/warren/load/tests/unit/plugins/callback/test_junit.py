@@ -404,3 +404,72 @@ def test_steps_that_fail_together_each_have_their_own_error(playing, monkeypatch
     playing.end(failures=2)
     cases = ET.parse(playing.path).iter("testcase")
     assert {case.get("name"): error.get("message") for case in cases for error in case.iter("error")} == errors
+
+
+def test_objectives_that_were_only_validated_are_no_judgement(playing):
+    playing.callback.v2_runner_on_ok(result("warren.load.judge", {"changed": False}))
+    assert playing.cases() == {PLAYBOOK: "error"}
+    assert playing.warnings == []
+
+
+def failed_report(results_dir):
+    failure = result("warren.load.report", {"msg": "The disk is full."})
+    failure.task.args = {"results_dir": results_dir, "run": {"id": "run-1", "scale": "large"}}
+    return failure
+
+
+def test_a_failed_report_is_recorded_in_the_folder_of_its_run(playing, tmp_path):
+    (tmp_path / "run-1").mkdir()
+    playing.callback.v2_runner_on_failed(failed_report(str(tmp_path)))
+    assert playing.cases(tmp_path / "run-1/junit.xml") == {PLAYBOOK: "error", ("phases", "report"): "error"}
+    assert ET.parse(playing.path).getroot()[0].get("name") == "warren.load.large"
+
+
+def test_a_failed_report_creates_no_folder_for_an_unrendered_template(playing, monkeypatch, tmp_path):
+    monkeypatch.chdir(tmp_path)
+    playing.callback.v2_runner_on_failed(failed_report("{{ undefined }}"))
+    assert playing.cases() == {PLAYBOOK: "error", ("phases", "report"): "error"}
+    assert os.listdir(tmp_path) == ["out"]
+
+
+def test_a_failed_report_takes_no_results_from_the_current_folder(playing, monkeypatch, tmp_path):
+    other_run = {
+        "schema": 1,
+        "measurements": {},
+        "run": {"id": "other", "scale": "small", "phases": []},
+        "environment": {},
+        "findings": [],
+        "judgement": {"verdict": "fail", "green": False, "summary": "fail: B", "objectives": JUDGED["judgements"]},
+    }
+    (tmp_path / "results.json").write_text(json.dumps(other_run))
+    monkeypatch.chdir(tmp_path)
+    playing.callback.v2_runner_on_failed(failed_report("{{ undefined }}"))
+    assert playing.cases() == {PLAYBOOK: "error", ("phases", "report"): "error"}
+    assert playing.warnings == []
+
+
+def test_the_end_of_a_playbook_that_was_not_recorded_writes_nothing(monkeypatch, tmp_path):
+    checked = Run(monkeypatch, tmp_path / "junit.xml", check=True)
+    checked.end(failures=1)
+    assert (os.listdir(tmp_path), checked.warnings) == ([], [])
+
+
+def test_the_phases_that_a_refused_run_never_reached_are_skipped(playing, monkeypatch, tmp_path):
+    monkeypatch.setattr("ansible.constants.DEFAULT_LOCAL_TMP", str(tmp_path))
+    junit.State().phases["preflight"] = {"seconds": 1.0, "error": "No leader."}
+    finished = result("warren.load._run")
+    finished.task.args = {"stage": "finish"}
+    playing.callback.v2_runner_on_ok(finished)
+    skipped = {("phases", name): "skipped" for name in ("plan", "cleanup", "resources", "judge", "report")}
+    assert playing.cases() == {PLAYBOOK: "error", ("phases", "preflight"): "error", **skipped}
+
+
+def test_a_node_that_crashed_at_start_up_is_reported_with_its_stack(playing):
+    crash = {"node": "manager-1", "code": 2, "stack": ["panic: nil map", "raft.Open", "main.main"], "known": False}
+    failure = {"msg": "It did not start.", "log_tail": "starting", "_crash": crash}
+    playing.callback.v2_runner_on_failed(result("warren.load.process", failure))
+    assert ET.parse(playing.path).findtext(".//error[@message='It did not start.']").splitlines() == [
+        "manager-1 crashed at start-up: panic: nil map",
+        "  in raft.Open",
+        "  called by main.main",
+    ]

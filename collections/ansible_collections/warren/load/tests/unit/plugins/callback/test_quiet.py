@@ -16,6 +16,7 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
+from ansible.errors import AnsibleUndefinedVariable
 from ansible.executor.stats import AggregateStats
 from ansible.utils.display import Display
 
@@ -158,3 +159,115 @@ def test_the_recap_omits_hosts_that_took_no_part():
     for counter in ("ok", "dark", "failures", "skipped"):
         stats.increment(counter, counter)
     assert list(folded_stats(stats).processed) == ["ok", "dark", "failures"]
+
+
+def play_with(variables):
+    return Mock(strategy="linear", get_variable_manager=lambda: Mock(get_vars=variables), get_loader=lambda: None)
+
+
+def task_result(data, host="node", **keywords):
+    defaults = {"loop": None, "delegate_to": None, "check_mode": False, "ignore_unreachable": False, "tags": []}
+    task = Mock(action="ansible.builtin.command", args={}, get_name=lambda: "Start", **defaults | keywords)
+    host = SimpleNamespace(name=host, get_name=lambda name=host: name)
+    return Mock(task=task, host=host, result=data, warnings=[], deprecations=[], exception=None)
+
+
+@pytest.fixture
+def in_play(monkeypatch):
+    """Return a function that makes a callback, in a play that has a secret."""
+
+    def start(verbosity=0, hosts=("node",)):
+        monkeypatch.setattr(Display(), "verbosity", verbosity)
+        shown = quiet.CallbackModule()
+        shown.get_option = {"display_ok_hosts": True, "display_included_hosts": True, "result_format": "json"}.get
+        shown._play = play_with(lambda **_scope: {"ansible_play_hosts": hosts, "vault_password": "mauve-4711-heron"})
+        return shown
+
+    return start
+
+
+def test_only_the_most_common_reasons_for_a_failure_are_shown(in_play, capfd):
+    reasons = dict(zip("abcdefgh", ["disk", "memory", "port", "clock", "user", "key", "route", "route"], strict=True))
+    shown = in_play(hosts=list(reasons))
+    for host, reason in reasons.items():
+        shown.v2_runner_on_failed(task_result({"msg": reason}, host))
+    shown.v2_playbook_on_play_start(None)
+    lines = capfd.readouterr().out.splitlines()
+    assert [line.strip() for line in lines[1:-2:2]] == ["route", "disk", "memory", "port", "clock"]
+    assert lines[-2:] == ["FAILED    e, f: Start", "  for other reasons, which -v shows"]
+
+
+def test_changes_are_printed_before_a_handler_starts(in_play, capfd):
+    shown = in_play(hosts=["a", "b"])
+    shown.v2_runner_on_ok(task_result({"changed": True}, "a"))
+    assert capfd.readouterr().out == ""
+    handler = task_result({"failed": True}, loop=["first"])
+    handler.task.get_name = lambda: "Restart"
+    shown.v2_playbook_on_handler_task_start(handler.task)
+    assert capfd.readouterr().out == "changed   a: Start\n"
+    shown.v2_runner_item_on_failed(handler)
+    assert "RUNNING HANDLER [Restart]" in capfd.readouterr().out
+
+
+def test_failures_are_printed_before_the_play_runs_out_of_hosts(in_play, capfd):
+    shown = in_play(hosts="abcd")
+    for host in "abcd":
+        shown.v2_runner_on_failed(task_result({"msg": "no space"}, host))
+    shown.v2_playbook_on_no_hosts_remaining()
+    assert re.fullmatch(r"FAILED .*: Start\n  no space\n\nNO MORE HOSTS LEFT \*+\n", capfd.readouterr().out)
+
+
+def test_a_failure_is_shown_and_masked_if_the_variables_cannot_be_read(in_play, capfd):
+    def variables(play, **scope):
+        if scope:
+            raise AnsibleUndefinedVariable("'stage' is undefined")
+        return {}
+
+    shown = in_play()
+    shown._play = play_with(variables)
+    shown.v2_runner_on_failed(task_result({"msg": "refused token=abcdefgh"}))
+    assert capfd.readouterr().out == "FAILED    node: Start\n  refused token=(removed)\n"
+
+
+@pytest.mark.parametrize("verbosity", [0, 1])
+def test_includes_and_plays_without_hosts_are_shown_only_with_v(in_play, capfd, verbosity):
+    shown = in_play(verbosity)
+    shown.v2_playbook_on_include(Mock(_filename="own.yml", _hosts=[SimpleNamespace(name="node")], _vars={}))
+    shown.v2_playbook_on_no_hosts_matched()
+    expected = ["included: own.yml for node", "skipping: no hosts matched"] if verbosity else []
+    assert capfd.readouterr().out.splitlines() == expected
+
+
+@pytest.mark.parametrize(
+    ("event", "line"),
+    [
+        ("v2_runner_on_unreachable", "fatal: [node]: UNREACHABLE!"),
+        ("v2_runner_item_on_ok", "ok: [node] => (item=first)"),
+        ("v2_runner_retry", "FAILED - RETRYING: [node]: Start (2 retries left)."),
+    ],
+)
+def test_verbose_output_is_ansibles_own_without_secrets(in_play, capfd, event, line):
+    outcome = task_result({"msg": "tried mauve-4711-heron", "item": "first", "retries": 3, "attempts": 1})
+    outcome.task_name = "Start"
+    getattr(in_play(verbosity=3), event)(outcome)
+    output = capfd.readouterr().out
+    assert line in output
+    assert "tried (removed)" in output
+
+
+def test_an_ignored_failure_is_not_shown(in_play, capfd):
+    shown = in_play()
+    shown.v2_runner_on_failed(task_result({"msg": "never mind"}), ignore_errors=True)
+    shown.v2_playbook_on_play_start(None)
+    assert capfd.readouterr().out == ""
+
+
+@pytest.mark.parametrize(
+    ("tags", "stack", "shows_log"), [(["bring_up"], ["panic"], False), (["bring_up"], [], True), ([], ["panic"], True)]
+)
+def test_the_log_of_a_crash_is_left_out_if_its_stack_is_printed_later(in_play, capfd, tags, stack, shows_log):
+    failure = {"msg": "It crashed.", "log_tail": "last words", "_crash": {"stack": stack}}
+    in_play().v2_runner_on_failed(task_result(failure, tags=tags))
+    output = capfd.readouterr().out
+    assert output.startswith("FAILED    node: Start\n  It crashed.\n")
+    assert ("last words" in output) is shows_log

@@ -369,6 +369,17 @@ def test_addresses_on_user_v2(stub: Stub, home: Path) -> None:
     assert host["lima_address"] == host["warren_load_node_address"] == "192.168.104.1"
 
 
+@pytest.mark.parametrize("change", [{"status": "Stopped"}, {"network": []}], ids=["stopped", "not attached"])
+def test_user_v2_is_not_asked_about_a_vm_that_is_not_on_it(stub, home, change):
+    record = json.loads((RECORDED / "v2.2.0/list-one-running.stdout").read_text(encoding="utf-8").splitlines()[0])
+    record |= {"LimaHome": str(home), "dir": str(home / "warren-manager-1"), **change}
+    record["config"]["networks"] = record["network"]
+    stub.says("list --format json", json.dumps(record) + "\n")
+    found = inventory(stub, user_v2_addresses=True, statuses=["Running", "Stopped"])
+    assert "lima_address" not in found.hosts["warren-manager-1"]
+    assert "user-v2" not in found.warning
+
+
 # --- wrong use: one sentence each -------------------------------------------------------------------------------------
 
 

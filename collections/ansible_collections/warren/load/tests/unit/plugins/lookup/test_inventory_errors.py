@@ -10,9 +10,12 @@ import json
 import os
 import subprocess
 import sys
+from types import SimpleNamespace
 
 import pytest
+from ansible.config.manager import ConfigManager
 
+from ansible_collections.warren.load.plugins.lookup import _inventory_errors
 from ansible_collections.warren.load.tests.support.documented import REPOSITORY
 
 FILES = {
@@ -97,3 +100,22 @@ def answers(tmp_path_factory):
 def test_named_inventories(answers, case):
     errors, expected = answers[CASES.index(case)], case[-1]
     assert [expected in error for error in errors] == [True] if expected else errors == []
+
+
+@pytest.mark.parametrize(
+    ("arguments", "configured", "is_named"),
+    [
+        ([], "", False),
+        (["-i", "/etc/ansible/hosts"], "", True),
+        (["--inventory=/etc/ansible/hosts"], "", True),
+        ([], "inventory = /etc/ansible/hosts", True),
+    ],
+)
+def test_ansibles_default_inventory_counts_only_if_the_user_names_it(
+    monkeypatch, tmp_path, arguments, configured, is_named
+):
+    (tmp_path / "ansible.cfg").write_text(f"[defaults]\n{configured}\n")
+    monkeypatch.delenv("ANSIBLE_INVENTORY", raising=False)
+    monkeypatch.setattr(_inventory_errors, "C", SimpleNamespace(config=ConfigManager(str(tmp_path / "ansible.cfg"))))
+    monkeypatch.setattr(sys, "argv", ["ansible-playbook", *arguments, "load-small.yml"])
+    assert _inventory_errors._is_user_specified("/etc/ansible/hosts") is is_named

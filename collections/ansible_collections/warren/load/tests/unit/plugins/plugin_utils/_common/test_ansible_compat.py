@@ -18,6 +18,9 @@ from types import SimpleNamespace
 
 import ansible
 import pytest
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.vars.manager import VariableManager
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 
@@ -202,3 +205,20 @@ def test_output_is_logged_again_after_a_failed_copy():
 @pytest.mark.parametrize(("file", "name"), [("async_wrapper.py", "ansible.modules.async_wrapper"), ("ping.py", None)])
 def test_only_ansibles_async_wrapper_is_run_unpacked(file, name):
     assert ansible_compat._import_name(f"{ansible_compat.ANSIBLE}/modules/{file}") == name
+
+
+def modules_in(path, tasks):
+    path.write_text(tasks)
+    loader = DataLoader()
+    manager = VariableManager(loader, InventoryManager(loader, parse=False))
+    return ansible_compat.modules_in(str(path), SimpleNamespace(get_variable_manager=lambda: manager), loader)
+
+
+def test_an_unknown_module_after_the_action_keyword_is_refused_with_its_line(tmp_path):
+    with pytest.raises(ValueError, match=r"own\.yml, line 2: there is no module no_such_module\.$"):
+        modules_in(tmp_path / "own.yml", "---\n- action: no_such_module\n")
+
+
+def test_a_templated_module_is_accepted_without_a_warning(tmp_path, capfd):
+    assert modules_in(tmp_path / "own.yml", "- action: '{{ module }}'\n") == ["{{ module }}"]
+    assert capfd.readouterr().err == ""

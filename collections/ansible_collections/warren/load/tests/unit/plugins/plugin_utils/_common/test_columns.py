@@ -48,3 +48,8 @@ def test_every_line_fits_and_nothing_is_lost(text, columns, lead):
 @given(TEXT, st.integers(2, 40))
 def test_a_padded_text_takes_just_its_columns(text, columns):
     assert width(pad(clean(text), columns)) == columns
+
+
+@pytest.mark.parametrize("columns", [4, 6])
+def test_words_stay_whole_after_a_prefix_that_leaves_no_room(columns):
+    assert wrap("two words", columns, "name: ") == ["name: two", "      words"]

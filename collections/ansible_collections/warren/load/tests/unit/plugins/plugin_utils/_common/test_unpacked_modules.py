@@ -7,16 +7,20 @@
 from __future__ import annotations
 
 import json
+import marshal
 import os
+import py_compile
 import re
 import shutil
 import subprocess
 import sys
 from pathlib import Path
 from types import SimpleNamespace
+from unittest import mock
 
 import pytest
 from ansible.plugins.action import ActionBase
+from ansible.template import Templar, trust_as_template
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat, launcher
 
@@ -156,3 +160,30 @@ def test_a_file_is_compiled_once_until_it_changes(tmp_path, monkeypatch):
 def test_a_module_that_outlives_the_playbook_does_not_recreate_its_folder(tmp_path):
     assert launcher.compiled("a.py", b"x = 1", str(tmp_path / "gone")).co_names == ("x",)
     assert list(tmp_path.iterdir()) == []
+
+
+def test_a_module_is_packed_if_its_python_cannot_be_templated():
+    action = Action("local", None)
+    variables = {"ansible_python_interpreter": trust_as_template("{{ python }}")}
+    action._templar = Templar(variables={"python": sys.executable})
+    assert action.run(task_vars=variables)
+    action._templar = Templar(variables={})
+    assert not action.run(task_vars=variables)
+
+
+def test_a_library_that_has_bytecode_is_not_cached_again(tmp_path, monkeypatch):
+    (tmp_path / "cache").mkdir()
+    (tmp_path / "with_bytecode.py").write_text("def run_module(calls): calls.append('ran')")
+    (tmp_path / "without_bytecode.py").write_text("from with_bytecode import run_module")
+    py_compile.compile(str(tmp_path / "with_bytecode.py"))
+    calls = []
+    with monkeypatch.context() as patch, mock.patch.dict(sys.modules):
+        patch.setattr(launcher, "gc", mock.Mock())
+        patch.setattr(sys, "dont_write_bytecode", True)
+        for name in ("path", "path_hooks", "path_importer_cache"):
+            patch.setattr(sys, name, getattr(sys, name).copy())
+        ansible, cache = str(tmp_path / "ansible"), str(tmp_path / "cache")
+        launcher.launch(str(COLLECTION), ansible, cache, "without_bytecode", {"calls": calls})
+    assert calls == ["ran"]
+    cached = [marshal.loads(path.read_bytes()).co_filename for path in (tmp_path / "cache").iterdir()]
+    assert cached == [str(tmp_path / "without_bytecode.py")]

@@ -66,3 +66,18 @@ def test_an_endless_file_is_refused(tmp_path: Path, become: Any) -> None:
         fetch(fetching, "/dev/zero", tmp_path / "here", 1 << 20)
     fetching._connection.fetch_file.assert_not_called()
     assert not (tmp_path / "here").exists()
+
+
+def test_a_message_in_the_middle_of_a_file_is_an_error(tmp_path):
+    (tmp_path / "there").write_bytes(bytes(1000))
+    interrupted = action()
+    execute = interrupted._low_level_execute_command
+
+    def with_broadcast(command):
+        reply = execute(command)
+        return reply | {"stdout": reply["stdout"].replace("AAAA", "AAAA\nThe system will reboot now!\n", 1)}
+
+    interrupted._low_level_execute_command = with_broadcast
+    with pytest.raises(AnsibleError, match="there arrived damaged"):
+        fetch(interrupted, str(tmp_path / "there"), tmp_path / "here")
+    assert not (tmp_path / "here").exists()

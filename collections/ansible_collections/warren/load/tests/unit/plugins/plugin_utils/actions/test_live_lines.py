@@ -84,3 +84,23 @@ def test_a_pty_may_be_a_log(terminal, plain):
     with os.fdopen(terminal[1], "w", closefd=False) as stream:
         assert is_interactive(stream, {"TERM": "xterm"})
         assert not is_interactive(stream, {"TERM": "xterm"} | plain)
+
+
+def test_a_forked_child_leaves_the_rows_alone(terminal, monkeypatch):
+    board, slave, read = terminal
+    board.receive(CALLS.encode(), str)
+    read()
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "getpid", lambda: -1)
+        with board.print_above("a warning\n"):
+            os.write(slave, b"a warning\n")
+    assert read() == "a warning\n"
+
+
+def test_nothing_is_drawn_once_the_output_is_no_longer_a_terminal(terminal, tmp_path):
+    board, slave, _read = terminal
+    with (tmp_path / "log").open("wb") as log:
+        os.dup2(log.fileno(), slave)
+    assert board.receive(CALLS.encode(), str)
+    board.clear()
+    assert (tmp_path / "log").read_bytes() == b""

@@ -10,6 +10,7 @@ import re
 import shlex
 import signal
 import subprocess
+import time
 from types import SimpleNamespace
 
 import pytest
@@ -377,3 +378,71 @@ def test_a_module_that_must_stop_loses_its_lease_and_is_not_awaited_for_long(scr
     action.must_stop = lambda *, is_silent: is_silent
     assert "it has no result 45 s after it was told to stop" in action.run()["msg"]
     assert "ln -sfn /w/lease.taken/nowhere /w/lease" in action.commands
+
+
+def test_a_work_folder_in_the_home_is_expanded_before_it_is_quoted(screen):
+    action = Action([seen("", '{"changed": true}')], args={"work_dir": "~/work"})
+    action._remote_expand_user = lambda path: path.replace("~", "/home/load")
+    assert action.run() == {"changed": True}
+    assert "mkdir -p /home/load/work " in action.commands[0]
+    assert action.commands[1].startswith("touch /home/load/work/lease ")
+
+
+@pytest.mark.parametrize("reply", [{"failed": True, "msg": "no Python", "results_file": "/jobs/j1.2"}, {"rc": 0}])
+def test_a_module_that_did_not_start_in_the_background_is_not_polled(screen, reply):
+    action = Action([AssertionError("polled")])
+    action._execute_module = lambda *_arguments, **_options: reply
+    assert action.run() == reply
+
+
+def test_a_request_for_a_profile_is_relayed_once_and_the_module_keeps_running(screen):
+    request = {"reason": "calls", "number": 1}
+    asking = seen(json.dumps({"text": "1 of 2", "capture": request}), STUB)
+    first = Action([asking])
+    first.relays_captures = True
+    early = first.run()
+    assert (early["job"], early["capture"], early["_shown"]["text"]) == ("/jobs/j1.2", request, "1 of 2")
+    assert "rm -f /jobs/j1.2" not in first.commands
+
+    second = Action([asking, seen("", '{"created": 2}')], args={"work_dir": "/w", **early})
+    second.relays_captures = True
+    assert second.run() == {"created": 2}
+    assert second.limits == []  # no second module was started
+    assert [command.split()[0] for command in second.commands] == ["touch", "touch", "rm"]
+
+
+@pytest.mark.parametrize(("done", "job"), [(0, "/jobs/j1.2"), (1, None)])
+def test_a_task_returns_early_only_if_nothing_is_done_in_time(screen, done, job):
+    polls = [seen(json.dumps({"done": done}), STUB)] * 20
+    action = Action([*polls, seen("", '{"changed": true}')], args={"work_dir": "/w", "ask_after": "10"})
+    assert action.run().get("job") == job
+    assert time.monotonic() == pytest.approx(10 if job else 19, abs=1)
+
+
+def unreachable_for(action, prefix):
+    """Make the host unreachable for the commands that start with ``prefix``."""
+    execute = action._low_level_execute_command
+
+    def execute_or_fail(command):
+        reply = execute(command)
+        if command.startswith(prefix):
+            raise AnsibleConnectionFailure("gone")
+        return reply
+
+    action._low_level_execute_command = execute_or_fail
+
+
+def test_a_result_survives_a_connection_that_is_lost_just_afterwards(screen):
+    action = Action([seen("", '{"created": 2}')])
+    unreachable_for(action, "rm ")
+    assert action.run() == {"created": 2}
+    assert action.commands[-1] == "rm -f /jobs/j1.2"
+
+
+def test_an_interrupted_task_ends_even_if_the_lease_cannot_be_revoked(screen, monkeypatch):
+    action = Action([seen("", STUB)])
+    unreachable_for(action, "ln ")
+    monkeypatch.setattr("time.sleep", lambda _seconds: signal.raise_signal(signal.SIGINT))
+    with pytest.raises(progress.Ended):
+        action.run()
+    assert action.commands[-1].startswith("ln ")
