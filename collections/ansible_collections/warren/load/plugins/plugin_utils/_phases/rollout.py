@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import abc
 import typing as t
 from collections.abc import Iterator
 
@@ -57,19 +58,19 @@ def _section(document: Results) -> Iterator[Entry]:
         yield (main_fact if name in steps else fact)(name, text)
 
 
-class Rollout(Phase):
+class Rollout(Phase, abc.ABC):
     beside = "never"
     resume = "never"
     needs_services = changes_load = exclusive = True
     yields = (side_effects.KEY,)
     sections = {"rollouts": _section}
 
+    @abc.abstractmethod
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
         """Apply the step's change of replicas to ``load``, and return the settings that are specific to the step.
 
         Raises StepError if the change is not possible.
         """
-        raise NotImplementedError
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         if load.awaited < len(load.batches):

@@ -32,6 +32,7 @@ OLDEST = (1, 0)
 TIMEOUT = 30.0  # default timeout in seconds; it allows for hung host agents, which each delay `limactl list` by 3 s
 PROGRESS_INTERVAL = 30.0  # seconds between "still running" progress lines
 _LEASES_TIMEOUT = 2.0
+_KILL_TIMEOUT = 5.0  # seconds to wait for the output of a killed limactl
 # Lima logs QEMU's own errors only as debug messages, not as errors.
 _QEMU_ERROR = re.compile(r"qemu\[stderr\]: (qemu-system-\w+: (?!warning: ).+)")
 _VM_ENDED = "Driver stopped due to error: "
@@ -121,8 +122,11 @@ class Limactl:
         with contextlib.suppress(ProcessLookupError, PermissionError):  # macOS refuses a group of zombies
             os.killpg(process.pid, signal.SIGKILL)
         try:
-            return process.communicate(timeout=5)
+            return process.communicate(timeout=_KILL_TIMEOUT)
         except subprocess.TimeoutExpired:  # a newly started VM has inherited the pipe and keeps it open
+            process.poll()  # reap limactl
+            for pipe in filter(None, (process.stdout, process.stderr)):
+                pipe.close()
             return "", ""
 
     def check(self, done: CommandResult) -> CommandResult:
@@ -147,7 +151,7 @@ class Limactl:
         """Return limactl's version string. Raises LimactlError if it is too old. An unparsable version is accepted."""
         done = self.run("--version")
         if done.code != 0 and failed is None:
-            self.check(dataclasses.replace(done, argv=done.argv))
+            self.check(done)
         version = records.version_in(done.stdout)
         if version is not None and version < OLDEST:
             raise LimactlError(

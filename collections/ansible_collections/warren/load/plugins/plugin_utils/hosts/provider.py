@@ -181,9 +181,9 @@ class Provider(abc.ABC):
         """Return a manager's hourly cost on top of surcharge()."""
         return 0.0
 
+    @abc.abstractmethod
     def shortage_remedy(self, facts: Facts) -> str:
         """Return the advice to give if the provider has run out of machines."""
-        return "choose another warren_load_machine_types"
 
 
 def fields_from_tags(tags: t.Mapping[str, object]) -> dict[str, str]:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+from unittest.mock import Mock
 
 from ansible.plugins.action import ActionBase
 
@@ -36,3 +37,12 @@ def test_run_forked_returns_what_the_module_printed(tmp_path, monkeypatch):
     refused = own_host.run_forked("echo_module", {}, {})
     assert refused["rc"] == 1
     assert "missing required arguments: number" in refused["stdout_lines"][-1]
+
+
+def test_no_module_runs_in_a_forked_process():
+    class Action(own_host.OwnHostAction):
+        def run(self, tmp=None, task_vars=None):
+            return {}
+
+    action = Action(task=Mock(), connection=Mock(transport="local"), play_context=None, loader=None, templar=None)
+    assert action.runs_here({"ansible_connection": "local"}) is False

@@ -161,3 +161,11 @@ def test_a_rollout_has_its_sizes_and_its_time():
         "3 to 6 replicas in 9s, to within 1s",
         "3 of a service",
     )
+
+
+def test_a_burst_without_ticks_has_no_table():
+    phases = [{"name": name} for name in ("create", "await", "cleanup")]
+    awaited = {"scheduler": {"ticks": 0, "rows": []}, "placement": {"worker-1": 3}}
+    document = {"run": {"phases": phases}, "measurements": {"await": awaited}}
+    title, placement = (entry for section in PHASES["await"].sections.values() for entry in section(document))
+    assert (title, placement.text) == ("Scheduler Burst", "all on worker-1")

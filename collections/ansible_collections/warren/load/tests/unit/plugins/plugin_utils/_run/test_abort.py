@@ -142,3 +142,19 @@ def test_a_run_without_room_for_its_reserve_is_refused(run, monkeypatch):
     monkeypatch.setattr(Path, "touch", raising(OSError(errno.ENOSPC, NO_SPACE)))
     assert "set ANSIBLE_LOCAL_TEMP" in tasks("begin")["msg"]
     assert not tasks.run().state.reserve.is_released
+
+
+@pytest.mark.parametrize("is_silent", [True, False])
+def test_a_remote_disk_is_checked_only_when_its_step_falls_silent(run, is_silent):
+    tasks = Tasks(run("load", facts={"cluster": {"local": False}}))
+    tasks("begin")
+    tasks.host.has_full_disk = True
+    assert steps.must_stop(tasks.run(), tasks.host, is_silent=is_silent) is is_silent
+
+
+def test_a_stopped_step_names_the_full_disk_and_not_even_the_write_check_follows(run, fill):
+    tasks = Tasks(run("steps: [{phase: create}, {phase: audit_writes}]"))
+    tasks.host.answers["create"] = lambda _given: fill() or {"measurements": {}, "stopped": "it was told to stop"}
+    ended = tasks.load_test()
+    assert ended.state.records["create"]["stopped"] == "the disk of localhost was full"
+    assert (list(ended.broken), tasks.host.called("audit_writes")) == (["create"], [])

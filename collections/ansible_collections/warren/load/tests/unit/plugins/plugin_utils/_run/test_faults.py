@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import json
+import posixpath
 
 import pytest
+from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.plugin_utils._run import faults
+from ansible_collections.warren.load.plugins.plugin_utils._run import faults, steps
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
 
 NODES = ("worker-1", "worker-2", "worker-3")
@@ -199,3 +201,41 @@ def test_nodes_are_restored_only_in_a_cluster_that_stays(inject, label, restores
     tasks.run().state.began["faults"] = 0.0
     tasks("decide_on_restore")
     assert tasks.run().state.restores == restores
+
+
+def steady_faults(*names):
+    """Return a scenario with faults of these ids beside a `hold` step."""
+    fault = {"phase": "faults", "beside": "hold", "with": {"fault": "pause", "fault_target": "worker"}}
+    load = [{"phase": phase} for phase in ("create", "await", "hold")]
+    return json.dumps({"steps": [*load, *(fault | {"id": name} for name in names)]})
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_a_fault_waits_for_the_previous_one_and_is_skipped_if_that_fails(run, fails):
+    tasks = Tasks(run(steady_faults("first", "second"), workers=4))
+    first, second = (tasks.run().schedule.step(key) for key in ("first", "second"))
+    lanes, unfinished = steps.lanes_of(tasks.run(), tasks.host.sleep), ["first-probe", "first", "first-recovery"]
+
+    def end_next_step(_seconds):
+        key = unfinished.pop(0)
+        if fails and key == "first":
+            tasks.run(inventory_hostname=first["host"]).fail("first", "No route.")
+        lanes.signal(f"{key}.ended")
+
+    lanes.signal("hold.begun")
+    tasks.host.sleep = end_next_step
+    result = tasks("start_step", load_step=second, inventory_hostname=second["host"])
+    assert (result, unfinished) == (({}, ["first-recovery"]) if fails else ({"next": "run/task_file.yml"}, []))
+
+
+def test_a_fault_ends_although_its_recovery_step_never_made_its_folder(run):
+    tasks, folders = Tasks(run(steady_faults("first"), workers=4)), {"/work"}
+
+    def write(path, text):
+        if posixpath.dirname(path) not in folders:
+            raise AnsibleError("No such file or directory")
+        tasks.host.written[path] = text
+
+    tasks.host.append, tasks.host.write = lambda path, _text: folders.add(posixpath.dirname(path)), write
+    assert not tasks("finish_faults", load_step=tasks.run().schedule.step("first")).get("failed")
+    assert json.loads(tasks.host.written["/work/first-recovery/fault-over"]) == {"lost": [], "silent": False}

@@ -6,7 +6,12 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 
 CREATED = {"measurements": {"created": 50, "duration": 1.5}, "audit": {}, "stopped": None, "problems": []}
 NOTHING: dict[str, dict[str, Any]] = {name: {} for name in ("create", "await", "latency", "throughput", "cleanup")}
@@ -92,3 +97,37 @@ def test_what_other_programs_took_from_a_manager_is_in_the_audit() -> None:
     found = audit(40, 412)["managers"]
     assert found["disturbed"] == 0.412
     assert found["disturbance"].startswith("other programs kept manager-2 waiting for a CPU about 41 %")
+
+
+def folded(run, records, **observed):
+    steps = run("steps: [{phase: create}, {phase: await}]").schedule.steps
+    return fold(steps, records, {}, Observations(**observed))["measurements"]
+
+
+@pytest.mark.parametrize(
+    ("observed", "attempts"),
+    [
+        ({}, 4),
+        ({"has_hollow_workers": True, "has_both_kinds": True}, 4),
+        ({"has_hollow_workers": True}, None),
+        ({"simulated": True}, None),
+    ],
+)
+def test_unexplained_failed_starts_count_only_with_real_workers(run, observed, attempts):
+    awaited = {"measurements": {"expected": 3, "ever_running": 0, "failed_starts": {"worker-1": 4}}}
+    assert folded(run, {"await": awaited}, **observed).get("failed_starts", {}).get("attempts") == attempts
+
+
+@pytest.mark.parametrize(
+    ("observed", "wasted"), [({}, ["idle_cpu"]), ({"simulated": True}, []), ({"fault_target": "leader"}, [])]
+)
+def test_waste_is_reported_only_of_an_undisturbed_warren(run, observed, wasted):
+    manager = {
+        "name": "manager-1",
+        "kind": "manager",
+        "restarts": 0,
+        "counters": {"cpu": counters.encode({990: 0, 1000: 10}, [])},
+    }
+    created = {"measurements": {"created": 50, "first_sent": 1000.5}}
+    cost = folded(run, {"create": created}, resources={"managers": [manager]}, **observed).get("cost", {})
+    assert [row["what"] for row in cost.get("waste", [])] == wasted

@@ -52,12 +52,11 @@ def report(name, *processes, machine=None):
 
 @pytest.fixture
 def planned(run):
-    def make(reports, raft=RAFT, fingerprint="", endpoint=BALANCER, sandbox=False):
+    def make(reports, raft=RAFT, fingerprint="", endpoint=BALANCER, sandbox=False, **facts):
         hosts = {"localhost": {"ansible_connection": "local"}, MANAGER: {}, WORKER: {}}
         groups = {"all": list(hosts), "managers": [MANAGER], "workers": [WORKER], "generators": ["localhost"]}
-        tasks = Tasks(
-            run("steps: [{phase: create}]", {"groups": groups, "hostvars": hosts}, sandbox=sandbox, endpoint=endpoint)
-        )
+        facts |= {"groups": groups, "hostvars": hosts}
+        tasks = Tasks(run("steps: [{phase: create}]", facts, sandbox=sandbox, endpoint=endpoint))
         usual = {
             "localhost": report("localhost"),
             MANAGER: report(MANAGER, manager()),
@@ -184,3 +183,14 @@ def test_a_manager_counts_for_nothing_if_the_members_are_unknown(planned):
     tasks = planned({})
     tasks.run().state.members = {}
     assert "nothing shows" in tasks.run().listed.notes[0]
+
+
+def test_check_mode_asks_for_the_members_without_pinning_a_certificate(planned):
+    tasks = planned({}, ansible_check_mode=True, generator_python="python3")
+    assert tasks.host.called("cluster_info")[0]["pin_file"] == ""
+    assert list(tasks.run().listed.member_reports) == [MANAGER, WORKER]
+
+
+def test_a_manager_that_is_also_found_at_the_endpoint_is_sampled_under_its_host_name(planned):
+    tasks = planned({MANAGER: report(MANAGER, manager(name=BALANCER), manager())})
+    assert sampled(tasks) == [MANAGER, WORKER]

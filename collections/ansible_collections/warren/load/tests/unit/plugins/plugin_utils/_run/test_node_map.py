@@ -184,3 +184,11 @@ def test_check_mode_asks_the_cluster_which_worker_comes_first(inspected):
     assert not tasks.run().errors
     assert "not checked for a," in notes
     assert f"The containers on {HAND} are not watched" in notes
+
+
+@pytest.mark.parametrize("usable", [True, False])
+def test_cleanup_warns_of_containers_that_it_cannot_reach(inspected, usable):
+    tasks = inspected(report(BOSS, HYBRID, usable=usable))
+    tasks("stop_watching", inventory_hostname=BOSS)
+    expected = [] if usable else [f"The containers on {BOSS} cannot be removed"]
+    assert [warning.partition(":")[0] for warning in tasks.host.warnings] == expected

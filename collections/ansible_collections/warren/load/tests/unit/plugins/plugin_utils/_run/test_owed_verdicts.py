@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import
 from ansible_collections.warren.load.plugins.plugin_utils._phases.settle import Settle
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.replayed_runs import replay, set_value
+from ansible_collections.warren.load.tests.support.runs import Tasks
 
 LOAD = [{"phase": "create"}, {"phase": "await"}]
 LATENCY = {"phase": "latency"}
@@ -173,3 +174,31 @@ def test_slower_reads_in_the_cleanup_do_not_hide_unanswered_ones_in_a_settle_ste
     folded = Settle().fold(FoldInput([], {}, Observations(), measurements))
     rows = load_rows([row for row in built_in_objectives() if row["id"] == "reads-during-delete-p50"])
     assert [judge(found, {}, rows, scale="small")["green"] for found in (measurements, folded)] == [True, False]
+
+
+def owed(run, start=None):
+    """Return the ids of the verdicts that a run owes. ``start`` is added to the sampler's first answer."""
+    tasks = Tasks(run)
+    tasks.host.answers["sampler"] |= start or {}
+    for stage in ("check", "begin", "inspect", "watch", "prepare"):
+        assert not tasks(stage, "localhost").get("failed")
+    return {entry["id"] for entry in tasks.run().state.plan["owed"]}
+
+
+@pytest.mark.parametrize(("load", "expected"), [(LOAD, True), ([], False)])
+def test_a_memory_trend_is_owed_only_after_a_load(run, load, expected):
+    assert ("memory-bounded" in owed(run(scenario(*load, LATENCY), latency_seconds=600))) is expected
+
+
+@pytest.mark.parametrize(
+    ("rounds", "start", "expected"),
+    [
+        (2, {"image_at_hand": True}, {"leaked-heap", "leaked-containers"}),
+        (1, {"image_at_hand": True}, {"leaked-containers"}),
+        (2, {}, {"leaked-heap"}),  # containerd does not answer
+        (2, {"image_at_hand": True, "_unreadable": {"manager-1": ["process"]}}, set()),
+    ],
+)
+def test_leaks_are_owed_only_with_enough_rounds_and_everything_in_view(run, rounds, start, expected):
+    leaks = run("leak-detection", {"cluster": {"container_hosts": ["localhost"]}}, rounds=rounds)
+    assert owed(leaks, start) & {"leaked-heap", "leaked-containers"} == expected

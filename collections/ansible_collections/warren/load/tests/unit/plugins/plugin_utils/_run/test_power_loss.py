@@ -123,8 +123,8 @@ def test_no_other_run_takes_over_a_manager_on_a_loop_device(power_run):
 def cut(power_run, tmp_path):
     """Runs a scenario up to its results. ``live`` and ``survived`` are the contents of the manager's files."""
 
-    def play(live, survived, *scenario, evidence=None, **settings):
-        facts = {"load_work_dir": str(tmp_path), "ansible_play_hosts_all": ["localhost"]}
+    def play(live, survived, *scenario, evidence=None, cluster=None, node_dir=None, **settings):
+        facts = {"load_work_dir": str(tmp_path), "ansible_play_hosts_all": ["localhost"], "cluster": cluster or {}}
         tasks = Tasks(power_run(*scenario, facts=facts, **settings))
         resources, run = recorded("resources"), tasks.run()
         samples = {"rows": resources["managers"], "unavailable": [], "sampler": resources["sampler"][0]}
@@ -132,7 +132,7 @@ def cut(power_run, tmp_path):
         for stage in ("check", "begin", "inspect", "watch", "prepare"):
             assert not tasks(stage, "localhost").get("failed")
         keys = {step["phase"]: step["key"] for step in run.scenario["steps"]}
-        disk = Path(run.settings["dir"], "manager-1/disk")
+        disk = (node_dir or Path(run.settings["dir"], "manager-1")) / "disk"
         disk.mkdir(parents=True)
         disk.parent.parent.joinpath(".warren-load").touch()
         (disk / "live").write_text(live)
@@ -218,3 +218,10 @@ def test_writes_that_cannot_be_checked_are_no_pass(cut, tmp_path, monkeypatch, j
 def test_a_final_cut_has_no_use_for_a_duration(power_run):
     reasons = list(unused.unused_by_cluster(power_run().settings, "run", False))
     assert (["fault_seconds"], "the manager stays down after the power loss.") in reasons
+
+
+def test_the_files_of_a_manager_on_a_namespace_host_are_checked(cut, power_run, tmp_path):
+    network = power_run().settings["_network"] | {"directory": str(tmp_path), "name": "net"}
+    node_dir = tmp_path / "net/hosts/manager-1/var/lib/warren-load/host/sandbox/manager-1"
+    results = cut(BOTH, OLD, cluster={"sandbox": False, "_network": network}, node_dir=node_dir)
+    assert results["measurements"]["audit_writes"]["lost"] == 1

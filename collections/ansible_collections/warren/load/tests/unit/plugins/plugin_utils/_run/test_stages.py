@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import datetime
 import errno
 import json
 import re
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.plugin_utils._run import (
     assembly,
     conclude,
@@ -494,3 +496,33 @@ def test_objectives_that_cannot_be_planned_fail_the_plan(run, monkeypatch):
     for stage in ("check", "begin", "inspect", "watch", "prepare"):
         tasks(stage, "localhost")
     assert dict(tasks.run().broken) == {"plan": "The limit is no number."}
+
+
+def test_a_throughput_step_sends_calls_for_the_given_time(run):
+    tasks = Tasks(run("steps: [{phase: throughput, with: {latency_seconds: 7, latency_methods: [ListNodes]}}]"))
+    arguments = steps.arguments(tasks.run(), tasks.run().schedule.step("throughput"))
+    assert (arguments["seconds"], arguments["methods"]) == (7, ["ListNodes:1"])
+
+
+@pytest.mark.parametrize(("method", "rewritten"), [("ListServices", False), ("UpdateService:2", True)])
+def test_a_task_file_is_not_credited_with_the_updates_of_calls_beside_it(run, method, rewritten):
+    calls = {"phase": "latency", "with": {"latency_methods": [method]}}
+    own = {"id": "mine", "tasks": "mine-tasks.yml", "beside": "latency"}
+    tasks = Tasks(run(json.dumps({"steps": [{"phase": "create"}, {"phase": "await"}, calls, own]})))
+    steps._look_for_edits(tasks.run(), tasks.host, tasks.run().schedule.step("mine"), ended=True)
+    assert [call["rewritten"] for call in tasks.host.called("_edits")] == [rewritten]
+
+
+def test_secrets_are_masked_in_results_that_have_a_date_as_a_key(small):
+    small["plan"] = {"history": {datetime.date(2026, 11, 23): "logged in with Zq81xkPw"}}
+    results = assembly.assemble(small, Secrets(["Zq81xkPw"]))
+    assert results["plan"]["history"] == {"2026-11-23": "logged in with (removed)"}
+
+
+@pytest.mark.parametrize(("polls", "offset"), [({}, 0), ({"probe": {"started": 90.0}}, 10)])
+def test_without_a_start_time_the_timeline_begins_with_the_polls_or_the_fault(small, polls, offset):
+    del small["run"]["started"]
+    fault = {"kind": "kill", "target": "manager-1", "start": 100.0, "end": None}
+    small["measurements"] |= {"faults": {"faults": [fault]}, **polls}
+    intervals = assembly.assemble(small)["timeline"]["intervals"]
+    assert [interval["start"] for interval in intervals if interval["kind"] == "fault"] == [offset]

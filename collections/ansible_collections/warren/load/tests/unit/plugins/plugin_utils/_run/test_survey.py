@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import (
     worker_hosts,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import build_text
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.series.request import Program
 from ansible_collections.warren.load.plugins.plugin_utils.settings import follow_up, sandbox_network, unused
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
@@ -368,3 +369,40 @@ def test_the_command_to_repeat_names_the_program_of_the_running_sandbox(run):
 def test_the_memory_of_a_resumed_run_is_not_checked_again(run, binary):
     tasks, _refusal = decided(run(STEPS, REAL, binary=binary, resume=RUN_ID), memory=100)
     assert memory_fit.need(tasks.run()) == {}
+
+
+def test_fewer_services_are_not_offered_if_the_scenario_cannot_run_with_them(run, binary, tmp_path):
+    (tmp_path / "kinds.yml").write_text("- {replicas: 100, bystander: true}\n- {replicas: 100}\n")
+    steps = "steps: [{phase: create}, {phase: await}, {phase: scale, with: {scale_to: 101}}]"
+    given = {"binary": binary, "services_file": str(tmp_path / "kinds.yml")}
+    with pytest.raises(ScenarioError, match="every service is a bystander"):
+        run(steps, REAL, services=1, **given).read_scenario()
+    refusal = decided(run(steps, REAL, services=2, **given), memory=1264)[1]
+    assert refusal.endswith(" -e warren_load_worker_kind=hollow")
+
+
+def test_check_mode_names_the_build_that_it_would_start(run, binary):
+    tasks = Tasks(run(STEPS, {"ansible_check_mode": True}, binary=binary))
+    for stage in ("check", "begin", "prepare"):
+        tasks(stage)
+    assert f"warren, sha256 {SHA[:12]}" in " ".join(tasks.run().state.plan_lines)
+
+
+@pytest.mark.parametrize(
+    ("running", "other_shape", "surveyed"),
+    [(False, False, ["localhost"]), (True, True, ["localhost"]), (True, False, ["manager-1", "worker-1"])],
+)
+def test_the_generator_is_surveyed_for_sandbox_hosts_that_are_yet_to_be_made(run, running, other_shape, surveyed):
+    cluster = {"sandbox": False, "_other_shape": other_shape, "worker_hosts": ["worker-1"]}
+    given = run(STEPS, {"cluster": cluster})
+    given.variables.raw("load_cluster")["_network"]["running"] = running
+    survey.choose_hosts(given, Tasks(given).host)
+    assert given.state.hosts_to_survey == surveyed
+
+
+@pytest.mark.parametrize(("running", "wanted", "differs"), [(1, 3, False), (3, 1, True)])
+def test_a_cluster_on_hosts_may_gain_managers_but_not_lose_them(run, running, wanted, differs):
+    started = {"labels": {"binary": "", "dialect": "tasks", "managers": str(running)}}
+    given = run(STEPS, {"cluster": {"_embedded": False, "sandbox": False}}, managers=wanted)
+    refusal = decided(given, started)[1]
+    assert f"warren_load_managers={running} instead of {wanted}" in refusal if differs else not refusal

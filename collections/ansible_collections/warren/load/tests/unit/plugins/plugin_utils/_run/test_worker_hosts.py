@@ -136,3 +136,18 @@ def test_the_runtime_of_a_worker_that_never_ran_is_stopped(tasks, processes, nee
     tasks.run().state.surveyed["worker-1"] = {"processes": processes}
     assert worker_hosts.needs_stop(tasks.run(inventory_hostname="worker-1")) == needed
     assert not worker_hosts.needs_stop(tasks.run(inventory_hostname="worker-2"))
+
+
+@pytest.mark.parametrize(("archive", "kept"), [(b"this release", ["worker-1"]), (b"next release", [])])
+def test_a_hollow_worker_is_restarted_when_the_simulator_has_changed(tasks, monkeypatch, archive, kept):
+    tasks, _groups = tasks
+    tasks.run().variables.raw("load_cluster")["hollow_hosts"] = ["worker-1"]
+    monkeypatch.setattr(worker_hosts.simulator_archive, "build", lambda: b"this release")
+    labels = {"manager": "10.0.0.1:8080", "simulator": worker_hosts.simulator_checksum(tasks.run())}
+    state = tasks.run().state
+    state.running_workers["worker-1"], state.surveyed["worker-1"] = labels, {}
+    node = {"name": "worker-1", "status": "ready", "heartbeat_age": 2.0}
+    tasks.host.answers["cluster_info"] = {"leader": "manager-1", "node_list": [node]}
+    monkeypatch.setattr(worker_hosts.simulator_archive, "build", lambda: archive)
+    worker_hosts.choose(tasks.run(), tasks.host)
+    assert tasks.run().state.kept_workers == kept

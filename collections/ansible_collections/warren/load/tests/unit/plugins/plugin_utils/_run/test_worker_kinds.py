@@ -102,3 +102,16 @@ BY_SILENCE = {"stopped": [], "hollow_prefix": "wl-hollow-", "silence": 15.0}
 )
 def test_which_nodes_are_removed(run, facts, settings, expected):
     assert stopped_nodes.removal_arguments(run(STEPS, facts, **settings)) == expected
+
+
+@pytest.mark.parametrize(("after_run", "removed"), [(True, ["temporary"]), (False, ["temporary", "lasting"])])
+def test_a_run_removes_only_the_stopped_workers_that_it_started(run, after_run, removed):
+    workers = {
+        "temporary": {"worker_start": {"labels": {"run": "yes"}}, "worker_stop": {"changed": True}},
+        "lasting": {"worker_start": {"labels": {"run": ""}}, "worker_stop": {"changed": True}},
+        "running": {"worker_start": {"labels": {"run": "yes"}}, "worker_stop": {"changed": False}},
+    }
+    cluster = {"_embedded": False, "sandbox": False, "worker_hosts": list(workers)}
+    given = run(STEPS, {"take_down_run": after_run, "cluster": cluster})
+    given.variables.raw("hostvars").update(workers)
+    assert stopped_nodes.removal_arguments(given)["stopped"] == removed

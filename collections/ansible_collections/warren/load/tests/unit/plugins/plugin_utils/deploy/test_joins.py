@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import multiprocessing
+import os
 
 import pytest
 
@@ -76,3 +77,28 @@ def test_a_task_that_was_killed_frees_its_place(path):
     with joins.Joins(path)._progress() as found:
         found["running"] = [dead.pid] * found["window"]
     assert joins.Joins(path).join(lambda: {"ready_seconds": 1}) == {"ready_seconds": 1}
+
+
+def test_a_join_waits_until_another_has_ended(path, monkeypatch):
+    with joins.Joins(path)._progress() as stored:
+        stored["running"] = [os.getppid()] * stored["window"]
+    events = []
+
+    def end_another_join(_seconds):
+        events.append("waited")
+        with joins.Joins(path)._progress() as stored:
+            stored["running"].pop()
+
+    monkeypatch.setattr(joins.time, "sleep", end_another_join)
+    joins.Joins(path).join(lambda: events.append("started") or {})
+    assert events == ["waited", "started"]
+
+
+def test_slow_joins_that_overlap_halve_the_window_once(path):
+    with joins.Joins(path)._progress() as stored:
+        stored["window"] = 8
+    slow = {"ready_seconds": joins.SLOW + 1}
+    joins.Joins(path).join(lambda: joins.Joins(path).join(lambda: slow))
+    assert (progress(path)["window"], len(progress(path)["seconds"])) == (4, 2)
+    joins.Joins(path).join(lambda: slow)
+    assert progress(path)["window"] == 2

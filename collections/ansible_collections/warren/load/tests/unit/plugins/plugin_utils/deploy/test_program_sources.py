@@ -185,3 +185,48 @@ def test_a_real_download_fails_in_one_sentence(
     with pytest.raises(SourceError, match=reason) as caught:
         find(url.format(releases), DIGEST, tmp_path, program_sources.open_release)
     assert "hidden" not in str(caught.value)
+
+
+@pytest.mark.parametrize(
+    ("url", "expected"),
+    [(f"{URL}/releases/download/v1.0.0/warren", False), (f"{URL}/releases/download/v1.6.0/warren", True), (URL, True)],
+)
+def test_before_its_download_only_an_old_release_is_known_to_lack_an_rpc(tmp_path, url, expected):
+    assert program_sources.has_rpc(url, DIGEST, tmp_path, "UpdateServiceImage") is expected
+
+
+def test_nothing_is_downloaded_into_a_linked_folder(tmp_path):
+    (tmp_path / "elsewhere").mkdir()
+    (tmp_path / "kept").symlink_to(tmp_path / "elsewhere")
+    with pytest.raises(SourceError, match=r"kept is a link owned by .*, and is not followed"):
+        find(URL, DIGEST, tmp_path / "kept", nothing)
+
+
+def test_a_download_for_another_architecture_is_refused(tmp_path):
+    content = elf(tmp_path / "amd64", 62).read_bytes()
+    digests = {"arm64": hashlib.sha256(content).hexdigest()}
+    with pytest.raises(SourceError, match=f"{URL}-arm64 was built for amd64, not for arm64"):
+        find(URL + "-{arch}", digests, tmp_path / "kept", serve(content))
+
+
+@pytest.mark.parametrize(
+    ("sizes", "sentence"),
+    [
+        ({"warren": 2 << 20}, "unpacks to more than 1 MB or 3 files"),
+        (dict.fromkeys(("warren", "a", "b", "c"), 1), "unpacks to more than 1 MB or 3 files"),
+        ({"warren.md": 1, "install.sh": 1}, "must contain one program called warren, but contains none."),
+        ({"warren-amd64": 1, "warren-arm64": 1}, "but contains warren-amd64, warren-arm64."),
+    ],
+)
+def test_an_archive_that_is_no_release_is_refused_and_not_kept(tmp_path, monkeypatch, sizes, sentence):
+    monkeypatch.setattr(program_sources, "MAX_RELEASE_BYTES", 1 << 20)
+    monkeypatch.setattr(program_sources, "MAX_ARCHIVE_FILES", 3)
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w:gz") as archive:
+        for name, size in sizes.items():
+            entry = tarfile.TarInfo(name)
+            entry.size, entry.mode = size, 0o755
+            archive.addfile(entry, io.BytesIO(bytes(size)))
+    with pytest.raises(SourceError, match=sentence):
+        find(URL, hashlib.sha256(packed.getvalue()).hexdigest(), tmp_path, serve(packed.getvalue()))
+    assert list(tmp_path.glob("*/*")) == []

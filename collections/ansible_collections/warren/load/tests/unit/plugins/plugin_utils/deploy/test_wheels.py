@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import errno
 import hashlib
 import importlib.util
 import sys
@@ -191,3 +192,53 @@ def test_what_is_installed_counts_with_its_version() -> None:
     assert wheels.are_installed(["pytest>=1"])
     assert not wheels.are_installed(["pytest>=1", "pytest>=99999"])
     assert not wheels.are_installed(["a-library-that-nobody-has"])
+
+
+@pytest.mark.parametrize(("machine", "uv_machine"), [("arm64", "aarch64"), ("x86_64", "x86_64")])
+def test_pip_and_uv_each_get_their_own_name_for_a_mac(machine, uv_machine):
+    mac = wheels.Platform.of(f"3.12 {machine} macos 14.5")
+    assert mac.pip_options() == ["--implementation", "cp", f"--platform=macosx_14_0_{machine}"]
+    assert mac.uv_options() == [f"--python-platform={uv_machine}-apple-darwin"]
+
+
+@pytest.fixture
+def refusal(tmp_path, monkeypatch):
+    """Returns why no archive was made when a shell script stands in for pip."""
+
+    def fetch_with(script):
+        monkeypatch.setattr(wheels, "install_command", lambda _platform: ["/bin/sh", "-c", script, "pip"])
+        with pytest.raises(WheelsError) as caught:
+            Source(["pure"], tmp_path / "packed").get_archive(f"3.12 x86_64 {DEBIAN}")
+        assert list((tmp_path / "packed").glob("*.zip")) == []
+        return str(caught.value)
+
+    return fetch_with
+
+
+def test_a_download_that_hangs_is_ended(refusal, monkeypatch):
+    monkeypatch.setattr(wheels, "DOWNLOAD_TIMEOUT", 0.01)
+    assert "this machine cannot reach a package index" in refusal("exec sleep 30")
+
+
+@pytest.mark.parametrize(
+    ("output", "reason"),
+    [
+        ("Looking\nERROR: bad option\nERROR: later\nBye\n", "ERROR: bad option"),
+        ("Looking\nKilled\n", "Killed"),
+        ("", "no reason was given"),
+        ("error: 401 for https://ann:Zq81xkPw@index.example/simple\n", "@index.example/simple"),
+    ],
+)
+def test_an_unknown_failure_is_quoted_without_credentials(refusal, output, reason):
+    message = refusal(f"printf '{output}'; exit 1")
+    assert f"{reason}): check pip's configuration" in message
+    assert "Zq81xkPw" not in message
+
+
+def test_a_full_disk_leaves_no_partial_archive(refusal, tmp_path, monkeypatch):
+    def pack_partly(_folder, path):
+        path.write_bytes(b"PK")
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setattr(wheels, "pack", pack_partly)
+    assert f"cannot be stored in {tmp_path / 'packed'} (No space left on device): free up space" in refusal("true")

@@ -423,3 +423,15 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, wo
 def test_hetzner_must_still_offer_the_image(images, error):
     errors = plan("hetzner", account={"images": images})["errors"]
     assert [error in text and "warren_load_machine_image" in text for text in errors] == ([True] if error else [])
+
+
+def test_types_that_share_no_zone_are_refused():
+    types = CAPACITY["aws"]["types"] | {"c6i.large": SMALL | {"zones": [A]}}
+    assert refusal(account={"types": types}, warren_load_machine_types={"workers": "m6i.large"}) == (
+        "No zone of eu-central-1 offers c6i.large and m6i.large: choose other warren_load_machine_types."
+    )
+
+
+def test_no_host_is_configured_without_a_valid_expiry():
+    with pytest.raises(ValueError, match="'tomorrow' is not an expiry stamp"):
+        aws.user_data("tomorrow")

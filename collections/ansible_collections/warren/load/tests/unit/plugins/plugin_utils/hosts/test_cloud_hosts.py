@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 import datetime as dt
+import errno
+import sys
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -389,3 +392,56 @@ def test_the_removal_report_claims_nothing_about_other_regions(known: Any, compl
     assert report["complete"] == complete
     assert report["text"].startswith("Nothing of cluster-1 in eu-central-1 costs money any more.")
     assert line in report["text"]
+
+
+def test_a_module_of_a_missing_package_is_not_importable():
+    assert cloud_hosts.is_importable("json.decoder")
+    assert not cloud_hosts.is_importable("no_such_package.module")
+
+
+@pytest.mark.parametrize(
+    ("manifest", "version"), [('{"collection_info": {"version": "1.2.3"}}', "1.2.3"), (None, ""), ("{", ""), ("{}", "")]
+)
+def test_only_a_valid_manifest_gives_a_collection_a_version(tmp_path, monkeypatch, manifest, version):
+    monkeypatch.setitem(sys.modules, "ansible_collections.some.cloud", SimpleNamespace(__path__=[str(tmp_path)]))
+    if manifest:
+        (tmp_path / "MANIFEST.json").write_text(manifest)
+    assert cloud_hosts.collection_version("some.cloud") == version
+
+
+def test_the_inventory_may_be_the_file_itself():
+    file = "/inventories/mine.aws_ec2.yml"
+    contents = {file: {"regions": ["us-west-2"], "filters": {"tag:warren-load-run": "mine"}}}
+    inputs = cloud_hosts.ExternalInputs(["/other.yml", file], {}, "me", NOW, contents.__getitem__, lambda path: False)
+    derived = cloud_hosts.derive(Public({"warren_load_provider": "aws"}), inputs)
+    assert (derived["name"], derived["place"]) == ("mine", "us-west-2")
+
+
+def test_an_unreadable_key_is_refused(monkeypatch):
+    def deny(path, **_options):
+        raise PermissionError(errno.EACCES, "Permission denied", path)
+
+    monkeypatch.setattr(cloud_hosts, "open", deny, raising=False)  # no file mode would stop root
+    (error,) = facts()["errors"]
+    assert error.startswith(f"warren_load_ssh_public_key is {KEY!r}, which cannot be read: ")
+
+
+def test_a_wrong_services_file_is_refused_before_hosts_are_made(tmp_path):
+    (tmp_path / "services.yml").write_text("- {replicaz: 3}")
+    (error,) = facts(services_file=str(tmp_path / "services.yml"))["errors"]
+    assert "services.yml" in error
+    assert "replicaz" in error
+
+
+def test_the_table_says_that_hosts_in_other_regions_are_not_removed():
+    hosts = [row("manager"), *(row("worker", region=region) for region in ("us-west-2", "us-east-1", "us-west-2"))]
+    assert cloud_listing.table(hosts, NOW, "all regions").splitlines()[-1] == (
+        "4 hosts (all regions). hosts-down removes the hosts in us-east-1, us-west-2 only if aws_ec2.yml names their "
+        "region."
+    )
+
+
+def test_a_shortage_at_hetzner_suggests_another_location():
+    hetzner_cloud = cloud_hosts.CLOUDS["hetzner"]
+    sentence = failures.explain_api_error(hetzner_cloud, facts("hetzner"), "sold out (resource_unavailable, x)", [])
+    assert "choose other warren_load_machine_types or (after hosts-down) other locations in hcloud.yml" in sentence

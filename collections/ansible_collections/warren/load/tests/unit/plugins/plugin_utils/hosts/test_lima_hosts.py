@@ -509,3 +509,59 @@ def test_sizes_that_are_none(lima: Lima, values: dict[str, Any], sentence: str) 
     with pytest.raises(LimactlError) as caught:
         lima.maker().up([Wanted("x", "worker", DEFINITION | values)], lambda new, starting: [str(new[0].sizes)])
     assert str(caught.value).startswith(sentence)
+
+
+def test_no_vm_is_made_if_the_state_folder_is_unsafe(lima):
+    lima.state.mkdir()
+    lima.state.chmod(0o777)
+    with pytest.raises(LimactlError, match=str(lima.state)):
+        lima.up("warren-manager-1")
+    assert lima.writes == []
+
+
+def test_a_folder_that_limactl_cannot_describe_is_listed_as_broken(lima):
+    for name in ("warren-manager-1", "_config"):
+        (lima.home / name).mkdir(parents=True)
+    failure = {"code": 1, "do": False}
+    lima.behave(**{"list": failure | {"times": 1}, "list_warren-manager-1": failure})
+    assert lima.statuses() == {"warren-manager-1": "Broken"}
+
+
+def test_the_wait_for_another_limactl_ends(lima, monkeypatch):
+    monkeypatch.setattr(lima_hosts, "OTHER_COMMAND_TIMEOUT", -1.0)
+    with pytest.raises(LimactlError, match="`limactl start web` is still running, and Lima allows only one change"):
+        lima.up("warren-manager-1", others=lambda: ["limactl start web"])
+    assert lima.writes == []
+
+
+def test_the_golden_vm_of_another_inventory_is_not_touched(lima):
+    lima.up("warren-golden", mark="there")
+    before = lima.writes
+    with pytest.raises(LimactlError, match=r"VM warren-golden in .* was created by inventory there"):
+        lima.up("warren-manager-1", clone_from=1)
+    assert lima.writes == before
+
+
+def test_a_running_golden_vm_is_stopped_before_it_is_cloned(lima):
+    lima.up("warren-golden")
+    before = len(lima.writes)
+    assert lima.up("warren-manager-1", clone_from=1).done == [
+        "warren-manager-1 was cloned",
+        "warren-manager-1 was started",
+    ]
+    assert lima.writes[before] == "stop warren-golden"
+
+
+def test_a_failed_repair_is_reported_and_the_other_vms_start(lima):
+    failure = {"code": 1, "do": False}
+    lima.behave(**{"start_warren-manager-1": failure, "delete": failure | {"stderr": "disk is busy"}})
+    change = lima.up("warren-manager-1", "warren-worker-1")
+    (sentence,) = change.failed
+    assert sentence.startswith("VM warren-manager-1 does not start: `limactl delete -f warren-manager-1`")
+    assert "disk is busy" in sentence
+    assert change.done[-1] == "warren-worker-1 was started"
+
+
+def test_without_ps_no_other_limactl_is_waited_for(tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert lima_hosts.running_mutating_commands() == []

@@ -250,3 +250,15 @@ def test_lines_that_cannot_be_read_cost_no_other(good: list[dict[str, Any]], bad
     objects, unreadable = records.read_lines("\n".join([*bad, *lines]))
     assert [each["name"] for each in objects] == [each["name"] for each in good]
     assert len(unreadable) == len(bad)
+
+
+@pytest.mark.parametrize(("address", "checking"), [("localhost", "no"), ("vm.example", "accept-new")])
+def test_the_host_key_is_checked_for_any_name_but_localhost(address, checking):
+    vm = instance(status="Running", sshAddress=address, sshLocalPort=22, config={"user": {"name": "dev"}})
+    assert f"StrictHostKeyChecking={checking}" in records.connection_variables(vm)["ansible_ssh_common_args"].split()
+
+
+def test_a_lease_that_is_no_ip_address_is_skipped():
+    vm = instance()
+    leases = dict.fromkeys(("unknown", "192.168.104.3"), records.mac_address("id", vm["dir"]))
+    assert records.address_of(vm, "id", leases) == "192.168.104.3"

@@ -148,3 +148,8 @@ def test_only_vms_beyond_the_physical_memory_are_refused(monkeypatch, total, fre
 def test_with_placement_fixed_the_workers_share_the_load():
     assert gibs(sizing(scale="medium"))[3:] == [6, 2]
     assert gibs(sizing(scale="medium", fixed="placement"))[3:] == [3, 3]
+
+
+@pytest.mark.parametrize(("settings", "total"), [({}, 9), ({"fixed": "placement"}, 11)])
+def test_no_load_is_named_if_the_other_vms_fill_the_machine_or_several_must_grow(settings, total):
+    assert "choose a smaller load (-e services=" in sizing(scale="medium", **settings).shortage(mac(total, total))

@@ -11,6 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
+from ansible_collections.warren.load.plugins.plugin_utils._released import planning
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import (
     durations,
     make_plan,
@@ -345,3 +346,13 @@ def test_room_for_a_load_that_is_held():
     # Series and profiles do not grow without end.
     assert room_held(86400, 0, 3, 1) == room_held(30 * 86400, 0, 3, 1) < 2 * hour
     assert room_held(86400, 1_000_000, 3, 1) > 700
+
+
+def test_the_released_functions_return_the_parts_of_the_plan():
+    settings = options(workers=0)
+    plan = make_plan(settings)
+    assert (planning.samples(settings), planning.notes(settings)) == (plan["samples"], plan["notes"])
+    warnings = " ".join(planning.plan_warnings(settings))
+    assert "No worker is ready" in warnings
+    assert "purges the records" in " ".join(plan["notes"])
+    assert "purges the records" not in warnings

@@ -207,3 +207,15 @@ def test_the_processes_that_each_host_is_asked_about() -> None:
     assert re.match(row["match"], "/usr/local/bin/warren worker start --node-id w-1 --manager m-1:8080")
     both = facts(real, groups=groups, host="m-2", local=False)
     assert both["worker_dir"] == f"{both['node_dir']}-worker"
+
+
+def test_the_log_file_of_a_listed_host_belongs_to_its_manager_or_else_its_worker():
+    groups = {"managers": ["both"], "workers": ["both", "worker"], "generators": ["localhost"]}
+    logs = {host: {"warren_load_log_file": f"/logs/{host}"} for host in ("both", "worker")}
+    values = {"warren_load_sandbox": False, "warren_load_endpoint": "192.0.2.9:443"}
+    samplers = facts(values, groups=groups, host_vars=logs)["_read_only"]
+    assert {row["name"]: row.get("log_file") for sampler in samplers for row in sampler["processes"]} == {
+        "both": "/logs/both",
+        "both-worker": None,
+        "worker": "/logs/worker",
+    }

@@ -324,3 +324,11 @@ def test_a_state_folder_that_cannot_be_checked_is_an_error():
         raise StateFolderError("It is a link.")
 
     assert "It is a link." in facts(unsafe=refuse)["errors"]
+
+
+@pytest.mark.parametrize(("in_sandbox", "hollow"), [(True, []), (False, ["worker-1"])])
+def test_a_worker_host_of_the_sandbox_is_never_hollow(in_sandbox, hollow):
+    groups = {"managers": ["manager-1"], "workers": ["worker-1"], "generators": ["localhost"]}
+    host_vars = {"manager-1": {SANDBOX_RANGE: NETWORK["range"]}, "worker-1": {"warren_load_worker_kind": "hollow"}}
+    cluster = facts(BUILD | {"warren_load_sandbox": in_sandbox}, groups=groups, host_vars=host_vars, files=("/warren",))
+    assert (cluster["worker_hosts"], cluster["hollow_hosts"]) == (["worker-1"], hollow)

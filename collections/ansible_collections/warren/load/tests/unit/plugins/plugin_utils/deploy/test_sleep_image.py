@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The container image that is built from this machine's `sh` and `sleep`."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import json
+import os
+import re
+import subprocess
+import sys
+import tarfile
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import sleep_image
+
+pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the image is made of Linux programs")
+
+
+def files_in(content):
+    with tarfile.open(fileobj=io.BytesIO(content)) as archive:
+        return {member.name: archive.extractfile(member).read() for member in archive}
+
+
+@pytest.fixture
+def image(tmp_path):
+    """The image's configuration and its only layer, found through the manifest."""
+    sleep_image.write(tmp_path / "image.tar")
+    files = files_in((tmp_path / "image.tar").read_bytes())
+    (manifest,) = json.loads(files["manifest.json"])
+    (layer,) = manifest["Layers"]
+    return json.loads(files[manifest["Config"]]), files[layer]
+
+
+def test_the_configuration_matches_the_layer(image):
+    config, layer = image
+    assert config["rootfs"]["diff_ids"] == [f"sha256:{hashlib.sha256(layer).hexdigest()}"]
+    assert config["config"]["Entrypoint"][0].lstrip("/") in files_in(layer)
+
+
+def test_the_programs_run_with_the_libraries_in_the_image(image, tmp_path):
+    config, layer = image
+    root = tmp_path / "root"
+    with tarfile.open(fileobj=io.BytesIO(layer)) as archive:
+        archive.extractall(root, filter="data")
+    variables = dict(setting.split("=") for setting in config["config"]["Env"])
+    inside = {name: ":".join(f"{root}{folder}" for folder in paths.split(":")) for name, paths in variables.items()}
+    assert subprocess.check_output([root / "bin/sh", "-c", "sleep 0 && echo slept"], env=inside) == b"slept\n"
+    for program in ("sh", "sleep"):
+        listing = subprocess.check_output(
+            ["ldd", root / "bin" / program], env=inside | {"PATH": os.environ["PATH"]}, text=True
+        )
+        outside = [path for path in re.findall(r"(/\S+) \(0x", listing) if not path.startswith(str(root))]
+        # Only the loader is not looked up in LD_LIBRARY_PATH. It must be in the image at its usual path.
+        assert [(root / path.lstrip("/")).is_file() for path in outside] == [True]
