@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
@@ -140,7 +141,10 @@ class Await(Phase):
 
     def estimate(self, options: Options) -> Span:
         earlier = timing.estimate_from_history(options, self.name, timing.MAX_START_SECONDS / timing.speed_up(options))
-        return timing.estimate_startup(options, options["containers"], earlier)
+        low, high = timing.estimate_startup(options, options["containers"], earlier)
+        # The first probe service waits for the next scheduler tick, and the second for a whole one.
+        tick = probe_services.count(options, spread=False) * SCHEDULER_TICK / timing.speed_up(options)
+        return low + tick, high + 2 * tick
 
     def samples(self, options: Options) -> int:
         return options["containers"]

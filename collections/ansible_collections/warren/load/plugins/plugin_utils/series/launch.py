@@ -26,6 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.command_line i
     options_of,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
@@ -208,7 +209,8 @@ class Launcher:
         with Supervisors[str]() as supervisors:
             job = self._job(supervisor.CLEANUP, variables, self.folder / "cleanup.log")
             supervisors.start("cleanup", job, [self.lock])
-            supervisors.wait(lambda _key, _line: None)
+            if supervisors.wait(lambda _key, _line: None)[1]:
+                self.display.say(f"the cleanup failed: see {display_path(Path(job['log']))}")
 
     def _job(self, playbook: str, variables: dict[str, object], log: Path) -> supervisor.Job:
         return new_job(playbook, self.arguments, self.variables | variables, log, own_cluster=self.own_cluster)

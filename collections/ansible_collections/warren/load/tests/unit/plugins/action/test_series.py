@@ -36,6 +36,7 @@ class Playbook:
 
     def __init__(self, folder):
         self.folder, self.typed, self.said, self.jobs = folder, {}, [], []
+        self.cleanup_code = 0
         self.obstacles = [method.Obstacle("this machine has one core", "use a larger one")]
 
     def run(self, kind, *, check=False, resume="", **arguments):
@@ -61,7 +62,7 @@ class Playbook:
     def wait(self, _on_output):
         if self.jobs[-1]["playbook"] != supervisor.CLEANUP:
             raise KeyboardInterrupt
-        return self.key, 0
+        return self.key, self.cleanup_code
 
 
 @pytest.fixture
@@ -129,6 +130,13 @@ def test_the_nodes_of_a_killed_run_are_removed_before_the_first_run(playbook, ki
     assert [job["playbook"] for job in playbook.jobs] == [supervisor.CLEANUP, "warren.load.scenario"]
     assert Path(playbook.jobs[0]["log"]).name == "cleanup.log"
     assert "removing the nodes that a killed run left" in playbook.said
+
+
+@pytest.mark.parametrize("code", [0, 2])
+def test_a_failed_cleanup_is_named_with_its_log(playbook, code):
+    playbook.cleanup_code = code
+    playbook.run("repeat", running=[{"node": "manager-1", "name": "manager-1", "pid": 4711, "labels": {"run": "yes"}}])
+    assert any(line.startswith("the cleanup failed: see ") for line in playbook.said) == bool(code)
 
 
 def test_a_side_by_side_comparison_does_not_resume_one_after_the_other(playbook):
