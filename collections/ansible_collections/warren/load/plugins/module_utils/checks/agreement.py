@@ -76,14 +76,17 @@ class _Follower:
     refuses_reads: bool = False
     down: bool = False
 
-    def compare(self, snapshot: Snapshot, of_leader: list[Snapshot], now: float) -> None:
-        keys = snapshot.keys() | of_leader[-1].keys() if self.unmatched is None else self.unmatched
+    def compare(self, snapshot: Snapshot, leader_snapshots: list[Snapshot], now: float) -> None:
+        keys = snapshot.keys() | leader_snapshots[-1].keys() if self.unmatched is None else self.unmatched
         if self.unmatched is None:
             self.first = snapshot  # the manager that led at the start may be the one that lags
         unmatched = {
             key
             for key in keys
-            if all(seen.get(key) not in (snapshot.get(key), self.first.get(key)) for seen in of_leader)
+            if all(
+                leader_snapshot.get(key) not in (snapshot.get(key), self.first.get(key))
+                for leader_snapshot in leader_snapshots
+            )
         }
         if unmatched != self.unmatched:
             self.progressed_at = now
@@ -125,11 +128,11 @@ async def check(cluster: Cluster, reporter: Reporter, run_id: str | None) -> Agr
     leader, _client = await cluster.leader(ELECTION_SECONDS)
     began = time.monotonic()
     followers = [_Follower(name, began) for name in live if name != leader]
-    of_leader: list[Snapshot] = []
+    leader_snapshots: list[Snapshot] = []
 
     async def poll(follower: _Follower) -> None:
         try:
-            follower.compare(await snapshot_of(cluster, follower.name, run_id), of_leader, time.monotonic())
+            follower.compare(await snapshot_of(cluster, follower.name, run_id), leader_snapshots, time.monotonic())
         except WarrenError as error:
             if follower.unmatched is None:
                 follower.refuses_reads = isinstance(error, NotLeader)
@@ -137,7 +140,7 @@ async def check(cluster: Cluster, reporter: Reporter, run_id: str | None) -> Agr
 
     pending = followers
     while pending and time.monotonic() - began < TIMEOUT and not reporter.stopped():
-        if of_leader:
+        if leader_snapshots:
             reporter.extend()
             reporter.progress(0, 0, "records", "waiting for the managers to agree")
             await reporter.pause(POLL_INTERVAL)
@@ -148,8 +151,8 @@ async def check(cluster: Cluster, reporter: Reporter, run_id: str | None) -> Agr
                 raise
             await reporter.pause(POLL_INTERVAL)
             continue
-        if [snapshot] != of_leader[-1:]:
-            of_leader.append(snapshot)
+        if [snapshot] != leader_snapshots[-1:]:
+            leader_snapshots.append(snapshot)
         await asyncio.gather(*map(poll, pending))
         pending = [follower for follower in pending if follower.needs_poll(time.monotonic())]
     decided = [follower for follower in followers if follower.decided]
@@ -159,23 +162,27 @@ async def check(cluster: Cluster, reporter: Reporter, run_id: str | None) -> Agr
         "undecided": [follower.name for follower in followers if follower.open or follower.down],
         "refusing": [follower.name for follower in followers if follower.refuses_reads],
         "differences": [
-            _difference(follower, leader, of_leader[0] | of_leader[-1]) for follower in decided if follower.unmatched
+            _difference(follower, leader, leader_snapshots[0] | leader_snapshots[-1])
+            for follower in decided
+            if follower.unmatched
         ],
     }
 
 
-def _difference(follower: _Follower, leader: str, of_leader: Snapshot) -> Difference:
+def _difference(follower: _Follower, leader: str, leader_snapshot: Snapshot) -> Difference:
     unmatched = follower.unmatched or set()
     key = min(unmatched, key=lambda key: (key.kind != "service", key.service, key.id))
-    actual, wanted = follower.snapshot.get(key, ()), of_leader.get(key, ())
+    actual, expected = follower.snapshot.get(key, ()), leader_snapshot.get(key, ())
     return {
         "manager": follower.name,
         "records": len(unmatched),
         "kind": key.kind,
         "id": key.id,
         "service": key.service,
-        "missing_on": follower.name if not actual else "" if wanted else leader,
+        "missing_on": follower.name if not actual else "" if expected else leader,
         "fields": [
-            field for field, left, right in zip(FIELDS[key.kind], actual, wanted, strict=False) if left != right
+            field
+            for field, follower_value, leader_value in zip(FIELDS[key.kind], actual, expected, strict=False)
+            if follower_value != leader_value
         ],
     }

@@ -103,8 +103,8 @@ def differences(record: object, written: Mapping[str, t.Any], prefix: str = "") 
                 yield Difference(f"{field}.length", len(returned), len(value))
             for position, (item, fields) in enumerate(zip(returned, value, strict=False)):
                 yield from differences(item, fields, f"{field}.{position}.")
-        elif (plain := list(returned) if isinstance(value, list) else returned) != value:
-            yield Difference(field, plain, value)
+        elif (comparable := list(returned) if isinstance(value, list) else returned) != value:
+            yield Difference(field, comparable, value)
 
 
 def _env_differences(returned: Mapping[str, str], written: Mapping[str, str]) -> Iterator[Difference]:

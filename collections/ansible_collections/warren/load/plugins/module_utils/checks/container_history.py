@@ -95,10 +95,12 @@ class History:
         if container.service.is_global and self._nodes is not None and container.node not in self._nodes:
             return container.came, math.inf
         periods = (
-            period for period, back in self._hits.get(container.node, ()) if container.came <= min(back, period[1])
+            period
+            for period, back_at in self._hits.get(container.node, ())
+            if container.came <= min(back_at, period[1])
         )
-        ended = container.ended
-        return next((period for period in periods if ended is None or period[0] <= ended <= period[1]), None)
+        ended_at = container.ended
+        return next((period for period in periods if ended_at is None or period[0] <= ended_at <= period[1]), None)
 
     def may_be_replaced(self, container: Container) -> bool:
         """Return whether the container ended because the run hit it or its node."""
@@ -114,8 +116,8 @@ class History:
         """Return the containers of a service that ended although the run's own actions do not explain that."""
         return [container for container in service.containers if container.ended and not self.may_end(container)]
 
-    def may_change(self, service: Service, at: float, *, stop: bool = False) -> bool:
-        """Return whether the run's own actions explain any change to the service's containers at Unix time ``at``.
+    def may_change(self, service: Service, moment: float, *, stop: bool = False) -> bool:
+        """Return whether the run's own actions explain any change to the service's containers at Unix time ``moment``.
 
         Pass ``stop=True`` if the change is that a container stopped. In that case, a resize or update counts as an
         explanation only if it never finished, because Warren may then keep stopping containers after the run's last
@@ -123,7 +125,9 @@ class History:
         """
         rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]
         periods = (*rollouts, *self._overloads)
-        return at >= min(service.deleted, service.edited) or any(since <= at <= until for since, until in periods)
+        return moment >= min(service.deleted, service.edited) or any(
+            since <= moment <= until for since, until in periods
+        )
 
     def silences(self, node: str) -> list[Period]:
         """Return the periods in which the run's own actions may have kept a worker from its manager, in order."""
@@ -144,7 +148,7 @@ class History:
         return periods
 
     def _apply(self, event: Mapping[str, t.Any]) -> None:
-        kind, when = event["event"], float(event["t"])
+        kind, event_time = event["event"], float(event["t"])
         if kind == "create":
             self._creates[event["service"]] = event
         elif kind in ("created", "found") and event["service"] in self._creates:
@@ -156,7 +160,7 @@ class History:
             self.writes[kind].update(event["services"])
         elif kind == "delete":
             for service in filter(None, map(self.services.get, event["ids"])):
-                service.deleted = min(service.deleted, when)
+                service.deleted = min(service.deleted, event_time)
         elif kind == EDITED:
             for service in filter(None, map(self.services.get, event["ids"])):
                 service.edited = min(service.edited, float(event["since"]))
@@ -166,8 +170,8 @@ class History:
         elif kind == KILLED:
             self.killed |= dict.fromkeys(event["ids"], (float(event["since"]), float(event.get("until") or math.inf)))
         elif kind == BACK:
-            for node, back in event["at"].items():
-                self._silences[node].append((float(event["since"]), float(back or math.inf)))
+            for node, back_at in event["at"].items():
+                self._silences[node].append((float(event["since"]), float(back_at or math.inf)))
         elif kind == EXCUSED and event.get("phase") == "capacity":
             open_ended = self._overloads and self._overloads[-1][1] == math.inf
             since = self._overloads.pop()[0] if open_ended else float(event["since"])
@@ -180,39 +184,41 @@ class History:
             self._apply_rollout(event)
 
     def _apply_poll(self, event: Mapping[str, t.Any]) -> None:
-        at = float(event["at"])
+        polled_at = float(event["at"])
         node_of = {container_id: node for node, ids in (event.get("on") or {}).items() for container_id in ids}
         for service_id, seen in event["of"].items():
             if (service := self.services.get(service_id)) is None:
                 continue
             if event["event"] == RECORDS:
-                service.running.append((at, int(seen)))
+                service.running.append((polled_at, int(seen)))
                 continue
             for container_id in (container_id for container_id in seen if container_id not in self.containers):
-                self.containers[container_id] = Container(container_id, service, node_of.get(container_id, ""), at)
+                self.containers[container_id] = Container(
+                    container_id, service, node_of.get(container_id, ""), polled_at
+                )
                 service.containers.append(self.containers[container_id])
         for container in filter(None, map(self.containers.get, event.get("ended") or ())):
-            container.ended = at if container.ended is None else min(at, container.ended)
-            container.last_ended = max(at, container.last_ended or at)
+            container.ended = polled_at if container.ended is None else min(polled_at, container.ended)
+            container.last_ended = max(polled_at, container.last_ended or polled_at)
 
-    def _apply_moves(self, nodes: Mapping[str, str], at: float) -> None:
-        for old in filter(None, map(self.containers.get, nodes)):
-            if old.node in ("", nodes[old.id]):  # it had no node yet, or a concurrent step saw the move too
-                old.node = nodes[old.id]
+    def _apply_moves(self, new_nodes: Mapping[str, str], moved_at: float) -> None:
+        for old in filter(None, map(self.containers.get, new_nodes)):
+            if old.node in ("", new_nodes[old.id]):  # it had no node yet, or a concurrent step saw the move too
+                old.node = new_nodes[old.id]
                 continue
             if old.ended is None:
-                old.ended, old.moved = at, True
-            self.containers[old.id] = Container(old.id, old.service, nodes[old.id], at)
+                old.ended, old.moved = moved_at, True
+            self.containers[old.id] = Container(old.id, old.service, new_nodes[old.id], moved_at)
             old.service.containers.append(self.containers[old.id])
 
     def _apply_rollout(self, event: Mapping[str, t.Any]) -> None:
-        kind, when = event["event"], float(event["t"])
+        kind, event_time = event["event"], float(event["t"])
         if kind == "rollout":
             for service_id in event["replicas"].keys() & self.services.keys():
                 self.services[service_id].scaled_to = int(event["replicas"][service_id])
-                self.services[service_id].rollouts.append((when, math.inf))
+                self.services[service_id].rollouts.append((event_time, math.inf))
         elif kind == "rolled-out":
             for service in filter(None, map(self.services.get, event["converged"])):
-                service.rollouts[-1:] = [(since, when) for since, _until in service.rollouts[-1:]]
+                service.rollouts[-1:] = [(since, event_time) for since, _until in service.rollouts[-1:]]
         elif kind == "retired":
             self._retired.update(container for ids in event["of"].values() for container in ids)

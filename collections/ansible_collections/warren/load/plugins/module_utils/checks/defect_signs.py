@@ -36,24 +36,31 @@ def first_placement(
     services that did not land entirely on the same node as the previous service, so losing a node adds only 1 to it.
     ``first_replicas`` counts by worker, without the ``unequal`` ones. ``foreign`` counts other containers by node.
     """
-    until = min((event.get("t", 0.0) for event in events if event.get("phase") in FAULT_PHASES), default=math.inf)
-    nodes, before = Counter[str](), set[str]()
+    first_fault_at = min(
+        (event.get("t", 0.0) for event in events if event.get("phase") in FAULT_PHASES), default=math.inf
+    )
+    replicas_by_node, previous_node = Counter[str](), set[str]()
     services = spread = 0
     for service in History(events).services.values():
         if service.is_global or service.failing:
             continue
-        changed = min(until, service.edited, *(start for start, _end in service.rollouts))
+        changed_at = min(first_fault_at, service.edited, *(start for start, _end in service.rollouts))
         initial = service.containers[: service.replicas]
-        if placed_on := [container.node for container in initial if container.node and container.came < changed]:
-            nodes.update(placed_on)
+        if placed_on := [container.node for container in initial if container.node and container.came < changed_at]:
+            replicas_by_node.update(placed_on)
             services += 1
-            spread += len({*before, *placed_on}) > 1
-            before = {placed_on[-1]}
-    unequal = _unequal_workers(nodes, {worker.id: worker for worker in workers}, foreign)
-    totals = {"services": services, "spread": spread, "containers": nodes.total(), "nodes": len(nodes)}
+            spread += len({*previous_node, *placed_on}) > 1
+            previous_node = {placed_on[-1]}
+    unequal = _unequal_workers(replicas_by_node, {worker.id: worker for worker in workers}, foreign)
+    totals = {
+        "services": services,
+        "spread": spread,
+        "containers": replicas_by_node.total(),
+        "nodes": len(replicas_by_node),
+    }
     return {
         "placement": totals | {"unequal": len(unequal)},
-        "first_replicas": {node: count for node, count in nodes.items() if node not in unequal},
+        "first_replicas": {node: count for node, count in replicas_by_node.items() if node not in unequal},
     }
 
 
@@ -65,19 +72,22 @@ def _unequal_workers(placed: Counter[str], workers: Mapping[str, NodeRecord], fo
     fullest = workers.get(max(placed, key=placed.__getitem__, default=""))
     if fullest is None:
         return set()
-    busy = foreign.get(fullest.id, 0) + placed.total() / len(workers) / 4
+    max_foreign = foreign.get(fullest.id, 0) + placed.total() / len(workers) / 4
     return {
         name
         for name, worker in workers.items()
         if worker.resources.cpu_cores < 0.9 * fullest.resources.cpu_cores
         or worker.resources.memory_bytes < 0.9 * fullest.resources.memory_bytes
-        or foreign.get(name, 0) > busy
+        or foreign.get(name, 0) > max_foreign
     }
 
 
 def commands(events: Events, services: Iterable[ServiceRecord], records: Iterable[ContainerRecord]) -> dict[str, int]:
     """Count the services that were sent with a command, and those of them for which Warren returns none."""
     expected = ExpectedServices(events).services
-    sent = [service for service in services if service.id in expected and expected[service.id].has_command]
-    passed_on = {record.service_id for record in records if record.command} if sent else ()
-    return {"sent": len(sent), "dropped": sum(not service.command and service.id not in passed_on for service in sent)}
+    with_command = [service for service in services if service.id in expected and expected[service.id].has_command]
+    passed_on = {record.service_id for record in records if record.command} if with_command else ()
+    return {
+        "sent": len(with_command),
+        "dropped": sum(not service.command and service.id not in passed_on for service in with_command),
+    }

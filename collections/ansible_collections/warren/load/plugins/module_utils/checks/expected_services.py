@@ -72,10 +72,10 @@ class ExpectedServices:
         self.by_name = {service.name: service for service in self.services.values()}
 
     def _apply_event(self, event: Mapping[str, t.Any]) -> None:
-        kind, phase, when = event["event"], event.get("phase", ""), float(event["t"])
+        kind, phase, event_time = event["event"], event.get("phase", ""), float(event["t"])
         self.faults = self.faults or phase in FAULT_PHASES
         if phase in UPDATING_PHASES:
-            self.updates_began = min(self.updates_began, when)
+            self.updates_began = min(self.updates_began, event_time)
         if kind == BEGINS and phase in CREATING_PHASES:
             self._workloads.setdefault(phase, []).append(_workload(event["options"]))
         elif kind in ("create", "probe"):
@@ -85,10 +85,10 @@ class ExpectedServices:
             fields = self._requested_fields.pop(name, {})
             has_command = bool(fields.pop("command", None))
             self.services[event["id"]] = Service(
-                name, event["id"], fields, when, resent, has_command=has_command, kind=self._kind(event)
+                name, event["id"], fields, event_time, resent, has_command=has_command, kind=self._kind(event)
             )
         elif kind == BEGINS and phase == USER_TASKS_PHASE:
-            self._running_tasks[event.get("step", "")] = when
+            self._running_tasks[event.get("step", "")] = event_time
         elif kind == ENDED and phase == USER_TASKS_PHASE:
             self._running_tasks.pop(event.get("step", ""), None)
         elif kind == EDITED:
@@ -99,9 +99,9 @@ class ExpectedServices:
                 self.services.pop(service_id, None)
         elif kind in ("delete", "deleted"):
             for service in filter(None, map(self.services.get, event["ids"])):
-                service.delete_sent = min(service.delete_sent, when)
+                service.delete_sent = min(service.delete_sent, event_time)
                 if kind == "deleted":
-                    service.deleted = min(service.deleted, when)
+                    service.deleted = min(service.deleted, event_time)
 
     def _fields(self, event: Mapping[str, t.Any]) -> dict[str, object]:
         fields = {key: event[key] for key in ("replicas", "image") if key in event}
@@ -113,9 +113,9 @@ class ExpectedServices:
 
     def _kind(self, event: Mapping[str, t.Any]) -> Kind | None:
         number = index_of(event["service"])
-        for numbers, work in reversed(self._workloads.get(event.get("phase", ""), [])):
+        for numbers, phase_workload in reversed(self._workloads.get(event.get("phase", ""), [])):
             if number and (numbers is None or number in numbers):
-                return work.of(number)
+                return phase_workload.of(number)
         return None
 
     def ids_of(self, is_wanted: Callable[[Kind], bool]) -> set[str]:

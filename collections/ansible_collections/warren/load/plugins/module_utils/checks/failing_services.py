@@ -44,47 +44,58 @@ class Failing(t.TypedDict):
     reply_limit_in: Number
 
 
-def measure(events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRecord], at: float) -> Failing | None:
-    """Return the measurements of a run's failing services, or None if none of them exists at Unix time ``at``.
+def measure(
+    events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRecord], polled_at: float
+) -> Failing | None:
+    """Return the measurements of a run's failing services, or None if none of them exists at Unix time ``polled_at``.
 
     ``records`` are the run's container records at that time.
     """
-    services = [service for service in History(events).services.values() if service.failing and service.deleted > at]
+    services = [
+        service for service in History(events).services.values() if service.failing and service.deleted > polled_at
+    ]
     if not services:
         return None
-    seen = [container for service in services for container in service.containers if container.came <= at]
-    ended = {
-        container.id: container.ended for container in seen if container.ended is not None and container.ended <= at
+    containers = [container for service in services for container in service.containers if container.came <= polled_at]
+    end_times = {
+        container.id: container.ended
+        for container in containers
+        if container.ended is not None and container.ended <= polled_at
     }
-    began = min((container.came for container in seen), default=at)
+    began = min((container.came for container in containers), default=polled_at)
     replaced = sum(
-        max(0, sum(container.came <= at for container in service.containers) - service.replicas) for service in services
+        max(0, sum(container.came <= polled_at for container in service.containers) - service.replicas)
+        for service in services
     )
-    removed = (item for event in events if event.get("event") == REMOVED for item in event["last_seen"].items())
-    removal_ages = (last_seen - ended[container_id] for container_id, last_seen in removed if container_id in ended)
-    age = max([MIN_LEAK_AGE, *(2 * seconds for seconds in removal_ages)])
-    due = {container_id for container_id, when in ended.items() if when <= at - age}
-    leaked = [record for record in records if record.id in due]
-    minutes = (at - age - began) / 60  # the period in which the containers in `due` ended
-    per_minute = 1 / minutes if due and minutes > 0 else None
+    removals = (item for event in events if event.get("event") == REMOVED for item in event["last_seen"].items())
+    removal_ages = (
+        last_seen - end_times[container_id] for container_id, last_seen in removals if container_id in end_times
+    )
+    leak_age = max([MIN_LEAK_AGE, *(2 * seconds for seconds in removal_ages)])
+    overdue_ids = {container_id for container_id, ended_at in end_times.items() if ended_at <= polled_at - leak_age}
+    leaked = [record for record in records if record.id in overdue_ids]
+    minutes = (polled_at - leak_age - began) / 60  # the period in which the containers in `due` ended
+    per_minute = 1 / minutes if overdue_ids and minutes > 0 else None
     node, seconds = _reply_limit(records, leaked, minutes) if per_minute and leaked else (None, None)
     replicas = sum(service.replicas for service in services)
-    lived = sum(ended.get(container.id, at) - container.came for container in seen)
-    ours = {service.id for service in services}
+    total_lifetime = sum(end_times.get(container.id, polled_at) - container.came for container in containers)
+    service_ids = {service.id for service in services}
     return {
         "services": len(services),
-        "seconds": round(at - began, 1),
-        "ended": len(ended),
-        "replacements": number(60 * replaced / (at - began) if at > began else None, "1/min", replaced),
+        "seconds": round(polled_at - began, 1),
+        "ended": len(end_times),
+        "replacements": number(60 * replaced / (polled_at - began) if polled_at > began else None, "1/min", replaced),
         "replicas": replicas,
-        "occupied": round(100 * lived / replicas / (at - began), 1) if replicas and at > began else None,
-        "records": sum(record.service_id in ours for record in records),
-        "leak_age": round(age, 1),
-        "leaked": len(leaked) if due else None,
+        "occupied": round(100 * total_lifetime / replicas / (polled_at - began), 1)
+        if replicas and polled_at > began
+        else None,
+        "records": sum(record.service_id in service_ids for record in records),
+        "leak_age": round(leak_age, 1),
+        "leaked": len(leaked) if overdue_ids else None,
         "unreported": sum(
             record.desired_state == "shutdown" and record.actual_state != "complete" for record in leaked
         ),
-        "leak_rate": number(per_minute and per_minute * len(leaked), "1/min", len(due)),
+        "leak_rate": number(per_minute and per_minute * len(leaked), "1/min", len(overdue_ids)),
         "fullest_node": node,
         "reply_limit_in": number(seconds, "s", len(leaked)),
     }

@@ -109,17 +109,17 @@ class FinalChecks:
             self._reporter.end_early(f"the nodes of the global services were not checked ({error})")
         records = [record for record in self._records if run_id_of(record.service_name)]
         self._wanted = Counter(record.service_id for record in records if is_active(record))
-        listed = {service.id for service in services}
+        listed_ids = {service.id for service in services}
         unedited = {service.id: service for service in services if not _is_edited(service)}
         _check_container_specs(records, unedited)
-        await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, listed_at)
+        await lost_writes.record_lost_writes(self._cluster, self._reporter, listed_ids, listed_at)
         try:
             _name, leader = await self._cluster.leader(max(1.0, min(ELECTION_SECONDS, self._reporter.time_left() / 2)))
         except WarrenError as error:
             self._reporter.problems.append(f"the read RPCs were not checked ({error})")
         else:
-            kept = [record for record in records if record.service_id in listed]
-            self._replies = await read_checks.check(leader, self._reporter, services, kept, self._reads)
+            listed_records = [record for record in records if record.service_id in listed_ids]
+            self._replies = await read_checks.check(leader, self._reporter, services, listed_records, self._reads)
             with contextlib.suppress(WarrenError):  # the check of the reads has reported it
                 nodes = await Observer(self._cluster, time_left=self._reporter.time_left).nodes()
                 self._ready = ready_workers(nodes)
@@ -140,17 +140,19 @@ class FinalChecks:
 
         Call this between before_deletes() and the deletes, because the purge stops them too.
         """
-        reporter, active = self._reporter, {record.id for record in self._records if is_active(record)}
+        reporter, active_ids = self._reporter, {record.id for record in self._records if is_active(record)}
         timeout += max((service.stop_timeout for service in services if run_id_of(service.name)), default=0)
         history = History(journal.read(reporter.journal.path))
-        retired = retirements.retired(history, active, self._ready or (), {service.id for service in services}, timeout)
-        last = max((retirement["due"] for retirement in retired.values()), default=0.0)
-        end = time.monotonic() + min(timeout, last - time.time()) + CLOCK_MARGIN
+        retired = retirements.retired(
+            history, active_ids, self._ready or (), {service.id for service in services}, timeout
+        )
+        last_due = max((retirement["due"] for retirement in retired.values()), default=0.0)
+        end = time.monotonic() + min(timeout, last_due - time.time()) + CLOCK_MARGIN
         async with renewing(self._cluster, run_id if end > time.monotonic() else None):
-            while (left := end - time.monotonic()) > 0 and not reporter.stopped():
+            while (seconds_left := end - time.monotonic()) > 0 and not reporter.stopped():
                 reporter.extend()
                 reporter.progress(0, 0, "records", "giving the workers time to stop the retired containers")
-                await reporter.pause(min(left, FOLLOW_INTERVAL))
+                await reporter.pause(min(seconds_left, FOLLOW_INTERVAL))
         return {name: retirement for name, retirement in retired.items() if retirement["due"] <= time.time()}
 
     def reported_running(self, *, hollow: bool) -> reported.Reported:
@@ -163,13 +165,15 @@ class FinalChecks:
         ids = [service.id for service in services if service.mode == GLOBAL and run_id_of(service.name)]
         observer, reporter = Observer(self._cluster, time_left=self._reporter.time_left), self._reporter
         retries, end = Retries(reporter), time.monotonic() + min(FOLLOW_TIMEOUT, reporter.time_left() / 4)
-        ours = {service.id for service in services} | {record.service_id for record in self._records}
+        service_ids = {service.id for service in services} | {record.service_id for record in self._records}
         while ids:
             self.spread = Spread.of(ids, await retries(observer.nodes), self._records)
             if self.spread.follows_nodes or time.monotonic() >= end or reporter.stopped():
                 return
             await reporter.pause(FOLLOW_INTERVAL)
-            self._records = [record for record in await retries(observer.containers) if record.service_id in ours]
+            self._records = [
+                record for record in await retries(observer.containers) if record.service_id in service_ids
+            ]
             self.polled_at = time.time()
             changes.take(self._records, self.polled_at)
 
@@ -178,15 +182,15 @@ class FinalChecks:
         events = read_intact(path, damaged)
         violations = invariants.check(events, self._wanted, self.polled_at, self.spread)
         failing = failing_services.measure(events, self._records, self.polled_at)
-        others = {"workers_ready": self._ready, "unreadable": damaged.rows()}
+        context = {"workers_ready": self._ready, "unreadable": damaged.rows()}
         signs = {
             **defect_signs.first_placement(events, self._workers, self._foreign),
             "commands": defect_signs.commands(events, self._services, self._records),
         }
-        checked = {"invariants": {**violations, **others}, "replies": self._replies, "defect_signs": signs}
+        required = {"invariants": {**violations, **context}, "replies": self._replies, "defect_signs": signs}
         harm = side_effects.by_step(events, self.spread.listed if self.spread else None)
         optional = {"failing": failing, "agreement": self._agreement, "side_effects": harm}
-        return {**checked, **{name: part for name, part in optional.items() if part}}
+        return {**required, **{name: part for name, part in optional.items() if part}}
 
 
 def _is_edited(service: ServiceRecord) -> bool:

@@ -46,11 +46,14 @@ class Invariants(t.TypedDict):
 
 
 def check(
-    events: Iterable[Mapping[str, t.Any]], desired_counts: Mapping[str, int], at: float, spread: Spread | None = None
+    events: Iterable[Mapping[str, t.Any]],
+    desired_counts: Mapping[str, int],
+    polled_at: float,
+    spread: Spread | None = None,
 ) -> Invariants:
     """Count the invariant violations in a run's journal.
 
-    ``desired_counts`` maps each service id to the number of containers that should run at Unix time ``at``.
+    ``desired_counts`` maps each service id to the number of containers that should run at Unix time ``polled_at``.
     ``spread`` says where the containers of global services were at that time.
     """
     history = History(events, spread.listed if spread else None)
@@ -69,7 +72,7 @@ def check(
         ended = max(len(stops) - moved, sum(change for _at, change in service_drops if change > 0))
         extra = extra_containers(history, service)
         extra -= Counter() if service.is_global else Counter({"": moved})
-        if not history.may_change(service, at):
+        if not history.may_change(service, polled_at):
             if not service.is_global:
                 extra |= Counter({"": desired_counts.get(service_id, 0) - (service.scaled_to or service.replicas)})
             elif spread and service_id in spread.containers:
@@ -80,10 +83,10 @@ def check(
             examples["containers"].append(_describe(service, ended, moved, extra, spread))
     if skipped:
         examples["skipped"] = describe_skipped_nodes(skipped)
-    seen = any(service.containers for service in history.services.values() if not service.failing)
+    saw_containers = any(service.containers for service in history.services.values() if not service.failing)
     return {
         "services": len(history.services),
-        "containers_changed": totals["changed"] if seen else None,
+        "containers_changed": totals["changed"] if saw_containers else None,
         "containers_ended": totals["ended"],
         "containers_extra": totals["extra"],
         "containers_moved": totals["moved"],
@@ -108,14 +111,16 @@ def _downtime_changes(history: History, service: Service) -> list[tuple[float, i
     """Return a (time, increment) pair for each change in the number of containers that are unexpectedly down."""
     # The running count is meaningless while containers are replaced after a fault. Stops are still detected by id.
     faults = {history.fault_period(container) for container in service.containers if history.may_be_replaced(container)}
-    most = math.inf if service.is_global else max(service.replicas, service.scaled_to or 0)
+    max_expected = math.inf if service.is_global else max(service.replicas, service.scaled_to or 0)
     changes, expected, missing = [], 0, 0
-    for at, running in sorted(service.running):
-        settling = history.may_change(service, at) or any(period and period[0] <= at <= period[1] for period in faults)
-        expected = int(min(most, running if settling else max(expected, running)))
+    for polled_at, running in sorted(service.running):
+        settling = history.may_change(service, polled_at) or any(
+            period and period[0] <= polled_at <= period[1] for period in faults
+        )
+        expected = int(min(max_expected, running if settling else max(expected, running)))
         change = max(0, expected - running) - missing
         missing += change
-        changes += [(at, change)] if change else []
+        changes += [(polled_at, change)] if change else []
     return changes
 
 
@@ -125,8 +130,11 @@ def _describe(service: Service, ended: int, moved: int, extra: Counter[str], spr
     if not service.is_global:
         changes += [f"{pluralize(extra.total(), 'more was', 'more were')} created"] if extra else []
         return f"{service.name} has {pluralize(service.replicas, 'replica')}, but {' and '.join(changes)}"
-    gone = extra.keys() - spread.ready if spread else set()
-    for nodes, text in ((extra.keys() - gone, "it got more than one on {}"), (gone, "it has one on {}, not ready")):
+    unready_nodes = extra.keys() - spread.ready if spread else set()
+    for nodes, text in (
+        (extra.keys() - unready_nodes, "it got more than one on {}"),
+        (unready_nodes, "it has one on {}, not ready"),
+    ):
         changes += [text.format(truncate_list(sorted(nodes), MAX_NODES))] if nodes else []
     return f"{service.name} needs one container on each ready node, but {' and '.join(changes)}"
 

@@ -37,25 +37,27 @@ def lost_creates(events: Iterable[Mapping[str, t.Any]]) -> dict[str, str]:
 
 async def check_leader(cluster: Cluster, reporter: Reporter) -> None:
     """Fetch the leader's service list, and record any lost writes in the journal. Do nothing if the call fails."""
-    asked = time.time()
+    listed_at = time.time()
     with contextlib.suppress(WarrenError):
         _name, leader = await cluster.leader(LEADER_TIMEOUT)
         await record_lost_writes(
-            cluster, reporter, {service.id for service in (await leader.call("ListServices")).services}, asked
+            cluster, reporter, {service.id for service in (await leader.call("ListServices")).services}, listed_at
         )
 
 
-async def record_lost_writes(cluster: Cluster, reporter: Reporter, listed: Collection[str], listed_at: float) -> None:
+async def record_lost_writes(
+    cluster: Cluster, reporter: Reporter, listed_ids: Collection[str], listed_at: float
+) -> None:
     """Find acknowledged creates and deletes that had no effect, and record them in the journal.
 
-    ``listed`` holds the service ids from a list requested at Unix time ``listed_at``. Writes that had not completed
+    ``listed_ids`` holds the service ids from a list requested at Unix time ``listed_at``. Writes that had not completed
     by then are ignored.
     """
     services = ExpectedServices(journal.read(reporter.journal.path)).services.values()
-    absent = [service for service in services if service.id not in listed and service.acknowledged < listed_at]
+    absent = [service for service in services if service.id not in listed_ids and service.acknowledged < listed_at]
     suspects = {
         LOST: [service for service in absent if service.delete_sent == math.inf],
-        UNDELETED: [service for service in services if service.id in listed and service.deleted < listed_at],
+        UNDELETED: [service for service in services if service.id in listed_ids and service.deleted < listed_at],
     }
     confirmed: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}
     try:
@@ -69,11 +71,11 @@ async def record_lost_writes(cluster: Cluster, reporter: Reporter, listed: Colle
         reporter.retries[str(error)] += 1
     if confirmed[LOST]:
         # Reread the journal, because a concurrent step may have deleted a missing service in the meantime.
-        now = ExpectedServices(journal.read(reporter.journal.path)).services
+        current = ExpectedServices(journal.read(reporter.journal.path)).services
         confirmed[LOST] = {
             service_id: name
             for service_id, name in confirmed[LOST].items()
-            if service_id in now and now[service_id].delete_sent > time.time()
+            if service_id in current and current[service_id].delete_sent > time.time()
         }
     for kind, names in confirmed.items():
         if names:
@@ -82,12 +84,12 @@ async def record_lost_writes(cluster: Cluster, reporter: Reporter, listed: Colle
 
 async def find_gone(cluster: Cluster, reporter: Reporter, service_ids: Collection[str]) -> set[str]:
     """Return the services that the leader's GetService does not find. Stop at the first call that fails."""
-    gone = set()
+    gone_ids = set()
     with contextlib.suppress(WarrenError):
         for service_id in service_ids:
             if not (reporter.stopped() or await _exists(cluster, service_id)):
-                gone.add(service_id)
-    return gone
+                gone_ids.add(service_id)
+    return gone_ids
 
 
 async def _exists(cluster: Cluster, service_id: str) -> bool:

@@ -31,7 +31,7 @@ def defects(replies: Sequence[Sequence[NodeRecord]]) -> Iterator[str]:
             if status == "down" and after.get(node) == ("ready", beat):
                 yield f"showed {node} as down, and then as ready without a new heartbeat"
     # Warren marks nodes down one by one, so only a state that lasts through all replies counts.
-    lasting = (
+    stable_states = (
         {
             node: state
             for node, state in states[0].items()
@@ -40,9 +40,12 @@ def defects(replies: Sequence[Sequence[NodeRecord]]) -> Iterator[str]:
         if states[1:]
         else {}
     )
-    down = max(((beat, node) for node, (status, beat) in lasting.items() if status == "down"), default=None)
-    ready = min(
-        ((states[-1][node][1], node) for node, (status, _beat) in lasting.items() if status == "ready"), default=None
+    latest_down = max(
+        ((beat, node) for node, (status, beat) in stable_states.items() if status == "down"), default=None
     )
-    if down and ready and down[0] > ready[0] > 0:
-        yield f"shows {down[1]} as down, although its last heartbeat is later than that of {ready[1]}, which is ready"
+    earliest_ready = min(
+        ((states[-1][node][1], node) for node, (status, _beat) in stable_states.items() if status == "ready"),
+        default=None,
+    )
+    if latest_down and earliest_ready and latest_down[0] > earliest_ready[0] > 0:
+        yield f"shows {latest_down[1]} as down, although its last heartbeat is later than that of {earliest_ready[1]}, which is ready"

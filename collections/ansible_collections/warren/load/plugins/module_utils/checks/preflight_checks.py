@@ -112,12 +112,12 @@ def memory_needed(found: ClusterView, wanted: Requirements) -> MemoryNeed:
     return _forecast(found, wanted).tightest_fit(_worker_hosts(wanted), wanted.container_memory)
 
 
-def _worker_hosts(wanted: Requirements) -> dict[str, HostFacts]:
-    return {node: report["host"] for node, report in worker_nodes(wanted.hosts).items()}
+def _worker_hosts(required: Requirements) -> dict[str, HostFacts]:
+    return {node: report["host"] for node, report in worker_nodes(required.hosts).items()}
 
 
-def _forecast(view: ClusterView, wanted: Requirements) -> Forecast:
-    return wanted.forecast(view["workers_ready"], foreign_services=bool(view.get("services_foreign")))
+def _forecast(view: ClusterView, required: Requirements) -> Forecast:
+    return required.forecast(view["workers_ready"], foreign_services=bool(view.get("services_foreign")))
 
 
 def unreachable_message(details: str, hosts: list[HostReport]) -> str:
@@ -147,9 +147,9 @@ def no_leader_message(found: ClusterView, waited: float) -> str:
     )
 
 
-def _workers(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+def _workers(view: ClusterView, required: Requirements) -> Iterator[str]:
     ready = view["workers_ready"]
-    if ready and len(ready) >= wanted.workers - wanted.to_spare:
+    if ready and len(ready) >= required.workers - required.to_spare:
         return
     remedy = (
         "start workers (warren worker start), or set warren_load_workers to start hollow workers, which need no "
@@ -161,42 +161,44 @@ def _workers(view: ClusterView, wanted: Requirements) -> Iterator[str]:
         states = ", ".join(f"{count} {status}" for status, count in sorted(view["nodes"].items()))
         yield f"No worker is ready (nodes now: {states}), so containers would never run: {remedy}."
     else:
-        named = _missing_workers_suffix(ready, wanted)
+        missing_suffix = _missing_workers_suffix(ready, required)
         yield (
-            f"Only {len(ready)} of the {wanted.workers} requested workers are ready{named}: start the others, take "
+            f"Only {len(ready)} of the {required.workers} requested workers are ready{missing_suffix}: start the others, take "
             "them out of the inventory's group workers, lower warren_load_workers, or raise "
             "warren_load_missing_workers."
         )
 
 
-def _missing_workers_suffix(ready: list[str], wanted: Requirements) -> str:
+def _missing_workers_suffix(ready: list[str], required: Requirements) -> str:
     """Return a message suffix that names the missing workers.
 
     Return "" if none is missing, or if all are, which suggests that the cluster's node names differ from the
     inventory's.
     """
-    missing = [name for name in wanted.worker_names if name not in ready]
-    if not missing or len(missing) == len(wanted.worker_names):
+    missing = [name for name in required.worker_names if name not in ready]
+    if not missing or len(missing) == len(required.worker_names):
         return ""
     return f" ({truncate_list(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
 
 
-def _membership_errors(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+def _membership_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
     """Yield an error message for each manager in the inventory that is not a member of the cluster."""
-    if not wanted.listed:
+    if not required.listed:
         return
     for manager in view["managers"]:
-        theirs = manager["voters"] or {}
+        its_voters = manager["voters"] or {}
         # Compare addresses too: by default, the first manager of every cluster is called manager-1.
         # With Warren's default addresses too, only their certificates tell two lone managers apart.
-        stranger = len(theirs) == 1 and any(
+        is_stranger = len(its_voters) == 1 and any(
             other.get("leader") and other.get("pin") != manager.get("pin") for other in view["managers"]
         )
-        if manager["reachable"] and (stranger or not theirs.items() & view["voter_addresses"].items()):
-            others = ", ".join(f"{name} at {address}" for name, address in list(theirs.items())[:MAX_NAMES_LISTED])
-            cluster = f"belongs to another cluster (with {others})" if theirs else "has joined no cluster"
+        if manager["reachable"] and (is_stranger or not its_voters.items() & view["voter_addresses"].items()):
+            voter_list = ", ".join(
+                f"{name} at {address}" for name, address in list(its_voters.items())[:MAX_NAMES_LISTED]
+            )
+            membership = f"belongs to another cluster (with {voter_list})" if its_voters else "has joined no cluster"
             yield (
-                f"Manager {manager['name']} ({manager['api_address']}) {cluster}: take it out of the inventory's "
+                f"Manager {manager['name']} ({manager['api_address']}) {membership}: take it out of the inventory's "
                 f"group managers, or join it to the cluster of {view['leader']}."
             )
         elif manager["reachable"] or _may_be_voter(manager, view):
@@ -215,27 +217,27 @@ def _membership_errors(view: ClusterView, wanted: Requirements) -> Iterator[str]
             )
 
 
-def _services(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+def _services(view: ClusterView, required: Requirements) -> Iterator[str]:
     names = view["services_foreign"]
-    if names and not wanted.allow_foreign:
+    if names and not required.allow_foreign:
         yield (
             f"The cluster has {pluralize(len(names), 'service')} that no load test created ({truncate_list(names)}), "
             "which a load test would disturb: set warren_load_allow_foreign to run anyway."
         )
-    real = [name for name in view["workers_ready"] if not _is_hollow(name, wanted)]
-    if real and wanted.image and (wrong := image_name_error(wanted.image)):
-        yield wrong
+    real_workers = [name for name in view["workers_ready"] if not _is_hollow(name, required)]
+    if real_workers and required.image and (image_error := image_name_error(required.image)):
+        yield image_error
 
 
-def _host_resource_errors(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+def _host_resource_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
     """Yield an error message for each host whose free disk space or open-file limit is too low for the run."""
     # Each real worker needs its own connection. Hollow workers in one process share one, as do concurrent calls.
-    connected = wanted.workers - sum(_is_hollow(name, wanted) for name in view["workers_ready"])
-    needed = round(disk_needed(wanted.containers, wanted.workers, wanted.hold))
-    for answer in wanted.hosts:
-        if "host" not in answer:
+    real_workers = required.workers - sum(_is_hollow(name, required) for name in view["workers_ready"])
+    needed_mb = round(disk_needed(required.containers, required.workers, required.hold))
+    for report in required.hosts:
+        if "host" not in report:
             continue
-        host = answer["host"]
+        host = report["host"]
         limit = host["open_files_limit"]
         if host["kind"] == "generator" and limit is not None and limit < BASE_OPEN_FILES:
             yield (
@@ -243,41 +245,41 @@ def _host_resource_errors(view: ClusterView, wanted: Requirements) -> Iterator[s
                 f"but needs about {BASE_OPEN_FILES}: raise its "
                 "limit (ulimit -n)."
             )
-        for process in answer["processes"]:
+        for process in report["processes"]:
             if process["kind"] != "manager":
                 continue
-            free = process.get("disk_free")
-            if free is not None and free < needed and wanted.hold:
+            free_mb = process.get("disk_free")
+            if free_mb is not None and free_mb < needed_mb and required.hold:
                 yield (
-                    f"The disk of {process['name']} has {free} MB left for {process['data_dir']}, and a load of "
-                    f"{wanted.containers} containers that is held for {clock(wanted.hold)} may need {needed} MB "
+                    f"The disk of {process['name']} has {free_mb} MB left for {process['data_dir']}, and a load of "
+                    f"{required.containers} containers that is held for {clock(required.hold)} may need {needed_mb} MB "
                     "there: shorten warren_load_hold, or free some space."
                 )
-            elif free is not None and free < needed:
+            elif free_mb is not None and free_mb < needed_mb:
                 yield (
-                    f"The disk of {process['name']} has {free} MB left for {process['data_dir']}, and "
-                    f"{wanted.containers} containers may need {needed} MB there: free some space, or lower "
+                    f"The disk of {process['name']} has {free_mb} MB left for {process['data_dir']}, and "
+                    f"{required.containers} containers may need {needed_mb} MB there: free some space, or lower "
                     "warren_load_services or warren_load_replicas."
                 )
-            limit, files = process["open_files_limit"], BASE_OPEN_FILES + 2 * max(0, connected)
-            if limit is not None and limit < files:
+            limit, files_needed = process["open_files_limit"], BASE_OPEN_FILES + 2 * max(0, real_workers)
+            if limit is not None and limit < files_needed:
                 yield (
-                    f"{process['name']} is limited to {limit} open files, but {pluralize(connected, 'worker')} need "
-                    f"about {files}: restart it with a higher limit (ulimit -n, or LimitNOFILE of its systemd unit)."
+                    f"{process['name']} is limited to {limit} open files, but {pluralize(real_workers, 'worker')} need "
+                    f"about {files_needed}: restart it with a higher limit (ulimit -n, or LimitNOFILE of its systemd unit)."
                 )
 
 
-def _memory(view: ClusterView, wanted: Requirements) -> Iterator[str]:
-    if problem := shortage(memory_needed(view, wanted), wanted.container_memory):
+def _memory(view: ClusterView, required: Requirements) -> Iterator[str]:
+    if problem := shortage(memory_needed(view, required), required.container_memory):
         yield (
             f"{problem} Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
             f"the memory that one container of this image needs, including its shim."
-            f"{_forecast(view, wanted).assumption(_worker_hosts(wanted))}"
+            f"{_forecast(view, required).assumption(_worker_hosts(required))}"
         )
 
 
 def _left_behind(view: ClusterView, run_id: str | None) -> Iterator[str]:
-    runs = {run: left for run, left in view["leftovers"].items() if run != run_id}
+    runs = {run: counts for run, counts in view["leftovers"].items() if run != run_id}
     if runs:
         services = sum(run["services"] for run in runs.values())
         containers = sum(run["containers"] for run in runs.values())
@@ -285,22 +287,24 @@ def _left_behind(view: ClusterView, run_id: str | None) -> Iterator[str]:
             f"Earlier runs left {pluralize(services, 'service')} and {pluralize(containers, 'container record')} "
             f"({', '.join(sorted(runs))}): cleanup.yml removes them."
         )
-    if others := view["container_records"] - sum(run["containers"] for run in view["leftovers"].values()):
-        yield f"The cluster has {pluralize(others, 'container record')} that no load test created. They are left alone."
+    if foreign_records := view["container_records"] - sum(run["containers"] for run in view["leftovers"].values()):
+        yield f"The cluster has {pluralize(foreign_records, 'container record')} that no load test created. They are left alone."
 
 
-def _managers_seen(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+def _managers_seen(view: ClusterView, required: Requirements) -> Iterator[str]:
     for manager in view["managers"]:
         if not manager["reachable"]:
             yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
-    listed = [manager for manager in view["managers"] if manager["listed"]]
-    outside = sorted(view["voter_addresses"].keys() - {_node_id(manager, view) or "" for manager in listed})
+    listed_managers = [manager for manager in view["managers"] if manager["listed"]]
+    unlisted_voters = sorted(
+        view["voter_addresses"].keys() - {_node_id(manager, view) or "" for manager in listed_managers}
+    )
     # A member that answers at an address which the cluster does not know is one of those voters.
-    unidentified = sum(manager["reachable"] and not _node_id(manager, view) for manager in listed)
-    if wanted.listed and len(outside) > unidentified:
+    unidentified = sum(manager["reachable"] and not _node_id(manager, view) for manager in listed_managers)
+    if required.listed and len(unlisted_voters) > unidentified:
         yield (
-            f"The cluster has {pluralize(len(outside) - unidentified, 'manager')} that the inventory does not list "
-            f"({'among ' if unidentified else ''}{truncate_list(outside)}). To "
+            f"The cluster has {pluralize(len(unlisted_voters) - unidentified, 'manager')} that the inventory does not list "
+            f"({'among ' if unidentified else ''}{truncate_list(unlisted_voters)}). To "
             "measure the memory of such a manager, add it to the inventory's group managers."
         )
     for manager in view["managers"]:
@@ -313,34 +317,34 @@ def _managers_seen(view: ClusterView, wanted: Requirements) -> Iterator[str]:
             yield f"The certificate of {manager['name']} was trusted on first use: sha256:{manager['pin']}."
 
 
-def _workers_beside(view: ClusterView, wanted: Requirements) -> Iterator[str]:
+def _workers_beside(view: ClusterView, required: Requirements) -> Iterator[str]:
     ready = len(view["workers_ready"])
-    if ready < wanted.workers:
+    if ready < required.workers:
         yield (
-            f"{ready} of the {wanted.workers} requested workers are ready"
-            f"{_missing_workers_suffix(view['workers_ready'], wanted)}. "
+            f"{ready} of the {required.workers} requested workers are ready"
+            f"{_missing_workers_suffix(view['workers_ready'], required)}. "
             "The run continues without the others, as warren_load_missing_workers allows."
         )
-    if wanted.listed and wanted.worker_names and ready > wanted.workers:
-        more = ready - wanted.workers
-        yield f"{ready} workers are ready, {more} more than the inventory and warren_load_workers specify."
+    if required.listed and required.worker_names and ready > required.workers:
+        surplus = ready - required.workers
+        yield f"{ready} workers are ready, {surplus} more than the inventory and warren_load_workers specify."
 
 
-def _hosts_seen(wanted: Requirements) -> Iterator[str]:
+def _hosts_seen(required: Requirements) -> Iterator[str]:
     programs: dict[str, list[str]] = {}
     failed = (
-        report for report in wanted.hosts if report.get("unreachable") or ("msg" in report and "host" not in report)
+        report for report in required.hosts if report.get("unreachable") or ("msg" in report and "host" not in report)
     )
     for trouble in by_reason((report.get("name", "a host"), report) for report in failed):
         names = truncate_list(trouble.hosts, 10)
         that_host, its = ("that host", "its") if len(trouble.hosts) == 1 else ("those hosts", "their")
-        missing = f"so there is no data about {that_host} and {its} processes"
+        consequence = f"so there is no data about {that_host} and {its} processes"
         if trouble.unreachable:
             remedy = f"correct {its} ansible_host or {its} SSH key"
-            yield f"Ansible cannot log in to {names} ({trouble.cause}), {missing}: {remedy}."
+            yield f"Ansible cannot log in to {names} ({trouble.cause}), {consequence}: {remedy}."
         else:
-            yield f"{names} cannot be read ({trouble.cause}), {missing}."
-    for answer in wanted.hosts:
+            yield f"{names} cannot be read ({trouble.cause}), {consequence}."
+    for answer in required.hosts:
         if "host" not in answer:
             continue
         host = answer["host"]
@@ -351,23 +355,28 @@ def _hosts_seen(wanted: Requirements) -> Iterator[str]:
                 programs.setdefault(process["program"]["sha256"], []).append(process["name"])
         free, needed = host["memory_available"], MANAGER_MEMORY_MB * max(len(managers), 1)
         if free is not None and free < needed:
-            what = (
+            purpose = (
                 f"{pluralize(len(managers), 'manager')} of the guide's {MANAGER_MEMORY_MB} MB"
                 if managers
                 else "sending the load"
             )
-            yield f"{host['name']} has {free} MB of memory left, which is low for {what}: the host may swap."
+            yield f"{host['name']} has {free} MB of memory left, which is low for {purpose}: the host may swap."
     if len(programs) > 1:
         details = "; ".join(f"{truncate_list(names)}: {digest[:12]}" for digest, names in programs.items())
         yield f"The managers run {len(programs)} different programs ({details})."
 
 
-def _clock_warnings(wanted: Requirements) -> Iterator[str]:
+def _clock_warnings(required: Requirements) -> Iterator[str]:
     """Yield a warning for each host whose clock offset from the load generator is too large, allowing for error."""
-    hosts = [answer["host"] for answer in wanted.hosts if "host" in answer and "clock_offset" in answer["host"]]
-    base = next((host["clock_offset"] for host in hosts if host["kind"] == "generator"), {"low": 0.0, "high": 0.0})
+    hosts = [report["host"] for report in required.hosts if "host" in report and "clock_offset" in report["host"]]
+    generator_offset = next(
+        (host["clock_offset"] for host in hosts if host["kind"] == "generator"), {"low": 0.0, "high": 0.0}
+    )
     for host in hosts:
-        ahead, behind = host["clock_offset"]["low"] - base["high"], base["low"] - host["clock_offset"]["high"]
+        ahead, behind = (
+            host["clock_offset"]["low"] - generator_offset["high"],
+            generator_offset["low"] - host["clock_offset"]["high"],
+        )
         if max(ahead, behind) > MAX_CLOCK_OFFSET:
             yield (
                 f"The clock of {host['name']} is at least {max(ahead, behind):.1f} s "
@@ -387,8 +396,8 @@ def _may_be_voter(silent: ManagerRow, view: ClusterView) -> bool:
     )
 
 
-def _is_hollow(name: str, wanted: Requirements) -> bool:
-    return is_numbered(name, wanted.hollow_prefix)
+def _is_hollow(name: str, required: Requirements) -> bool:
+    return is_numbered(name, required.hollow_prefix)
 
 
 # Deprecated aliases

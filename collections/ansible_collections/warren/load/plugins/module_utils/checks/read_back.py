@@ -82,15 +82,15 @@ class _Mismatch(t.NamedTuple):
     differences: Sequence[Difference] = ()
 
     def describe(self) -> str:
-        start = f"After {self.write} of a canary, {self.method}"
+        prefix = f"After {self.write} of a canary, {self.method}"
         if not self.differences:
-            return f"{start} {'still found' if self.write == DELETE else 'did not find'} it"
+            return f"{prefix} {'still found' if self.write == DELETE else 'did not find'} it"
         field, *values = self.differences[0]
         returned, written = ("unset" if value is None else repr(value) for value in values)
-        others = dict.fromkeys(difference.field.partition(".")[0] for difference in self.differences)
-        del others[field.partition(".")[0]]
-        rest = f", and also a wrong {truncate_list(list(others), 6)}" if others else ""
-        return f"{start} returned {field} {returned} instead of {written}{rest}"
+        other_fields = dict.fromkeys(difference.field.partition(".")[0] for difference in self.differences)
+        del other_fields[field.partition(".")[0]]
+        suffix = f", and also a wrong {truncate_list(list(other_fields), 6)}" if other_fields else ""
+        return f"{prefix} returned {field} {returned} instead of {written}{suffix}"
 
 
 class _Lives:
@@ -120,7 +120,7 @@ class _Lives:
     async def _for_each(self, items: Iterable[T], act: Callable[[T], Awaitable[None]], seconds: float) -> None:
         waiting, end = iter(items), time.monotonic() + seconds
 
-        async def work() -> None:
+        async def send_until_end() -> None:
             for item in waiting:
                 if time.monotonic() >= end or self._reporter.stopped():
                     return
@@ -129,7 +129,7 @@ class _Lives:
                 except WarrenError as error:
                     self.errors.append(error)
 
-        await asyncio.gather(*(work() for _sender in range(CONCURRENCY)))
+        await asyncio.gather(*(send_until_end() for _sender in range(CONCURRENCY)))
 
     async def _create(self, number: int) -> None:
         name = new_canary_name(self._run_id)
@@ -179,9 +179,9 @@ class _Lives:
     async def _list(self) -> None:
         if not (expected := self._known()) or self._reporter.stopped():
             return
-        listed = {record.id: record for record in (await self._leader.call("ListServices")).services}
-        method = f"ListServices, with {pluralize(len(listed), 'service')},"
-        mismatches = (_mismatch(method, canary, listed.get(canary.id)) for canary in expected)
+        records_by_id = {record.id: record for record in (await self._leader.call("ListServices")).services}
+        method = f"ListServices, with {pluralize(len(records_by_id), 'service')},"
+        mismatches = (_mismatch(method, canary, records_by_id.get(canary.id)) for canary in expected)
         self._count(next(filter(None, mismatches), None))
         self.lists.append(len(expected))
 
@@ -209,62 +209,64 @@ async def check(
     cluster: Cluster, run_id: str, reporter: Reporter, count: int, *, own_cluster: bool = True, long_list: bool = False
 ) -> Summary:
     """Create, update and delete up to ``count`` canaries on the leader. With ``long_list``, all must be created."""
-    lives, manager, led = _Lives(cluster, run_id, reporter, own_cluster=own_cluster), "", False
+    lifecycles, manager, led_throughout = _Lives(cluster, run_id, reporter, own_cluster=own_cluster), "", False
     with call_times.recording():  # keeps these calls out of the run's counts
         try:
             manager, leader = await cluster.leader(LEADER_TIMEOUT)
             led_before = await _is_leader(cluster, leader)
             try:
-                await lives.run(leader, count, LONG_LIST_SECONDS if long_list else CREATE_SECONDS)
+                await lifecycles.run(leader, count, LONG_LIST_SECONDS if long_list else CREATE_SECONDS)
             except WarrenError as error:
-                lives.errors.append(error)
-            led = led_before and await _is_leader(cluster, leader)
+                lifecycles.errors.append(error)
+            led_throughout = led_before and await _is_leader(cluster, leader)
         except WarrenError as error:
-            lives.errors.append(error)
-    listed, examples = next(iter(lives.lists), 0), _examples(lives.mismatches)
-    whole = sum(canary.updated and canary.deleted for canary in lives.canaries)
-    if long_list and listed < count:
-        whole, gap = 0, f"the list had to have {count} canaries, but only {listed} could be checked"
+            lifecycles.errors.append(error)
+    list_length, examples = next(iter(lifecycles.lists), 0), _examples(lifecycles.mismatches)
+    completed = sum(canary.updated and canary.deleted for canary in lifecycles.canaries)
+    if long_list and list_length < count:
+        completed, shortfall = 0, f"the list had to have {count} canaries, but only {list_length} could be checked"
     else:
-        gap = "no canary was read back after each of its writes" if lives.creates else "no create was read back"
-    if not whole and (lives.errors or lives.creates):
-        reporter.problems.append(f"{gap} ({lives.errors[0]})" if lives.errors else gap)
-    if examples and not led:
+        shortfall = (
+            "no canary was read back after each of its writes" if lifecycles.creates else "no create was read back"
+        )
+    if not completed and (lifecycles.errors or lifecycles.creates):
+        reporter.problems.append(f"{shortfall} ({lifecycles.errors[0]})" if lifecycles.errors else shortfall)
+    if examples and not led_throughout:
         reporter.problems.append(f"{examples[0]}; that is not judged, because a follower may have answered")
-    wrong = len(lives.mismatches) if led else 0
-    checked = lives.replies - len(lives.mismatches) + wrong
-    left = [canary.id for canary in lives.canaries if not canary.deleted]
+    wrong_count = len(lifecycles.mismatches) if led_throughout else 0
+    checked = lifecycles.replies - len(lifecycles.mismatches) + wrong_count
+    undeleted_ids = [canary.id for canary in lifecycles.canaries if not canary.deleted]
     return {
-        "creates": lives.creates,
-        "missed": lives.missed,
-        "listed": listed,
-        "lives": whole,
-        "removed": not manager or await canaries.remove(cluster, run_id, reporter, left),
+        "creates": lifecycles.creates,
+        "missed": lifecycles.missed,
+        "listed": list_length,
+        "lives": completed,
+        "removed": not manager or await canaries.remove(cluster, run_id, reporter, undeleted_ids),
         "replies": {
-            "answered": lives.replies,
+            "answered": lifecycles.replies,
             "checked": checked,
-            "wrong": wrong if checked else None,
-            "lag_allowed": 0.0 if led else None,
-            "examples": examples if wrong else [],
+            "wrong": wrong_count if checked else None,
+            "lag_allowed": 0.0 if led_throughout else None,
+            "examples": examples if wrong_count else [],
         },
     }
 
 
 def _examples(mismatches: Sequence[_Mismatch]) -> list[str]:
     """Describe the first mismatch of each RPC after each write, the most frequent first."""
-    first = {(mismatch.method, mismatch.write): mismatch for mismatch in reversed(mismatches)}
+    first_by_kind = {(mismatch.method, mismatch.write): mismatch for mismatch in reversed(mismatches)}
     counts = Counter((mismatch.method, mismatch.write) for mismatch in mismatches)
-    return [first[kind].describe() for kind, _count in counts.most_common(MAX_EXAMPLES)]
+    return [first_by_kind[kind].describe() for kind, _count in counts.most_common(MAX_EXAMPLES)]
 
 
 async def _is_leader(cluster: Cluster, client: Client) -> bool:
     """Return whether every call of ``client`` reaches the leader. A single address may be a load balancer's."""
-    info, manager = await client.call("GetClusterInfo"), cluster.managers[client.name]
-    servers = {server.id: server.address for server in info.servers}
+    cluster_info, manager = await client.call("GetClusterInfo"), cluster.managers[client.name]
+    servers = {server.id: server.address for server in cluster_info.servers}
     if len(servers) == 1:
         return True
     if len(cluster.managers) > 1:
-        return bool(manager.raft_address == info.leader_addr)
-    listed = members.Listed(manager.name, manager.api_address, None, cluster.resolved[manager.name].certificate)
-    identified = members.match([listed], servers).get(manager.name) == info.leader_id
-    return identified and members.on_one_host(manager.api_address, info.leader_addr)
+        return bool(manager.raft_address == cluster_info.leader_addr)
+    candidate = members.Listed(manager.name, manager.api_address, None, cluster.resolved[manager.name].certificate)
+    identified = members.match([candidate], servers).get(manager.name) == cluster_info.leader_id
+    return identified and members.on_one_host(manager.api_address, cluster_info.leader_addr)

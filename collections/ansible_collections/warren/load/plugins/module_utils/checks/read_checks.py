@@ -100,34 +100,34 @@ async def check(
         "ListServices": services,
         "ListContainers": [container for container in containers if is_running(container)] or containers,
     }
-    answered, checked, in_a_row, defects = 0, 0, 0, []
-    silent: set[tuple[str, str]] = set()
-    end, passed = time.monotonic() + ROUNDS_TIME_LIMIT, dict[tuple[str, str], _Read]()
+    answered, checked, failures_in_a_row, defects = 0, 0, 0, []
+    unanswered_reads: set[tuple[str, str]] = set()
+    end, reads_to_repeat = time.monotonic() + ROUNDS_TIME_LIMIT, dict[tuple[str, str], _Read]()
     for read in _reads(lists):
-        if not leader.dialect.supports(read.method) or (read.method, read.key) in silent:
+        if not leader.dialect.supports(read.method) or (read.method, read.key) in unanswered_reads:
             continue
-        if reporter.stopped() or in_a_row == MAX_UNANSWERED:
+        if reporter.stopped() or failures_in_a_row == MAX_UNANSWERED:
             reason = reporter.stopped() or f"the leader did not answer {MAX_UNANSWERED} of them in a row"
             reporter.problems.append(f"not all read RPCs were checked, because {reason}")
             break
         try:
             records = await _call_or_count_as_hung(leader, read)
-            answered, in_a_row = answered + 1, 0
+            answered, failures_in_a_row = answered + 1, 0
             defect = await _describe_defect(leader, read, records)
         except WarrenError as error:
             if is_transient(error):
-                silent.add((read.method, read.key))
-                in_a_row += 1
+                unanswered_reads.add((read.method, read.key))
+                failures_in_a_row += 1
             continue
         checked += 1
         defects += [f"{read.method} {defect}"] if defect else []
-        passed[f"{read.method} {read.key}", str(read.listed is None)] = read
+        reads_to_repeat[f"{read.method} {read.key}", str(read.listed is None)] = read
         if not read.key:
             lists[read.method] = records or ()
-    if not (defects or silent):
-        turn = asyncio.Lock()  # concurrent calls would lengthen each other's recorded times
+    if not (defects or unanswered_reads):
+        call_lock = asyncio.Lock()  # concurrent calls would lengthen each other's recorded times
         for count, new_defects in await asyncio.gather(
-            *(_repeat(leader, read, calls - ROUNDS, end, turn) for read in passed.values())
+            *(_repeat(leader, read, calls - ROUNDS, end, call_lock) for read in reads_to_repeat.values())
         ):
             answered, checked, defects = answered + count, checked + count, defects + new_defects
     return {
@@ -139,13 +139,15 @@ async def check(
     }
 
 
-async def _repeat(leader: Client, read: _Read, calls: int, end: float, turn: asyncio.Lock) -> tuple[int, list[str]]:
+async def _repeat(
+    leader: Client, read: _Read, calls: int, end: float, call_lock: asyncio.Lock
+) -> tuple[int, list[str]]:
     """Repeat a read until it fails, or until the monotonic time ``end``. Return (replies, their defects)."""
     replies: list[Sequence[object]] = []
     defects: list[str] = []
     with contextlib.suppress(WarrenError):  # api/call_times.py counts it
         while len(replies) < calls and not defects:
-            async with turn:
+            async with call_lock:
                 if time.monotonic() >= end:
                     break
                 records = await _call(leader, read)
@@ -156,20 +158,20 @@ async def _repeat(leader: Client, read: _Read, calls: int, end: float, turn: asy
     if read.method.startswith("List"):
         ids = [{getattr(record, "id", "") for record in reply} for reply in replies]
         staying = [{getattr(record, "id", "") for record in reply if must_stay(record)} for reply in replies]
-        gaps = (before & after - now for before, now, after in zip(staying, ids[1:], staying[2:], strict=False))
+        gaps = (before & after - middle for before, middle, after in zip(staying, ids[1:], staying[2:], strict=False))
         defects += [f"lacks {min(gap)}, which it listed before and after" for gap in gaps if gap]
-        for before, now, after in zip(ids, ids[1:], replies[2:], strict=False):
+        for before, middle, after in zip(ids, ids[1:], replies[2:], strict=False):
             call_times.current().revived |= {
                 getattr(record, "id", "") for record in after if is_revivable(record)
-            } & before - now
+            } & before - middle
     return len(replies), [f"{read.method} {defect}" for defect in defects]
 
 
 def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
     """Yield the read calls to check. Successive rounds look up the first, middle and last record of each list."""
     end = time.monotonic() + ROUNDS_TIME_LIMIT
-    for turn in range(ROUNDS):
-        if turn and time.monotonic() >= end:
+    for round_index in range(ROUNDS):
+        if round_index and time.monotonic() >= end:
             return
         yield from map(_Read, _LISTS)
         yield from (_Read(method, "name") for method in _BY_NAME)
@@ -182,8 +184,8 @@ def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
             ("ListContainers", ("service_id", "node_id")),
         ):
             if records := lists.get(_LIST_OF[method]):
-                listed = _fields(records[turn * (len(records) - 1) // (ROUNDS - 1)])
-                yield from (_Read(method, key, listed) for key in keys if key in listed)
+                listed_record = _fields(records[round_index * (len(records) - 1) // (ROUNDS - 1)])
+                yield from (_Read(method, key, listed_record) for key in keys if key in listed_record)
 
 
 async def _call_or_count_as_hung(leader: Client, read: _Read) -> Sequence[object] | None:
@@ -202,9 +204,9 @@ async def _call_or_count_as_hung(leader: Client, read: _Read) -> Sequence[object
 
 
 async def _is_responsive(leader: Client, read: _Read) -> bool:
-    control = _CONTROL_OF.get(read.method, "ListNodes")
+    control_method = _CONTROL_OF.get(read.method, "ListNodes")
     try:
-        await leader.call(control, message(METHODS[control].request)(), LIVENESS_TIMEOUT)
+        await leader.call(control_method, message(METHODS[control_method].request)(), LIVENESS_TIMEOUT)
     except WarrenError:
         return False
     return True
@@ -220,14 +222,14 @@ async def _call(leader: Client, read: _Read, attempts: int = ATTEMPTS) -> Sequen
         if attempts == 1 or not is_transient(error):
             raise
         return await _call(leader, read, attempts - 1)
-    first = getattr(reply, reply.DESCRIPTOR.fields[0].name)
-    return list(first) if read.method.startswith("List") else [first]
+    payload = getattr(reply, reply.DESCRIPTOR.fields[0].name)
+    return list(payload) if read.method.startswith("List") else [payload]
 
 
 def _fields(record: object) -> Fields:
-    known = copy.deepcopy(t.cast("Message", record))
-    known.DiscardUnknownFields()  # nested messages would be compared with theirs
-    return {field.name: value for field, value in known.ListFields()}
+    stripped = copy.deepcopy(t.cast("Message", record))
+    stripped.DiscardUnknownFields()  # nested messages would be compared with theirs
+    return {field.name: value for field, value in stripped.ListFields()}
 
 
 def _find(records: Sequence[object] | None, target: Fields) -> Fields:
@@ -239,45 +241,47 @@ async def _describe_defect(leader: Client, read: _Read, records: Sequence[object
     """Describe what is wrong with a reply, or return ""."""
     if not read.key:
         return "returned 'not found'" if records is None else ""
-    if (listed := read.listed) is None:
+    if (listed_record := read.listed) is None:
         return "" if records is None else "found a name that does not exist"
-    wanted = listed[read.key]
-    if other := [value for record in records or () if (value := getattr(record, read.key)) != wanted]:
-        return f"returned {read.key} {other[0]!r} when asked for {wanted!r}"
-    got = _find(records, listed)
-    if got == listed:
+    requested = listed_record[read.key]
+    if wrong_values := [value for record in records or () if (value := getattr(record, read.key)) != requested]:
+        return f"returned {read.key} {wrong_values[0]!r} when asked for {requested!r}"
+    returned = _find(records, listed_record)
+    if returned == listed_record:
         return ""
     whole_list = _Read(_LIST_OF[read.method])
     current = await _call(leader, whole_list)
-    if read.key == "name" and records and not got:  # several records may have this name
-        got = _fields(records[0])
-        listed = _find(current, got) or listed
-    before = _find(current, listed)
-    if not before or got == before:
+    if read.key == "name" and records and not returned:  # several records may have this name
+        returned = _fields(records[0])
+        listed_record = _find(current, returned) or listed_record
+    before = _find(current, listed_record)
+    if not before or returned == before:
         return ""
-    if not got:
-        return f"with {read.key}={wanted} lacks {listed.get('id')}, which is listed"
-    if defect := _describe_difference(got, listed, before, _VOLATILE):
+    if not returned:
+        return f"with {read.key}={requested} lacks {listed_record.get('id')}, which is listed"
+    if defect := _describe_difference(returned, listed_record, before, _VOLATILE):
         return defect
     # Fields such as the state change quickly. To check them, read the record again between two list calls.
-    got = _find(await _call(leader, read), listed)
-    after = _find(await _call(leader, whole_list), listed)
+    returned = _find(await _call(leader, read), listed_record)
+    after = _find(await _call(leader, whole_list), listed_record)
     return (
-        _describe_difference(got, before, after, frozenset() if before == after else _VOLATILE) if got and after else ""
+        _describe_difference(returned, before, after, frozenset() if before == after else _VOLATILE)
+        if returned and after
+        else ""
     )
 
 
-def _describe_difference(got: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
-    """Describe the first field in which the record ``got`` differs from the listed record, or return "".
+def _describe_difference(returned: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
+    """Describe the first field in which the record ``returned`` differs from the listed record, or return "".
 
     Fields that changed between the list replies ``before`` and ``after`` are skipped.
     """
-    for name in sorted({*got, *before} - ignored):
-        value, expected = got.get(name), before.get(name)
+    for name in sorted({*returned, *before} - ignored):
+        value, expected = returned.get(name), before.get(name)
         if value != expected == after.get(name):
             # Show only strings and numbers, because other fields, such as environment variables, may hold secrets.
             if not isinstance(value or expected, (str, int)):
                 return f"and the list disagree on {name} of {before.get('id')}"
-            shown = [repr(side) if side else "unset" for side in (value, expected)]
-            return f"returned {before.get('id')} with {name} {shown[0]}, but the list has {shown[1]}"
+            value_texts = [repr(side) if side else "unset" for side in (value, expected)]
+            return f"returned {before.get('id')} with {name} {value_texts[0]}, but the list has {value_texts[1]}"
     return ""

@@ -107,7 +107,7 @@ class ReplyTally:
         replies, recording.replies.kept = recording.replies.kept, []
         self._checked += sum(len(reply.calls) for reply in replies)
         times = _CallTimes(recording)
-        wrong: dict[int, str] = {}
+        errors_by_row: dict[int, str] = {}
         for reply, defects in _find_defects(replies, times, expected, lag):
             for row in times.rows(reply) if defects else ():
                 sent, done = times.of(row)
@@ -115,10 +115,10 @@ class ReplyTally:
                 call_times.current().revived.update(defect.revived for defect in applicable if defect.revived)
                 if applicable := [defect for defect in applicable if not defect.revived]:
                     kind = f"{reply.method} {applicable[0].kind}"
-                    wrong[row] = ErrorText(f"{WRONG_REPLY_PREFIX}: {kind}", [WRONG_REPLY])
+                    errors_by_row[row] = ErrorText(f"{WRONG_REPLY_PREFIX}: {kind}", [WRONG_REPLY])
                     self._kinds[kind] += 1
                     self._examples.setdefault(kind, f"{reply.method} {applicable[0].detail}")
-        recording.reject(wrong)
+        recording.reject(errors_by_row)
 
     def summary(self) -> ReplySummary:
         """Return the ``replies`` section of a phase's measurements. ``wrong`` is None if no reply was checked."""
@@ -155,18 +155,18 @@ class ReplyChecks(ReplyTally):
         recording.clock_error += self._reporter.journal.clock_step()  # the calls are timed by the monotonic clock
         managers = self._cluster.managers.keys()
         # A single manager cannot lag, so ignore faults on it.
-        hit = [
+        manager_faults = [
             episode
             for episode in read_episodes(self._reporter.run_dir)
             if len(managers) > 1 and episode.nodes & managers
         ]
         # After a fault on a manager, any manager may be partitioned or replaying its log, so tolerate stale replies.
         # Once the cluster has recovered, require up-to-date replies from the leader, unless the fault targeted it.
-        if any(self._manager in episode.nodes or episode.recovered > recording.origin for episode in hit):
+        if any(self._manager in episode.nodes or episode.recovered > recording.origin for episode in manager_faults):
             lag = math.inf
         else:
             lag = await self._allowed_lag()
-        self.check(recording, expected, math.inf if hit and lag else lag)
+        self.check(recording, expected, math.inf if manager_faults and lag else lag)
 
     async def _allowed_lag(self) -> float:
         try:
@@ -202,8 +202,8 @@ class _CallTimes:
         To allow for clock error, the finish time is moved slightly later and the send time slightly earlier.
         """
         recording, rows = self._recording, self.rows(reply)
-        first, last = min(map(recording.done.__getitem__, rows)), max(map(recording.sent.__getitem__, rows))
-        return recording.origin + first + CLOCK_SLACK, recording.origin + last - CLOCK_SLACK
+        first_done, last_sent = min(map(recording.done.__getitem__, rows)), max(map(recording.sent.__getitem__, rows))
+        return recording.origin + first_done + CLOCK_SLACK, recording.origin + last_sent - CLOCK_SLACK
 
 
 def _find_defects(
@@ -213,7 +213,7 @@ def _find_defects(
     lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
     retired: set[str] = set()
     purged: set[str] = set()
-    keys: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
+    interned: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
     for reply in replies:
         try:
             content = decode_reply(reply.method, reply.data)
@@ -226,26 +226,26 @@ def _find_defects(
         if reply.method in LISTS:
             items = getattr(content, f"{LISTS[reply.method]}s")
             defects = list(_list_defects(reply.method, items, expected, lag + CLOCK_SLACK))
-            listed = {keys.setdefault(key, key) for key in (_key(reply.method, item) for item in items)}
+            listed_keys = {interned.setdefault(key, key) for key in (_key(reply.method, item) for item in items)}
             for item in (item for item in items if not must_stay(item)):
                 (retired if is_revivable(item) else purged).add(_key(reply.method, item))
-            lists.setdefault((reply.method, reply.request), []).append((reply, defects, listed))
+            lists.setdefault((reply.method, reply.request), []).append((reply, defects, listed_keys))
         elif reply.method in ("GetService", "UpdateService"):
             yield reply, list(_single_defects(reply, content.service, expected, lag + CLOCK_SLACK))
     for (method, _request), versions in lists.items():
         spans: dict[str, tuple[float, float]] = {}
         if math.isfinite(lag) and len(versions) > 1:
-            everywhere = set.intersection(*(listed for _reply, _defects, listed in versions))
-            for reply, _defects, listed in versions:
-                first, last = times.span(reply)
-                for key in listed - everywhere - purged:
-                    since, until = spans.get(key, (first, last))
-                    spans[key] = min(since, first), max(until, last)
+            always_listed = set.intersection(*(listed_keys for _reply, _defects, listed_keys in versions))
+            for reply, _defects, listed_keys in versions:
+                first_done, last_sent = times.span(reply)
+                for key in listed_keys - always_listed - purged:
+                    since, until = spans.get(key, (first_done, last_sent))
+                    spans[key] = min(since, first_done), max(until, last_sent)
         noun = LISTS[method]
-        for reply, defects, listed in versions:
+        for reply, defects, listed_keys in versions:
             for key, (since, until) in spans.items():
-                if since < until and key not in listed:
-                    detail = f"returned {pluralize(len(listed), noun)} without {key.partition(' ')[0]}"
+                if since < until and key not in listed_keys:
+                    detail = f"returned {pluralize(len(listed_keys), noun)} without {key.partition(' ')[0]}"
                     detail += ", which it listed before and after"
                     defects.append(Defect(f"lacks a {noun}", detail, since, until, key if key in retired else ""))
             yield reply, defects
@@ -262,52 +262,58 @@ def _key(method: str, item: t.Any) -> str:
 
 
 def _list_defects(method: str, items: Sequence[t.Any], expected: ExpectedServices, lag: float) -> Iterator[Defect]:
-    noun, ids = LISTS[method], Counter(item.id for item in items)
-    for item_id, count in ids.items():
+    noun, id_counts = LISTS[method], Counter(item.id for item in items)
+    for item_id, count in id_counts.items():
         if count > 1:
             yield Defect(f"repeats a {noun}", f"returned {noun} {item_id} {count} times")
     if method == "ListContainers":
         for item in items:
-            known = expected.services.get(item.service_id)
-            if known is not None:
-                given = {"service_name": known.name} | {key: known.fields[key] for key in {"image"} & set(known.fields)}
-                yield from _field_defects(f"container {item.id}", item, given, expected)
+            service = expected.services.get(item.service_id)
+            if service is not None:
+                expected_fields = {"service_name": service.name} | {
+                    key: service.fields[key] for key in {"image"} & set(service.fields)
+                }
+                yield from _field_defects(f"container {item.id}", item, expected_fields, expected)
     elif method == "ListServices":
-        for known in expected.services.values():
-            if known.id not in ids:
-                detail = f"returned {pluralize(len(items), 'service')} without {known.name}, which was acknowledged"
-                yield Defect("lacks a service", detail, known.acknowledged + lag, known.delete_sent - CLOCK_SLACK)
+        for service in expected.services.values():
+            if service.id not in id_counts:
+                detail = f"returned {pluralize(len(items), 'service')} without {service.name}, which was acknowledged"
+                yield Defect("lacks a service", detail, service.acknowledged + lag, service.delete_sent - CLOCK_SLACK)
         for item in items:
-            known = expected.services.get(item.id) or expected.by_name.get(item.name)
-            if known is not None:
-                yield from _service_defects(item, known, expected, lag)
+            service = expected.services.get(item.id) or expected.by_name.get(item.name)
+            if service is not None:
+                yield from _service_defects(item, service, expected, lag)
 
 
 def _single_defects(reply: Reply, item: ServiceRecord, expected: ExpectedServices, lag: float) -> Iterator[Defect]:
     request = message(METHODS[reply.method].request).FromString(reply.request)
     field = "id" if request.id else "name"
-    requested, got = getattr(request, field), getattr(item, field)
-    if got != requested:
-        yield Defect("returns another service", f"returned {got or 'no service'} when asked for {requested}")
-    elif known := expected.services.get(item.id) or expected.by_name.get(item.name):
-        yield from _service_defects(item, known, expected, lag)
+    requested, returned = getattr(request, field), getattr(item, field)
+    if returned != requested:
+        yield Defect("returns another service", f"returned {returned or 'no service'} when asked for {requested}")
+    elif service := expected.services.get(item.id) or expected.by_name.get(item.name):
+        yield from _service_defects(item, service, expected, lag)
 
 
-def _service_defects(item: ServiceRecord, known: Service, expected: ExpectedServices, lag: float) -> Iterator[Defect]:
-    if item.id != known.id:
-        if not known.resent:
-            yield Defect("has a wrong id", f"returned {known.name} with id {item.id!r}, not {known.id!r}")
+def _service_defects(item: ServiceRecord, service: Service, expected: ExpectedServices, lag: float) -> Iterator[Defect]:
+    if item.id != service.id:
+        if not service.resent:
+            yield Defect("has a wrong id", f"returned {service.name} with id {item.id!r}, not {service.id!r}")
         return
-    if known.deleted < math.inf:
-        yield Defect("has a deleted service", f"returned {known.name}, which was deleted", known.deleted + lag)
-    yield from _field_defects(known.name, item, {"name": known.name, **known.fields}, expected)
+    if service.deleted < math.inf:
+        yield Defect("has a deleted service", f"returned {service.name}, which was deleted", service.deleted + lag)
+    yield from _field_defects(service.name, item, {"name": service.name, **service.fields}, expected)
 
 
-def _field_defects(what: str, item: t.Any, given: dict[str, object], expected: ExpectedServices) -> Iterator[Defect]:
-    for field, value in given.items():
-        got = sorted(item.env) if field == "env" else getattr(item, field)
-        if got != value:
+def _field_defects(
+    subject: str, item: t.Any, expected_fields: dict[str, object], expected: ExpectedServices
+) -> Iterator[Defect]:
+    for field, value in expected_fields.items():
+        returned = sorted(item.env) if field == "env" else getattr(item, field)
+        if returned != value:
             before = expected.updates_began - CLOCK_SLACK if field in EDITABLE else math.inf
             yield Defect(
-                f"has a wrong {field} field", f"returned {what} with {field} {got!r}, not {value!r}", before=before
+                f"has a wrong {field} field",
+                f"returned {subject} with {field} {returned!r}, not {value!r}",
+                before=before,
             )

@@ -32,23 +32,23 @@ class Reported(t.TypedDict):
 
 
 def running_until(
-    events: Sequence[dict[str, t.Any]], records: Iterable[ContainerRecord], at: float, *, hollow: bool
+    events: Sequence[dict[str, t.Any]], records: Iterable[ContainerRecord], polled_at: float, *, hollow: bool
 ) -> Reported:
-    """``records`` are those of the last poll, at Unix time ``at``.
+    """``records`` are those of the last poll, at Unix time ``polled_at``.
 
     On ``hollow`` workers, only the containers of failing services and killed ones can end, so the others are left out.
     """
     history = History(events)
-    last_seen = container_times(events)["ran"] | {record.id: at for record in records if is_running(record)}
+    last_seen = container_times(events)["ran"] | {record.id: polled_at for record in records if is_running(record)}
     containers = {}
     for container in history.containers.values():
         killed = container.id in history.killed
         if hollow and not (killed or container.service.failing):
             continue
         # A deleted service's records need not be kept up to date.
-        ran = min(last_seen[container.id], container.service.deleted) if container.id in last_seen else None
-        requested = not killed and history.may_end(container)
-        containers[container.id] = container.node, ran, None if requested else container.ended
+        last_running_at = min(last_seen[container.id], container.service.deleted) if container.id in last_seen else None
+        end_is_excused = not killed and history.may_end(container)
+        containers[container.id] = container.node, last_running_at, None if end_is_excused else container.ended
     silences = {node: history.silences(node) for node in {node for node, _ran, _ended in containers.values()}}
     return {
         "containers": containers,

@@ -28,20 +28,26 @@ class Retired(t.TypedDict):
 
 
 def retired(
-    history: History, active: Collection[str], ready: Collection[str], listed: Collection[str], timeout: float
+    history: History,
+    active_ids: Collection[str],
+    ready_nodes: Collection[str],
+    service_ids: Collection[str],
+    timeout: float,
 ) -> dict[str, Retired]:
     """Return the containers that must stop, by id.
 
-    ``active`` are the containers that Warren still wants, ``ready`` its ready workers, and ``listed`` its services.
+    ``active_ids`` are the containers that Warren still wants, ``ready_nodes`` its ready workers, and ``service_ids`` its services.
     """
     must_stop: dict[str, Retired] = {}
     for container in history.containers.values():
         service = container.service
-        if container.last_ended is None or container.id in active or container.node not in ready:
+        if container.last_ended is None or container.id in active_ids or container.node not in ready_nodes:
             continue
         if service.failing or container.id in history.killed:  # it had ended before Warren retired it
             continue
-        if service.id not in listed and service.deleted == math.inf:  # deleted by a user's task, at an unknown time
+        if (
+            service.id not in service_ids and service.deleted == math.inf
+        ):  # deleted by a user's task, at an unknown time
             continue
         silences = history.silences(container.node)
         since = _in_contact_from(container.last_ended, silences, timeout)

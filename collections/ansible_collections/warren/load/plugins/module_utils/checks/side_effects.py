@@ -60,17 +60,21 @@ class Baseline:
     async def compare(self, leader: Observer, reporter: Reporter) -> None:
         """List the services again, and journal the differences. Without a list, the step's effects are not judged."""
         with contextlib.suppress(WarrenError):
-            listed = {service.id: service for service in await Retries(reporter)(leader.services)}
-            spared = self._written if self._field == DELETED else set()
-            kept = [service for service in self._services if service.id not in spared]
-            changes = {old.id: self._changed_fields(old, listed[old.id]) for old in kept if old.id in listed}
+            current_by_id = {service.id: service for service in await Retries(reporter)(leader.services)}
+            deleted_ids = self._written if self._field == DELETED else set()
+            must_remain = [service for service in self._services if service.id not in deleted_ids]
+            changes = {
+                old.id: self._changed_fields(old, current_by_id[old.id])
+                for old in must_remain
+                if old.id in current_by_id
+            }
             reporter.event(
                 COMPARED,
                 step=reporter.step,
                 since=self.since,
                 ids=sorted(self._written),
                 altered={service_id: fields for service_id, fields in changes.items() if fields},
-                gone=[service.id for service in kept if service.id not in listed],
+                gone=[service.id for service in must_remain if service.id not in current_by_id],
             )
 
     def _changed_fields(self, old: ServiceRecord, new: ServiceRecord) -> list[str]:
@@ -91,10 +95,10 @@ def by_step(events: Sequence[Mapping[str, t.Any]], nodes: Collection[str] | None
 
 
 def _harms(history: History, step: Mapping[str, t.Any]) -> Iterator[Harm]:
-    def during(moment: float | None) -> bool:
+    def is_during_step(moment: float | None) -> bool:
         return moment is not None and step["since"] <= moment <= step["t"]
 
-    written, gone = set(step["ids"]), set(step["gone"])
+    written_ids, gone_ids = set(step["ids"]), set(step["gone"])
     for service in history.services.values():
         if service.failing:
             continue
@@ -102,14 +106,14 @@ def _harms(history: History, step: Mapping[str, t.Any]) -> Iterator[Harm]:
         # Do not count a stopped container's replacement as another side effect, of this step or of the next.
         extra = 0 if stops else extra_containers(history, service).total()
         arrivals = (container.came for container in service.containers)
-        new = sum(during(came) and not history.may_change(service, came) for came in arrivals)
+        unexcused_arrivals = sum(is_during_step(came) and not history.may_change(service, came) for came in arrivals)
         harm = Harm(
             service=service.name,
-            written=service.id in written,
-            gone=service.id in gone,
+            written=service.id in written_ids,
+            gone=service.id in gone_ids,
             fields=step["altered"].get(service.id, []),
-            stopped=sum(during(container.ended) for container in stops),
-            added=min(extra, new),
+            stopped=sum(is_during_step(container.ended) for container in stops),
+            added=min(extra, unexcused_arrivals),
         )
         if harm["gone"] or harm["fields"] or harm["stopped"] or harm["added"]:
             yield harm

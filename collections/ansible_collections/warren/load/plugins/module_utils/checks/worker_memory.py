@@ -66,8 +66,10 @@ class Forecast:
         """Return the memory need of the machine that fills up first. ``hosts`` is keyed by node id."""
         needs = []
         for nodes in self.by_machine(_by_memory(hosts)) if container_mb else ():
-            if (free := hosts[nodes[0]].get("memory_available")) is not None:
-                need = MemoryNeed(name=nodes[0], needed=round(self.containers_on(nodes) * container_mb), available=free)
+            if (free_mb := hosts[nodes[0]].get("memory_available")) is not None:
+                need = MemoryNeed(
+                    name=nodes[0], needed=round(self.containers_on(nodes) * container_mb), available=free_mb
+                )
                 if len(nodes) > 1:
                     need["workers"] = len(nodes)
                 if self.spread:
@@ -77,8 +79,8 @@ class Forecast:
 
     def assumption(self, hosts: Mapping[str, HostFacts]) -> str:
         """Return the sentences on placement that follow a refusal, with a space before them, if placement matters."""
-        known = _by_memory(hosts)
-        memories = {known.get(node, {}).get("machine", node) for node in self.workers}
+        regrouped_hosts = _by_memory(hosts)
+        memories = {regrouped_hosts.get(node, {}).get("machine", node) for node in self.workers}
         if not self.replicas or len(memories) == 1 or (self.spread and self.spread["trusted"]):
             return ""
         if not self.spread:
@@ -107,8 +109,8 @@ def shortage(need: MemoryNeed, container_mb: float) -> str:
     """Return a sentence if the containers do not fit, or else ""."""
     if not need or need["needed"] <= need["available"]:
         return ""
-    where = holder(need).capitalize() if "workers" in need else need["name"]
+    subject = holder(need).capitalize() if "workers" in need else need["name"]
     return (
-        f"{where} has {need['available']} MB of memory left, and {round(need['needed'] / container_mb)} containers of "
+        f"{subject} has {need['available']} MB of memory left, and {round(need['needed'] / container_mb)} containers of "
         f"{container_mb:g} MB each need {need['needed']} MB."
     )

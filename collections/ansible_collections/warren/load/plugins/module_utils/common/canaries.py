@@ -54,28 +54,28 @@ async def on_leader(cluster: Cluster, run_id: str, timeout: float) -> dict[str, 
 
     async def fetch() -> dict[str, str]:
         await cluster.write("DeleteService", message("DeleteServiceRequest")(id=f"barrier-{run_id}"), time_left())
-        listed = await Observer(cluster, leader_only=True, time_left=time_left).services()
-        return {service.id: service.name for service in listed if run_id_of_canary(service.name) == run_id}
+        services = await Observer(cluster, leader_only=True, time_left=time_left).services()
+        return {service.id: service.name for service in services if run_id_of_canary(service.name) == run_id}
 
     with call_times.recording():
         return await Retries(Query(timeout))(fetch)
 
 
-async def remove(cluster: Cluster, run_id: str, reporter: Reporter, known: t.Collection[str]) -> bool:
-    """Delete the canaries with the ids ``known``, and any others of the run. Return whether the leader lists none."""
+async def remove(cluster: Cluster, run_id: str, reporter: Reporter, canary_ids: t.Collection[str]) -> bool:
+    """Delete the canaries with the ids ``canary_ids``, and any others of the run. Return whether the leader lists none."""
     end = time.monotonic() + REMOVAL_TIMEOUT
 
     async def delete(service_ids: Iterator[str]) -> None:
         with contextlib.suppress(WarrenError):  # the next list shows what is left
             for service_id in service_ids:
-                if (left := end - time.monotonic()) <= 0 or reporter.stopped():
+                if (seconds_left := end - time.monotonic()) <= 0 or reporter.stopped():
                     return
-                await cluster.write("DeleteService", message("DeleteServiceRequest")(id=service_id), left)
+                await cluster.write("DeleteService", message("DeleteServiceRequest")(id=service_id), seconds_left)
 
     with call_times.recording(), contextlib.suppress(WarrenError):
         for _pass in range(DELETE_PASSES):
-            waiting = iter(known)
-            await asyncio.gather(*(delete(waiting) for _sender in range(CONCURRENT_DELETES)))
-            if not (known := await on_leader(cluster, run_id, end - time.monotonic())):
+            pending_ids = iter(canary_ids)
+            await asyncio.gather(*(delete(pending_ids) for _sender in range(CONCURRENT_DELETES)))
+            if not (canary_ids := await on_leader(cluster, run_id, end - time.monotonic())):
                 return True
     return False

@@ -62,20 +62,20 @@ class ConfirmedList:
         items = await fetch()
         by_id = {item.id: item for item in items}
         ids = set(by_id)
-        absent = self._staying - ids
-        gone = self._retired_and_gone | ((self._ids or set()) - self._staying - ids)
+        absent_ids = self._staying - ids
+        retired_and_gone = self._retired_and_gone | ((self._ids or set()) - self._staying - ids)
         if self._needs_confirming(ids):
             for _read in range(MAX_READS - 1):
-                again = {item.id: item for item in await fetch()}
-                agree = bool(again) and again.keys() == by_id.keys()
-                by_id |= again
-                if agree:
+                reread = {item.id: item for item in await fetch()}
+                replies_agree = bool(reread) and reread.keys() == by_id.keys()
+                by_id |= reread
+                if replies_agree:
                     break
             items, ids = list(by_id.values()), set(by_id)
-        self._ids, self._staying = ids, {name for name, item in by_id.items() if must_stay(item)}
-        self.omitted = absent & self._staying
-        self.revived = {name for name in gone & ids if is_revivable(by_id[name])}
-        self._retired_and_gone = gone - ids
+        self._ids, self._staying = ids, {item_id for item_id, item in by_id.items() if must_stay(item)}
+        self.omitted = absent_ids & self._staying
+        self.revived = {item_id for item_id in retired_and_gone & ids if is_revivable(by_id[item_id])}
+        self._retired_and_gone = retired_and_gone - ids
         return items
 
     def _needs_confirming(self, ids: set[str]) -> bool:

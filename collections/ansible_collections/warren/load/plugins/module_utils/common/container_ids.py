@@ -67,16 +67,16 @@ class ContainerRecorder:
 
     def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
         """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""
-        new: dict[str, list[str]] = {}
-        placed: dict[str, list[str]] = {}
+        ids_by_service: dict[str, list[str]] = {}
+        ids_by_node: dict[str, list[str]] = {}
         for record in records:
             if record.id not in self._known:
                 self._known.add(record.id)
-                new.setdefault(record.service_id, []).append(record.id)
-                placed.setdefault(record.node_id, []).append(record.id)
-        if new:
-            when = round(time.time(), 3) if at is None else at
-            self._journal.write(self._phase, {"event": EVENT, "of": new, "on": placed, "at": when})
+                ids_by_service.setdefault(record.service_id, []).append(record.id)
+                ids_by_node.setdefault(record.node_id, []).append(record.id)
+        if ids_by_service:
+            polled_at = round(time.time(), 3) if at is None else at
+            self._journal.write(self._phase, {"event": EVENT, "of": ids_by_service, "on": ids_by_node, "at": polled_at})
 
 
 def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
@@ -90,32 +90,32 @@ def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
     For a resized or updated service, ``rollouts`` lists [start time, convergence time, replicas] for each rollout, and
     ``retired`` lists any containers that the rollouts stopped. Times are Unix times, or None if unknown.
     """
-    sent: dict[str, ServiceRow] = {}  # the services whose create was sent, by name
+    creates: dict[str, ServiceRow] = {}  # the services whose create was sent, by name
     rows: dict[str, ServiceRow] = {}
     for event in events:
-        name, kind, when = str(event.get("service", "")), event.get("event"), event.get("t")
+        name, kind, event_time = str(event.get("service", "")), event.get("event"), event.get("t")
         if kind == "create" and name:
-            sent.setdefault(name, {"sent": when, "replicas": event.get("replicas")})
+            creates.setdefault(name, {"sent": event_time, "replicas": event.get("replicas")})
             if run_id_of_failing(name):
-                sent[name]["failing"] = True
-        elif event.get("id") and name in sent:
-            _row(rows, str(event["id"])).update(sent[name])
+                creates[name]["failing"] = True
+        elif event.get("id") and name in creates:
+            _row(rows, str(event["id"])).update(creates[name])
         elif kind == "probed" and event.get("id"):
             _row(rows, str(event["id"]))["probe"] = True
         elif kind == "delete":
             for service_id in event.get("ids") or []:
                 row = _row(rows, str(service_id))
-                row["deleted"] = row["deleted"] or when
+                row["deleted"] = row["deleted"] or event_time
         elif kind == EVENT:
             for service_id, ids in (event.get("of") or {}).items():
                 _row(rows, str(service_id))["ids"] += [str(container_id) for container_id in ids]
         elif kind == "rollout":
             for service_id, replicas in event["replicas"].items():
-                _row(rows, str(service_id)).setdefault("rollouts", []).append([when, None, replicas])
+                _row(rows, str(service_id)).setdefault("rollouts", []).append([event_time, None, replicas])
         elif kind == "rolled-out":
             for service_id in event["converged"]:
                 for rollout in _row(rows, str(service_id)).get("rollouts", [])[-1:]:
-                    rollout[1] = when
+                    rollout[1] = event_time
         elif kind == "retired":
             for service_id, ids in event["of"].items():
                 _row(rows, str(service_id)).setdefault("retired", []).extend(ids)

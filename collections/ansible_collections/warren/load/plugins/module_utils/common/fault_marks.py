@@ -67,16 +67,18 @@ def marked_nodes(folder: Path, prefix: str) -> dict[str, float]:
 
 def read_episode(folder: Path) -> Episode | None:
     """Return the fault whose markers are in ``folder``, or None if it has not begun."""
-    began = {node: at - MARKER_DELAY for node, at in marked_nodes(folder, HIT).items()} | marked_nodes(folder, HITTING)
-    if not began:
+    start_times = {node: hit_at - MARKER_DELAY for node, hit_at in marked_nodes(folder, HIT).items()} | marked_nodes(
+        folder, HITTING
+    )
+    if not start_times:
         return None
-    episode = Episode(frozenset(began), min(began.values()))
+    episode = Episode(frozenset(start_times), min(start_times.values()))
     try:
         lost = json.loads((folder / FAULT_OVER).read_text(encoding="utf-8")).get("lost") or []
     except (OSError, ValueError):  # the file is missing or only partly written
         return episode
-    ended, recovered = modified(folder / FAULT_OVER), modified(folder / RECOVERED)
-    return dataclasses.replace(episode, ended=ended, recovered=recovered, lost=frozenset(map(str, lost)))
+    ended_at, recovered_at = modified(folder / FAULT_OVER), modified(folder / RECOVERED)
+    return dataclasses.replace(episode, ended=ended_at, recovered=recovered_at, lost=frozenset(map(str, lost)))
 
 
 def read_episodes(run_dir: Path) -> list[Episode]:

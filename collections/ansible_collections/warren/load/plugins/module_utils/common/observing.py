@@ -61,10 +61,10 @@ def check_positive(**numbers: float) -> None:
 def most_frequent(texts: Counter[str], most: int = 20) -> dict[str, int]:
     """Return the counts of the most frequent error messages, with all the others combined into one entry."""
     common = texts.most_common()
-    shown = dict(common[:most])
+    top_counts = dict(common[:most])
     if len(common) > most:
-        shown[f"{len(common) - most} other errors"] = sum(count for _text, count in common[most:])
-    return shown
+        top_counts[f"{len(common) - most} other errors"] = sum(count for _text, count in common[most:])
+    return top_counts
 
 
 def nanoseconds(stamp: Timestamp) -> int:
@@ -152,7 +152,7 @@ class Observer:
         return reply
 
     async def _fetch(self, method: str) -> bytes:
-        last: WarrenError = Unreachable("no manager is connected", sent=False)
+        last_error: WarrenError = Unreachable("no manager is connected", sent=False)
         for name in await self._managers_to_try():
             started = time.monotonic()
             try:
@@ -160,8 +160,8 @@ class Observer:
                 reply = require_reply(method, await call(b"", timeout=self._clamp_timeout(self._timeout)))
             except (grpc.RpcError, WarrenError) as error:
                 self._preferred_manager = None
-                last = error if isinstance(error, WarrenError) else from_rpc(error, method)
-                call_times.current().add(method, time.monotonic() - started, last)
+                last_error = error if isinstance(error, WarrenError) else from_rpc(error, method)
+                call_times.current().add(method, time.monotonic() - started, last_error)
                 continue
             self._preferred_manager = name
             self._answered_by.add(name)
@@ -171,7 +171,7 @@ class Observer:
             self.time += self.last_time
             self.bytes += len(reply)
             return reply
-        raise last
+        raise last_error
 
     async def _managers_to_try(self) -> list[str]:
         if self._leader_only:
@@ -189,12 +189,12 @@ class Observer:
 
 def _count_omissions(*replies: bytes) -> None:
     """Given three consecutive ListContainers replies, count what only the middle one omits."""
-    before, between, after = (decode_reply("ListContainers", reply).containers for reply in replies)
-    listed, times = {record.id for record in between}, call_times.current()
-    gone = {record.id: record for record in before if record.id not in listed}
-    back = [record for record in after if record.id in gone]
-    times.revived |= {record.id for record in back if is_revivable(record)}
-    if any(must_stay(record) and must_stay(gone[record.id]) for record in back):
+    before, middle, after = (decode_reply("ListContainers", reply).containers for reply in replies)
+    middle_ids, times = {record.id for record in middle}, call_times.current()
+    omitted = {record.id: record for record in before if record.id not in middle_ids}
+    reappeared = [record for record in after if record.id in omitted]
+    times.revived |= {record.id for record in reappeared if is_revivable(record)}
+    if any(must_stay(record) and must_stay(omitted[record.id]) for record in reappeared):
         times.add_wrong("ListContainers", "ListContainers lacked containers that it listed before and after")
 
 

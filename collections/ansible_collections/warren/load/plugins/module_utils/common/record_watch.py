@@ -69,8 +69,8 @@ class Changes:
         rows = service_histories(events)
         self._known = {container_id for row in rows for container_id in row["ids"]}
         services = [row for row in rows if row["deleted"] is None]
-        ended = container_times(events)["ended"]
-        self._alive = {container_id for row in services for container_id in row["ids"]} - ended.keys()
+        end_times = container_times(events)["ended"]
+        self._alive = {container_id for row in services for container_id in row["ids"]} - end_times.keys()
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
         self._nodes = nodes_of(events)
         self._ran: dict[str, float] = {}  # when each currently running container was last polled, by id
@@ -82,7 +82,7 @@ class Changes:
         at = math.floor(at * 1e3) / 1e3  # round down, so that the poll's timestamp never follows the next event's
         self.roll.take(records, at)
         pairs = [(record.id, record) for record in records]  # each read of a protobuf field builds a new string
-        nodes = {name: record.node_id for name, record in pairs}
+        nodes = {container_id: record.node_id for container_id, record in pairs}
         if moved := {
             container_id: node
             for container_id, node in nodes.items()
@@ -90,27 +90,41 @@ class Changes:
         }:
             self._journal.write(self._phase, {"event": MOVED, "at": at, "to": moved})
         self._nodes |= nodes
-        alive = {name for name, record in pairs if is_active(record)}
-        running = [(name, record) for name, record in pairs if is_running(record)]
-        counts = Counter(record.service_id for _name, record in running)
-        changed = {
+        active_ids = {container_id for container_id, record in pairs if is_active(record)}
+        running = [(container_id, record) for container_id, record in pairs if is_running(record)]
+        counts = Counter(record.service_id for _container_id, record in running)
+        changed_counts = {
             service_id: counts[service_id]
             for service_id in counts | self._counts
             if counts[service_id] != self._counts[service_id]
         }
-        new = nodes.keys() - self._known  # new containers, including any that have already ended
-        self._known |= new
-        ended = sorted((self._alive | new) - alive)
-        if ended or changed:
-            ran = {container_id: self._ran[container_id] for container_id in ended if container_id in self._ran}
-            self._journal.write(self._phase, {"event": RECORDS, "at": at, "of": changed, "ended": ended, "ran": ran})
-        failed = {name: at for name, record in pairs if name not in alive and run_id_of_failing(record.service_name)}
+        new_ids = nodes.keys() - self._known  # new containers, including any that have already ended
+        self._known |= new_ids
+        ended_ids = sorted((self._alive | new_ids) - active_ids)
+        if ended_ids or changed_counts:
+            last_running_at = {
+                container_id: self._ran[container_id] for container_id in ended_ids if container_id in self._ran
+            }
+            self._journal.write(
+                self._phase,
+                {"event": RECORDS, "at": at, "of": changed_counts, "ended": ended_ids, "ran": last_running_at},
+            )
+        failed = {
+            container_id: at
+            for container_id, record in pairs
+            if container_id not in active_ids and run_id_of_failing(record.service_name)
+        }
         if removed := {
-            container_id: self._failed[container_id] for container_id in self._failed.keys() - failed.keys() - alive
+            container_id: self._failed[container_id]
+            for container_id in self._failed.keys() - failed.keys() - active_ids
         }:
             self._journal.write(self._phase, {"event": REMOVED, "last_seen": removed})
         self._failed = failed
-        self._alive, self._counts, self._ran = alive, counts, {name: at for name, _record in running}
+        self._alive, self._counts, self._ran = (
+            active_ids,
+            counts,
+            {container_id: at for container_id, _record in running},
+        )
 
 
 def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:
@@ -143,17 +157,17 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
     # The (time, reply) of each poll. Of consecutive identical replies, only the first and the last are kept.
     replies: list[tuple[float, bytes]] = []
 
-    async def keep(at: float, reply: bytes) -> None:
+    async def keep(polled_at: float, reply: bytes) -> None:
         if replies and reply == replies[-1][1]:
             if len(replies) > 1 and replies[-2][1] is replies[-1][1]:
                 replies.pop()
-            replies.append((at, replies[-1][1]))
+            replies.append((polled_at, replies[-1][1]))
             return
         records = decode_reply("ListContainers", reply).containers
-        replies.append((at, reply))
+        replies.append((polled_at, reply))
         for start in range(0, len(records), RECORDS_PER_BATCH):
             await asyncio.sleep(0)
-            changes.roll.take(watched_records(records[start : start + RECORDS_PER_BATCH], run_id), at)
+            changes.roll.take(watched_records(records[start : start + RECORDS_PER_BATCH], run_id), polled_at)
 
     async def poll() -> None:
         while True:
@@ -170,8 +184,8 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
         lasted = time.monotonic() - began
         polling.cancel()
         await asyncio.gather(polling, return_exceptions=True)
-        for at, reply in replies:
-            changes.take(watched_records(decode_reply("ListContainers", reply).containers, run_id), at)
+        for polled_at, reply in replies:
+            changes.take(watched_records(decode_reply("ListContainers", reply).containers, run_id), polled_at)
         reporter.audit["records"] = {
             "looks": observer.looks,
             "time": round(observer.time, 4),

@@ -76,8 +76,12 @@ class Workload:
 
     def __init__(self, kinds: Sequence[Kind]) -> None:
         self.kinds = kinds
-        turns = [((turn + 0.5) / kind.weight, place) for place, kind in enumerate(kinds) for turn in range(kind.weight)]
-        self._turns = [place for _when, place in sorted(turns)]
+        turns = [
+            ((turn + 0.5) / kind.weight, kind_index)
+            for kind_index, kind in enumerate(kinds)
+            for turn in range(kind.weight)
+        ]
+        self._turns = [kind_index for _when, kind_index in sorted(turns)]
 
     def of(self, number: int) -> Kind:
         """Return the Kind (service template) to use for the run's service number ``number``, counting from 1."""
@@ -96,9 +100,9 @@ class Workload:
 
     def shares(self, services: int) -> list[int]:
         """Return the number of services of each kind, given the total number of ``services``."""
-        rounds, rest = divmod(services, len(self._turns))
-        partial_round = Counter(self._turns[:rest])
-        return [rounds * kind.weight + partial_round[place] for place, kind in enumerate(self.kinds)]
+        rounds, remainder = divmod(services, len(self._turns))
+        partial_round = Counter(self._turns[:remainder])
+        return [rounds * kind.weight + partial_round[kind_index] for kind_index, kind in enumerate(self.kinds)]
 
 
 def workload(kinds: str, image: str, replicas: int) -> Workload:

@@ -49,12 +49,13 @@ class Round:
         async with contextlib.AsyncExitStack() as stack:
             with contextlib.suppress(BrokeOffError):
                 await self._start_and_load(stack)
-            reported = [side for side in self._sides if side.error] or self._sides
-            samplers = await each(reported, lambda side: asyncio.to_thread(side.stop_sampler))
+            reported_sides = [side for side in self._sides if side.error] or self._sides
+            sampler_results = await each(reported_sides, lambda side: asyncio.to_thread(side.stop_sampler))
             if self._load and self._usage:
-                await each(reported, self._load.read_back)
+                await each(reported_sides, self._load.read_back)
             return {
-                side.name: await self._result(side, sampled) for side, sampled in zip(reported, samplers, strict=True)
+                side.name: await self._result(side, sampled)
+                for side, sampled in zip(reported_sides, sampler_results, strict=True)
             }
 
     async def _start_and_load(self, stack: contextlib.AsyncExitStack) -> None:
@@ -75,10 +76,10 @@ class Round:
 
     async def _measure(self, load: Load, turns: Turns, end: float) -> None:
         sides, profilers = self._sides, self._profilers
-        profiled = sides if self._spec["profile"] else []
+        profiled_sides = sides if self._spec["profile"] else []
         allocated_before = await each(sides, lambda side: profilers[side.name].allocated())
         async with contextlib.AsyncExitStack() as stack:
-            await each(profiled, lambda side: stack.enter_async_context(profilers[side.name].cpu()))
+            await each(profiled_sides, lambda side: stack.enter_async_context(profilers[side.name].cpu()))
             stack.enter_context(loop.frozen_gc())
             began, calls_before = time.monotonic(), len(sides[0].methods)
             cpu_before = [side.cpu_seconds() for side in sides]
@@ -86,22 +87,22 @@ class Round:
             self._say("latency")
             await load.call_until(end)
             peaks = [side.peak_memory() for side in sides]
-            await each(profiled, lambda side: profilers[side.name].heap("load", "heap"))
+            await each(profiled_sides, lambda side: profilers[side.name].heap("load", "heap"))
             await each(sides, lambda side: self._check(load, side))
             self._say("settle")
             await load.delete()
             seconds, cpu_after = time.monotonic() - began, [side.cpu_seconds() for side in sides]
         allocated_after = await each(sides, lambda side: profilers[side.name].allocated())
-        await each(profiled, lambda side: profilers[side.name].heap("after", "allocs"))
-        for at, side in enumerate(sides):
-            before, after = allocated_before[at], allocated_after[at]
+        await each(profiled_sides, lambda side: profilers[side.name].heap("after", "allocs"))
+        for index, side in enumerate(sides):
+            before, after = allocated_before[index], allocated_after[index]
             self._usage[side.name] = side_records.Usage(
                 seconds=seconds,
                 calls=len(side.methods) - calls_before,
-                cpu_seconds=cpu_after[at] - cpu_before[at],
+                cpu_seconds=cpu_after[index] - cpu_before[index],
                 idle_share=turns.idle_cpu[side.name] / turns.idle_seconds[side.name],
                 allocated=after - before if before and after else None,
-                peak_memory=peaks[at],
+                peak_memory=peaks[index],
             )
 
     async def _check(self, load: Load, side: Side) -> None:

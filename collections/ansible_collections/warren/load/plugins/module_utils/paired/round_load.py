@@ -67,11 +67,11 @@ class Load:
 
     @contextlib.contextmanager
     def _part(self, name: str) -> Iterator[None]:
-        first = len(self._sides[0].methods)
+        first_call = len(self._sides[0].methods)
         try:
             yield
         finally:
-            self.parts[name] = range(first, max(len(side.methods) for side in self._sides))
+            self.parts[name] = range(first_call, max(len(side.methods) for side in self._sides))
 
     async def fill(self) -> None:
         """Create the services whose creates are not timed, on both sides at once and without pauses."""
@@ -82,9 +82,9 @@ class Load:
 
     async def _fill(self, side: Side) -> None:
         deadline = time.monotonic() + FILL_DEADLINE
-        for at in range(self._timed.start):
+        for created_count in range(self._timed.start):
             if time.monotonic() > deadline:
-                raise side.break_off(f"only {at} services were created in {FILL_DEADLINE:g} s")
+                raise side.break_off(f"only {created_count} services were created in {FILL_DEADLINE:g} s")
             self._created(side, await self._turns.call(side, "CreateService", self._create_request(side)))
 
     async def create(self) -> None:
@@ -136,11 +136,15 @@ class Load:
     def _heartbeat(self, side: Side, listed_nodes: bytes) -> bytes:
         """Return a heartbeat that changes nothing: it has a node's resources, and a running container if any runs."""
         with blaming(side):
-            nodes = {node.id: node.resources for node in decode_reply("ListNodes", listed_nodes).nodes}
+            resources_by_node = {node.id: node.resources for node in decode_reply("ListNodes", listed_nodes).nodes}
         running = list(filter(is_running, self.containers(side)))[:1]
-        node = running[0].node_id if running else next((name for name in nodes if name.startswith("worker-")), "")
+        node = (
+            running[0].node_id
+            if running
+            else next((name for name in resources_by_node if name.startswith("worker-")), "")
+        )
         statuses = list(map(_status, running))
-        fields = {"node_id": node, "available_resources": nodes.get(node), "container_statuses": statuses}
+        fields = {"node_id": node, "available_resources": resources_by_node.get(node), "container_statuses": statuses}
         return _encoded(message("HeartbeatRequest")(**fields))
 
     def containers(self, side: Side) -> list[ContainerRecord]:
@@ -162,10 +166,10 @@ class Load:
 
     def request(self, method: str) -> Callable[[Side], bytes]:
         """Return a function that gives each side's request. Both requests are about the same service."""
-        at = self._turns.random.randrange(self._spec["services"])
+        index = self._turns.random.randrange(self._spec["services"])
 
         def encode(side: Side) -> bytes:
-            service = side.services[at]
+            service = side.services[index]
             if method == "GetService":
                 return _encoded(message("GetServiceRequest")(name=service.name))
             if method == "UpdateService":
@@ -175,7 +179,9 @@ class Load:
         return encode
 
     @contextlib.asynccontextmanager
-    async def counting_commits(self, side: Side, read: Callable[[], Awaitable[float | None]]) -> AsyncIterator[None]:
+    async def counting_commits(
+        self, side: Side, read_commits: Callable[[], Awaitable[float | None]]
+    ) -> AsyncIterator[None]:
         """Report a node's containers unchanged, and count the commits until the end of the block, which must not write.
 
         The workers' own heartbeats are too far apart to show the known defect `heartbeats` in a short round.
@@ -184,24 +190,24 @@ class Load:
         running = [
             record for record in self.containers(side) if is_running(record) and record.node_id == request.node_id
         ]
-        began, before = time.monotonic(), await read() if running else None
+        began, before = time.monotonic(), await read_commits() if running else None
         if before:
             for record in running[:UNCHANGED_REPORTS]:
                 if record.id != request.container_statuses[0].container_id:
                     request.container_statuses.add(**_status(record))
             await side.cluster.write("Heartbeat", request, AWAIT_DEADLINE)
         yield
-        if before and (after := await read()):
+        if before and (after := await read_commits()):
             reports = len(request.container_statuses)
-            others = 1 + math.ceil(self._spec["workers"] * (time.monotonic() - began) / HEARTBEAT)
-            counts = {"commits": int(after - before), "others": others, "others_most": others + 1}
+            other_commits = 1 + math.ceil(self._spec["workers"] * (time.monotonic() - began) / HEARTBEAT)
+            counts = {"commits": int(after - before), "others": other_commits, "others_most": other_commits + 1}
             self._commits[side.name] = {"containers": reports, "reports": reports, "acknowledged": reports, **counts}
 
     async def check_containers(self, side: Side) -> None:
         """Journal what the polls saw, and run the checks that precede the deletes. Raises WarrenError."""
         changes, observer = Changes(side.reporter), Observer(side.cluster)
-        for at, records in self.polls[side.name]:
-            changes.take(records, at)
+        for polled_at, records in self.polls[side.name]:
+            changes.take(records, polled_at)
         with call_times.recording() as times:
             await self._checks[side.name].before_deletes(await observer.services(), await observer.containers())
         self._times[side.name] = times
@@ -209,12 +215,12 @@ class Load:
     async def delete(self) -> None:
         """Delete the services whose creates were timed, with a list after each."""
         with self._part("delete"):
-            for at in self._timed:
+            for index in self._timed:
                 for side in self._sides:
-                    side.reporter.event("delete", ids=[side.services[at].id])
-                await self._turns.both("DeleteService", lambda side, at=at: delete_request(side.services[at]))  # type: ignore[misc]
+                    side.reporter.event("delete", ids=[side.services[index].id])
+                await self._turns.both("DeleteService", lambda side, index=index: delete_request(side.services[index]))  # type: ignore[misc]
                 for side in self._sides:
-                    side.reporter.event("deleted", ids=[side.services[at].id])
+                    side.reporter.event("deleted", ids=[side.services[index].id])
                 await self._turns.both("ListServices")
 
     async def read_back(self, side: Side) -> None:
@@ -229,12 +235,14 @@ class Load:
         await replies.apply(side.recording)
         times = self._times.get(side.name) or call_times.CallTimes()
         for method in set(side.methods):
-            calls = side.recording.only({at for at, called in enumerate(side.methods) if called == method}.__contains__)
+            calls = side.recording.only(
+                {index for index, called in enumerate(side.methods) if called == method}.__contains__
+            )
             times.add_many(method, calls.answered().service_time(), calls.call_errors())
-        checked: Tree = self._checks[side.name].measurements()
-        checked["defect_signs"]["heartbeats"] = self._commits.get(side.name, {})
+        measurements: Tree = self._checks[side.name].measurements()
+        measurements["defect_signs"]["heartbeats"] = self._commits.get(side.name, {})
         return {
-            "measurements": checked
+            "measurements": measurements
             | {"timed": {"replies": replies.summary()}, "read_back": self._read_back.get(side.name)},
             "rpcs": times.counts(),
             "problems": side.reporter.problems,
@@ -262,8 +270,8 @@ def blaming(side: Side) -> Iterator[None]:
         raise side.break_off(str(error)) from error
 
 
-def _status(running: ContainerRecord) -> dict[str, str]:
-    return {"container_id": running.id, "actual_state": "running", "runtime_container_id": running.runtime_container_id}
+def _status(record: ContainerRecord) -> dict[str, str]:
+    return {"container_id": record.id, "actual_state": "running", "runtime_container_id": record.runtime_container_id}
 
 
 def delete_request(service: ServiceRecord) -> bytes:

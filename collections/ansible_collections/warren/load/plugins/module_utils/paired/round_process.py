@@ -62,26 +62,26 @@ def run(spec: Spec, work_dir: Path, lock_file: str, deadline: float) -> dict[str
 
 
 def _supervise(spec: Spec, status: Status, lease: Lease) -> dict[str, SideResult]:
-    other = ""  # the last line that is not a JSON message, such as the end of a traceback
+    last_plain_line = ""  # the last line that is not a JSON message, such as the end of a traceback
     with _started(spec) as process:
         for line in _lines(process, lease):
             if not line.startswith('{"'):
-                other = line.strip() or other
+                last_plain_line = line.strip() or last_plain_line
             elif "sides" in (message := json.loads(line)):
                 return message["sides"]
             elif "error" in message:
                 raise RoundError(message["error"])
             else:
                 status.update(0, 0, "", message["progress"], now=True)
-    detail = f" ({other})" if other else ""
+    detail = f" ({last_plain_line})" if last_plain_line else ""
     raise RoundError(f"its process ended with exit code {process.returncode}{detail}")
 
 
 @contextlib.contextmanager
 def _started(spec: Spec) -> Iterator[subprocess.Popen[bytes]]:
     """Start the program. When the block ends, all processes of the round have exited."""
-    needed = [sys.executable, os.__file__, *sys.path]
-    needed += [path for side in spec["sides"] for path in (os.path.dirname(side["folder"]), side["binary"])]
+    needed_paths = [sys.executable, os.__file__, *sys.path]
+    needed_paths += [path for side in spec["sides"] for path in (os.path.dirname(side["folder"]), side["binary"])]
     # AnsibleModule.run_command cannot stream.
     with subprocess.Popen(  # pylint: disable=ansible-bad-function
         [*namespaces.ENTER, sys.executable, "-B", "-c", _CODE, *filter(None, sys.path)],
@@ -89,7 +89,7 @@ def _started(spec: Spec) -> Iterator[subprocess.Popen[bytes]]:
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         bufsize=0,
-        env=namespaces.environment(needed),
+        env=namespaces.environment(needed_paths),
         start_new_session=True,  # the program raises the priority of its session
     ) as process:
         try:
@@ -106,19 +106,19 @@ def _started(spec: Spec) -> Iterator[subprocess.Popen[bytes]]:
 
 def _lines(process: subprocess.Popen[bytes], lease: Lease) -> Iterator[str]:
     """Yield the lines of a process's output. Raises RoundError when the lease ends."""
-    output, unfinished = t.cast("t.IO[bytes]", process.stdout).fileno(), b""
+    output_fd, unfinished = t.cast("t.IO[bytes]", process.stdout).fileno(), b""
     while not (reason := lease.ended()):
-        if select.select([output], [], [], POLL_SECONDS)[0]:
-            if not (chunk := os.read(output, 1 << 20)):
+        if select.select([output_fd], [], [], POLL_SECONDS)[0]:
+            if not (chunk := os.read(output_fd, 1 << 20)):
                 return
             *lines, unfinished = (unfinished + chunk).split(b"\n")
             yield from (line.decode(errors="replace") for line in lines)
     raise RoundError(reason)
 
 
-def _is_recent(lease: Path) -> bool:
+def _is_recent(lease_file: Path) -> bool:
     """Return whether the lease was just renewed. A missing file counts as renewed, a revoked lease does not."""
     try:
-        return time.time() - lease.stat().st_mtime < RECENT_SECONDS
+        return time.time() - lease_file.stat().st_mtime < RECENT_SECONDS
     except OSError:
-        return not lease.is_symlink()
+        return not lease_file.is_symlink()

@@ -89,10 +89,10 @@ class Side:
         """Create the namespace, and start the manager in it. Raises BrokeOffError, or OSError if the host fails."""
         state_folder.make(self.spec["folder"])
         self._network.create()
-        if copy := self.spec["copy"]:
+        if binary_copy_path := self.spec["copy"]:
             # Where a file lies in the page cache changes a program's speed and resident memory by a few percent.
             # A new copy in each round turns that bias into noise.
-            namespaces.copy_to_memory(self.spec["binary"], copy)
+            namespaces.copy_to_memory(self.spec["binary"], binary_copy_path)
         try:
             prefix = [*self._network.prefix, *isolation.bypass_proxy([self.spec["api_address"]])]
             self.pid = _start(self.spec["manager"], prefix, self._starts)
@@ -113,13 +113,17 @@ class Side:
 
     async def admit(self) -> None:
         """Wait until the manager leads, and get a client certificate if it demands one. Raises WarrenError."""
-        manager, file = self.spec["manager"], self.spec["client_cert_file"]
-        token = manager["ready_pattern"]
-        printed = re.findall(token, process_table.read_text(manager["log_file"])) if token else []
+        manager, cert_file = self.spec["manager"], self.spec["client_cert_file"]
+        token_pattern = manager["ready_pattern"]
+        printed_tokens = (
+            re.findall(token_pattern, process_table.read_text(manager["log_file"])) if token_pattern else []
+        )
         try:
-            await admission.admit(self._open, file, printed)
+            await admission.admit(self._open, cert_file, printed_tokens)
         except HandshakeRefused:
-            await admission.admit(self._open, file, printed, _saved_certificate(manager["environment"]["HOME"]))
+            await admission.admit(
+                self._open, cert_file, printed_tokens, _saved_certificate(manager["environment"]["HOME"])
+            )
 
     def start_workers(self) -> None:
         """Start the hollow workers, and then the sampler. It scrapes nothing, because that would delay calls."""
@@ -149,15 +153,15 @@ class Side:
 
     async def _open(self) -> Cluster:
         spec = self.spec
-        client = spec["client_cert_file"], spec["client_key_file"]
-        security = Security(spec["tls"], spec["ca_file"] or None, spec["tls_name"], *client)
+        client_files = spec["client_cert_file"], spec["client_key_file"]
+        security = Security(spec["tls"], spec["ca_file"] or None, spec["tls_name"], *client_files)
         return await Cluster.connect([Manager(spec["manager"]["name"], spec["api_address"])], security, spec["dialect"])
 
 
-def _start(start: Start, prefix: Sequence[str], starts: Starts) -> int:
+def _start(start: Start, prefix: Sequence[str], start_counts: Starts) -> int:
     fields: Tree = {**start, "argv": [*prefix, *start["argv"]]}
     retries = fields.pop("retries")
-    pid = supervision.start_retrying(supervision.Program(**fields), retries, starts)[0].pid
+    pid = supervision.start_retrying(supervision.Program(**fields), retries, start_counts)[0].pid
     namespaces.raise_priority(pid)
     return pid
 

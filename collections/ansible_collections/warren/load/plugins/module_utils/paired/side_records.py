@@ -87,8 +87,8 @@ class _Calls:
         self._side, self._parts = side, load.parts
 
     def of(self, method: str, *parts: str) -> Recording:
-        methods, numbers = self._side.methods, {at for part in parts for at in self._parts.get(part, ())}
-        return self._side.recording.only(lambda at: at in numbers and methods[at] == method)
+        methods, numbers = self._side.methods, {index for part in parts for index in self._parts.get(part, ())}
+        return self._side.recording.only(lambda index: index in numbers and methods[index] == method)
 
     def times(self, method: str, *parts: str) -> Tree:
         return dict(summary(self.of(method, *parts).answered().service_time(), "ms"))
@@ -125,39 +125,39 @@ def _create(spec: Spec, side: Side, load: Load, calls: _Calls) -> Tree:
 
 def _await(side: Side, load: Load) -> Tree:
     records, running = load.containers(side), load.running(side)
-    placed = sorted((nanoseconds(record.created_at) / 1e9, record.service_id, record.node_id) for record in records)
+    placements = sorted((nanoseconds(record.created_at) / 1e9, record.service_id, record.node_id) for record in records)
     return {
         "expected": load.expected,
         "records": len(records),
         "running": running,
         "settled": running >= load.expected,
         "placement": dict(Counter(record.node_id for record in records)),
-        "scheduler": {"placing": scheduler_ticks(placed, [])["placing"]},
+        "scheduler": {"placing": scheduler_ticks(placements, [])["placing"]},
     }
 
 
 def _latency(spec: Spec, side: Side, calls: _Calls) -> Tree:
     """Return the times of ListServices. The counts of calls and errors cover every RPC."""
-    recording, lists = side.recording, calls.lists("starting", "running")
+    recording, list_summary = side.recording, calls.lists("starting", "running")
     if not recording:
         return {}
-    others = {
+    times_by_method = {
         method: calls.times(method, "running", *(() if method in NEED_CONTAINERS else ("starting",)))
         for method in MIX
         if method != LIST
     }
-    every: Tree = summarize_calls(recording, len(recording))
+    all_calls: Tree = summarize_calls(recording, len(recording))
     return {
-        **lists,
-        **{key: every[key] for key in ("calls", "ok", "errors", "timeouts", "error_count")},
+        **list_summary,
+        **{key: all_calls[key] for key in ("calls", "ok", "errors", "timeouts", "error_count")},
         "method": LIST,
         "mix": {LIST: 1},
-        "methods": [{"method": LIST, "write": False, **lists}],
+        "methods": [{"method": LIST, "write": False, **list_summary}],
         "manager": side.spec["manager"]["name"],
         "arrivals": PAIRED,
         "rate_planned": spec["rate"],
         "concurrency": 0,
         "started": recording.origin,
         "ended": recording.origin + recording.done[-1],
-        "turns": {"round": spec["round"], "slowest_call": every["service_time"]["max"], "methods": others},
+        "turns": {"round": spec["round"], "slowest_call": all_calls["service_time"]["max"], "methods": times_by_method},
     }

@@ -43,21 +43,21 @@ async def trace(load: Load, turns: Turns, methods: list[str]) -> None:
 
 
 async def _trace_side(side: Side, load: Load, turns: Turns, methods: list[str]) -> None:
-    profiler, stacks, dumps = Profiler(side), Counter[str](), 0
-    idle = {stack for _dump in range(IDLE_DUMPS) for stack in _stacks(await profiler.page(_DUMP))}
+    profiler, stacks, dump_count = Profiler(side), Counter[str](), 0
+    idle_stacks = {stack for _dump in range(IDLE_DUMPS) for stack in _stacks(await profiler.page(_DUMP))}
     async with profiler.cpu():
         began = time.monotonic()
         calling = asyncio.ensure_future(_call(side, load, turns, methods, began + SECONDS))
         while not calling.done():
             stacks.update(_stacks(await profiler.page(_DUMP)))
-            dumps += 1
+            dump_count += 1
             await asyncio.sleep(turns.random.uniform(0, 2 * DUMP_PAUSE))
         seconds = time.monotonic() - began
     side_trace: Trace = {
         "calls": await calling,
         "cpu": next((str(capture["file"]) for capture in profiler.captures), ""),
-        "seconds_per_dump": seconds / dumps,
-        "stacks": {stack: count for stack, count in stacks.items() if stack not in idle},
+        "seconds_per_dump": seconds / dump_count,
+        "stacks": {stack: count for stack, count in stacks.items() if stack not in idle_stacks},
     }
     side.files[TRACE_FILE] = json.dumps(side_trace).encode()
 
@@ -82,8 +82,8 @@ def _stacks(dump: bytes) -> Counter[str]:
     """Count the goroutines of a dump by stack. A stack has a line ``function file:line`` per frame, innermost first."""
     stacks: Counter[str] = Counter()
     for block in dump.decode(errors="replace").partition("\n")[2].split("\n\n"):
-        count, _at, rest = block.partition(" @ ")
-        frames = [line.split() for line in rest.splitlines() if line.startswith("#\t")]
+        count, _at, stack_text = block.partition(" @ ")
+        frames = [line.split() for line in stack_text.splitlines() if line.startswith("#\t")]
         if count.isdigit():
             stacks["\n".join(f"{frame[2].rpartition('+')[0]} {frame[-1]}" for frame in frames if len(frame) > 3)] += (
                 int(count)

@@ -50,14 +50,14 @@ class Turns:
         for side in self.random.sample(self.sides, len(self.sides)):
             encoded = request(side)
             await asyncio.sleep(self._due - time.monotonic())
-            others = [(other, other.cpu_seconds()) for other in self.sides if other is not side]
-            began = time.monotonic()
+            idle_sides = [(other, other.cpu_seconds()) for other in self.sides if other is not side]
+            began_at = time.monotonic()
             replies[side.name] = await self.call(side, method, encoded)
-            ended = time.monotonic()
-            for other, before in others:
-                self.idle_cpu[other.name] += other.cpu_seconds() - before
-                self.idle_seconds[other.name] += ended - began
-            self._due = max(began + self._turn * self.random.uniform(1 - JITTER, 1 + JITTER), ended + REST)
+            ended_at = time.monotonic()
+            for other, cpu_before in idle_sides:
+                self.idle_cpu[other.name] += other.cpu_seconds() - cpu_before
+                self.idle_seconds[other.name] += ended_at - began_at
+            self._due = max(began_at + self._turn * self.random.uniform(1 - JITTER, 1 + JITTER), ended_at + REST)
         return [replies[side.name] for side in self.sides]
 
     async def call(self, side: Side, method: str, request: bytes) -> bytes:

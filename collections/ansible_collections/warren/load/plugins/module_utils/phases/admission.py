@@ -45,10 +45,12 @@ _PROBES: dict[str, dict[str, str]] = {
 }
 
 
-async def admit(open_cluster: OpenCluster, certificate_file: str | None, printed: Sequence[str], pem: str = "") -> bool:
+async def admit(
+    open_cluster: OpenCluster, certificate_file: str | None, printed_tokens: Sequence[str], pem: str = ""
+) -> bool:
     """Wait until the cluster has a leader and accepts us. Return whether that took a new client certificate.
 
-    ``open_cluster`` presents ``certificate_file``, which is never written if it is the user's. ``printed`` is all that
+    ``open_cluster`` presents ``certificate_file``, which is never written if it is the user's. ``printed_tokens`` is all that
     looks like a token in a manager's log. ``pem`` is a certificate and key to use if none can be requested.
     Raises WarrenError, and HandshakeRefused if only ``pem`` can help.
     """
@@ -59,7 +61,7 @@ async def admit(open_cluster: OpenCluster, certificate_file: str | None, printed
     async def enter(cluster: Cluster) -> bool:
         name = next(iter(cluster.clients))
         requested = bool(
-            path and cluster.resolved[name].tls and await _request_if_demanded(cluster, name, path, printed)
+            path and cluster.resolved[name].tls and await _request_if_demanded(cluster, name, path, printed_tokens)
         )
         async with await open_cluster() as admitted:
             await admitted.info()  # leader() would wait in spite of a refusal
@@ -75,7 +77,7 @@ async def admit(open_cluster: OpenCluster, certificate_file: str | None, printed
         return await _patiently(open_cluster, enter)
 
 
-async def join_token(open_cluster: OpenCluster, role: str, printed: Sequence[str]) -> dict[str, str]:
+async def join_token(open_cluster: OpenCluster, role: str, printed_tokens: Sequence[str]) -> dict[str, str]:
     """Return the leader's name and a new token for ``role``, or a printed one if the leader issues none."""
 
     async def ask(cluster: Cluster) -> dict[str, str]:
@@ -83,7 +85,7 @@ async def join_token(open_cluster: OpenCluster, role: str, printed: Sequence[str
         try:
             token = (await leader.call("GenerateJoinToken", message("GenerateJoinTokenRequest")(role=role))).token
         except WarrenError as error:
-            if is_transient(error) or not (token := await _printed_for(role, leader, printed)):
+            if is_transient(error) or not (token := await _printed_for(role, leader, printed_tokens)):
                 raise
         return {"token": token, "leader": name}
 
@@ -101,11 +103,11 @@ async def _patiently(open_cluster: OpenCluster, act: Callable[[Cluster], Awaitab
     return await Retries(Query(TIMEOUT), patient=False)(attempt)
 
 
-async def _request_if_demanded(cluster: Cluster, name: str, path: str, printed: Sequence[str]) -> bool:
+async def _request_if_demanded(cluster: Cluster, name: str, path: str, printed_tokens: Sequence[str]) -> bool:
     """Store the certificate that is refused least often. A token's role may limit what its certificate can do."""
     client, stored = cluster.clients[name], False
     refusals, failure = await _refusals(client), "its log shows no join token"
-    for token in dict.fromkeys(printed):
+    for token in dict.fromkeys(printed_tokens):
         if not refusals:
             break
         try:
@@ -115,12 +117,12 @@ async def _request_if_demanded(cluster: Cluster, name: str, path: str, printed: 
                 raise
             failure = str(error)
             continue
-        pair, failure = (issued.private_key, issued.certificate), "it refuses those that it issues"
-        resolved = dataclasses.replace(cluster.resolved[name], client_pem=pair)
-        async with Client(client.address, resolved, cluster.dialect, own_connection=True) as holder:
-            remaining = await _refusals(holder)
+        key_and_cert, failure = (issued.private_key, issued.certificate), "it refuses those that it issues"
+        resolved = dataclasses.replace(cluster.resolved[name], client_pem=key_and_cert)
+        async with Client(client.address, resolved, cluster.dialect, own_connection=True) as certified_client:
+            remaining = await _refusals(certified_client)
         if len(remaining) < len(refusals):
-            _store(path, b"\n".join(pair))
+            _store(path, b"\n".join(key_and_cert))
             refusals, stored = remaining, True
     if refusal := refusals.get("ListNodes"):
         raise SecurityError(f"{name} demands a client certificate ({refusal}), and none can be had: {failure}")
@@ -145,9 +147,9 @@ async def _request(client: Client, token: str) -> t.Any:
     return await client.call("RequestCertificate", request, TIMEOUT)
 
 
-async def _printed_for(role: str, client: Client, printed: Sequence[str]) -> str:
+async def _printed_for(role: str, client: Client, printed_tokens: Sequence[str]) -> str:
     """Return a valid token for ``role``, or "". A certificate issued for a token is named after its role."""
-    for token in dict.fromkeys(printed):
+    for token in dict.fromkeys(printed_tokens):
         with contextlib.suppress(WarrenError, ValueError):
             certificate = ssl.PEM_cert_to_DER_cert((await _request(client, token)).certificate.decode())
             if f"{role}-{NODE_ID}".encode() in certificate:

@@ -58,8 +58,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         )
     reporter.progress(0, len(journaled), "writes", f"{len(journaled)} creates to check", now=True)
     # Wait until the last unanswered create can no longer take effect.
-    unsettled = max((write.time for write in journaled.values() if write.said == AMBIGUOUS), default=0.0)
-    await reporter.pause(unsettled + SETTLE_SECONDS - time.time())
+    last_ambiguous_at = max((write.time for write in journaled.values() if write.said == AMBIGUOUS), default=0.0)
+    await reporter.pause(last_ambiguous_at + SETTLE_SECONDS - time.time())
     # Send a no-op write as a barrier: once it is acknowledged, the leader has applied all earlier writes.
     barrier = message("DeleteServiceRequest")(id=f"barrier-audit-{options.run_id}")
     deadline = max(1.0, min(LEADER_PATIENCE, reporter.time_left()))
@@ -69,15 +69,15 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     async def fetch() -> list[ServiceRecord]:
         return list((await retries(lambda: cluster.read("ListServices", manager=answer.manager))).services)
 
-    listed = await ConfirmedList().read(fetch)
-    run_services = [(service.name, service.id) for service in listed if owning_run(service.name) == options.run_id]
+    services = await ConfirmedList().read(fetch)
+    run_services = [(service.name, service.id) for service in services if owning_run(service.name) == options.run_id]
     # The probe step has checked its canaries, and the final checks cover the deletes of the other steps.
-    deleting = {service_id for event in intact(events) if event["event"] == "delete" for service_id in event["ids"]}
+    deleted_ids = {service_id for event in intact(events) if event["event"] == "delete" for service_id in event["ids"]}
     write_audit = audit(
         journaled, [service for service in run_services if not run_id_of_canary(service[0])], SETTLE_SECONDS
     )
     write_audit = dataclasses.replace(
-        write_audit, lost=[name for name in write_audit.lost if journaled[name].id not in deleting]
+        write_audit, lost=[name for name in write_audit.lost if journaled[name].id not in deleted_ids]
     )
     reporter.problems.extend(sentences(write_audit))
     verdict = (
@@ -86,7 +86,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.progress(
         len(journaled), len(journaled), "writes", f"{len(journaled)} creates checked, {verdict}", now=True
     )
-    measured = {"manager": answer.manager, "listed": len(listed), **measurements(write_audit)}
+    measured = {"manager": answer.manager, "listed": len(services), **measurements(write_audit)}
     if damaged.rows():
         # An unreadable journal line may have recorded a create that was later lost, so mark the count as incomplete.
         broken = {"value": measured["broken"], "unit": "creations", "low": None, "high": None, "n": 1}

@@ -157,15 +157,15 @@ class _Services:
 
         A container on a node that joined later is timed from the join.
         """
-        joined = {node.id: nanoseconds(node.created_at) for node in nodes}
-        wanted, stamps = {}, {}
+        join_stamps = {node.id: nanoseconds(node.created_at) for node in nodes}
+        demands, stamps = {}, {}
         for slot, count in slots(self.sizes, ready_workers(nodes)).items():
             sent, stamp = self.sent.get(slot.service), self.stamps.get(slot.service)
             if stamp is not None:
-                stamps[slot] = max(stamp, joined.get(slot.node, 0))
+                stamps[slot] = max(stamp, join_stamps.get(slot.node, 0))
                 sent = None if sent is None else sent + (stamps[slot] - stamp) / 1e9
-            wanted[slot] = _Expected(count, sent)
-        return wanted, stamps
+            demands[slot] = _Expected(count, sent)
+        return demands, stamps
 
 
 class _ContainerTracker:
@@ -198,23 +198,26 @@ class _ContainerTracker:
         self.records_read += len(containers)
         owns = functools.cache(self._options.owns)
         self.records = {record.id: record for record in containers if owns(record.service_name)}
-        if new := self.records.keys() - self._known:
+        if new_ids := self.records.keys() - self._known:
             self.grew_at = time.monotonic()
-            self._known |= new
-            for record in (self.records[name] for name in new):
+            self._known |= new_ids
+            for record in (self.records[container_id] for container_id in new_ids):
                 self.placed_at[self.slot(record)].append(nanoseconds(record.created_at))
-        for name, record in self.records.items():
+        for container_id, record in self.records.items():
             if record.actual_state in ENDED:
-                self._ended[name] = (self.slot(record), record.error and generalise(record.error.replace(name, "<id>")))
-                self._ended_on[name] = record.node_id
-        running = {name: record for name, record in self.records.items() if is_running(record)}
+                self._ended[container_id] = (
+                    self.slot(record),
+                    record.error and generalise(record.error.replace(container_id, "<id>")),
+                )
+                self._ended_on[container_id] = record.node_id
+        running = {container_id: record for container_id, record in self.records.items() if is_running(record)}
         self.running = len(running)
         self._pulled.update(
             (record.node_id, record.image)
-            for name, record in self.records.items()
-            if name in running or name in self._ended
+            for container_id, record in self.records.items()
+            if container_id in running or container_id in self._ended
         )
-        newly_running = [record for name, record in running.items() if name not in self._ran]
+        newly_running = [record for container_id, record in running.items() if container_id not in self._ran]
         self._ran.update((record.id, self.slot(record)) for record in newly_running)
         for record in (record for record in newly_running if record.id not in self.running_at):
             self.running_at[record.id] = now
@@ -226,36 +229,38 @@ class _ContainerTracker:
     def slot(self, record: ContainerRecord) -> Slot:
         return slot_of(record, self._sizes)
 
-    def all_running(self, wanted: dict[Slot, _Expected]) -> bool:
+    def all_running(self, demands: dict[Slot, _Expected]) -> bool:
         """Return whether every slot has all of its containers running."""
         running = Counter(self.slot(record) for record in self.records.values() if is_running(record))
-        return all(running[name] >= service.replicas for name, service in wanted.items())
+        return all(running[slot] >= demand.replicas for slot, demand in demands.items())
 
-    def reason_to_give_up(self, wanted: dict[Slot, _Expected]) -> str | None:
+    def reason_to_give_up(self, demands: dict[Slot, _Expected]) -> str | None:
         """Return a reason to give up if no container is running and all keep failing with the same error, else None."""
         failures = self._ended.values()
-        ended = Counter(name for name, _error in failures)
-        if self.running or not all(ended[name] >= ATTEMPTS * service.replicas for name, service in wanted.items()):
+        ended_counts = Counter(slot for slot, _error in failures)
+        if self.running or not all(
+            ended_counts[slot] >= ATTEMPTS * demand.replicas for slot, demand in demands.items()
+        ):
             return None
-        if len({error for _name, error in failures}) > 1:
+        if len({error for _slot, error in failures}) > 1:
             return None  # the errors differ, so a later attempt may succeed
         return (
-            f"{sum(ended.values())} containers exited or never started ({ATTEMPTS} attempts per requested container), "
+            f"{sum(ended_counts.values())} containers exited or never started ({ATTEMPTS} attempts per requested container), "
             "and none is running"
         )
 
-    def starts(self, wanted: dict[Slot, _Expected], nodes: list[NodeRecord]) -> dict[str, object]:
+    def starts(self, demands: dict[Slot, _Expected], nodes: list[NodeRecord]) -> dict[str, object]:
         """Count the wanted containers that ever ran, and those that ended without running, by node and by error."""
-        down = {node.id for node in nodes if node.status == "down"}  # Warren marks their containers as failed
+        down_nodes = {node.id for node in nodes if node.status == "down"}  # Warren marks their containers as failed
         failed = {
             container_id: node
             for container_id, node in self._ended_on.items()
-            if container_id not in self.running_at and node not in down
+            if container_id not in self.running_at and node not in down_nodes
         }
-        ran = Counter(self._ran.values())
+        ran_counts = Counter(self._ran.values())
         errors = Counter(error for container_id in failed if (error := self._ended[container_id][1]))
         return {
-            "ever_running": sum(min(ran[slot], demand.replicas) for slot, demand in wanted.items()),
+            "ever_running": sum(min(ran_counts[slot], demand.replicas) for slot, demand in demands.items()),
             "failed_starts": dict(Counter(failed.values())),
             "start_errors": dict(errors.most_common(MAX_ERRORS)),
         }
@@ -267,8 +272,8 @@ class _ContainerTracker:
     @property
     def pulling_count(self) -> int:
         """The number of containers that may be waiting for an image pull, as their node has not yet run that image."""
-        wanted = (record for record in self.records.values() if record.desired_state == "running")
-        return sum((record.node_id, record.image) not in self._pulled for record in wanted)
+        desired_records = (record for record in self.records.values() if record.desired_state == "running")
+        return sum((record.node_id, record.image) not in self._pulled for record in desired_records)
 
 
 class _WorkerMonitor:
@@ -302,83 +307,83 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Wait for all containers or the deadline. Return the ``await_containers`` module's measurements."""
     observer = Observer(cluster)
     events = list(journal.read(reporter.journal.path))
-    asked_for = _Services(events, options)
+    awaited = _Services(events, options)
     retries = Retries(reporter)
-    rolled_out = {row["id"]: row["rollouts"][-1][2] for row in service_histories(events) if "rollouts" in row}
-    asked = time.time()
+    rollout_sizes = {row["id"]: row["rollouts"][-1][2] for row in service_histories(events) if "rollouts" in row}
+    listed_at = time.time()
     services = await retries(observer.services)
-    await lost_writes.record_lost_writes(cluster, reporter, {service.id for service in services}, asked)
+    await lost_writes.record_lost_writes(cluster, reporter, {service.id for service in services}, listed_at)
     events = list(journal.read(reporter.journal.path))
-    lost = set(lost_writes.lost_creates(events).values()) & asked_for.sizes.keys()
-    lost_replicas = sum(asked_for.sizes.pop(name) or 0 for name in lost)
+    lost = set(lost_writes.lost_creates(events).values()) & awaited.sizes.keys()
+    lost_replicas = sum(awaited.sizes.pop(name) or 0 for name in lost)
     deleted = deleted_services(events)
     for name in deleted.values():
-        asked_for.sizes.pop(name, None)
+        awaited.sizes.pop(name, None)
     for service in (service for service in services if options.owns(service.name)):
-        size = asked_for.sizes.setdefault(service.name, size_of(service))
+        size = awaited.sizes.setdefault(service.name, size_of(service))
         # The containers of a resized or updated service cannot be timed from the service's creation.
-        if service.id in rolled_out:
-            asked_for.sizes[service.name] = size and rolled_out[service.id]
-            asked_for.sent.pop(service.name, None)
-        asked_for.stamps[service.name] = nanoseconds(service.created_at)
-    if not (asked_for.sizes or options.expected or lost):
+        if service.id in rollout_sizes:
+            awaited.sizes[service.name] = size and rollout_sizes[service.id]
+            awaited.sent.pop(service.name, None)
+        awaited.stamps[service.name] = nanoseconds(service.created_at)
+    if not (awaited.sizes or options.expected or lost):
         raise ValueError(
             f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
         )
-    wanted, stamps = asked_for.on(await retries(observer.nodes) if asked_for.any_global else [])
+    demands, stamps = awaited.on(await retries(observer.nodes) if awaited.any_global else [])
 
     def count_expected() -> int:
-        given = options.expected
-        return max(0, given - lost_replicas) if given else sum(demand.replicas for demand in wanted.values())
+        requested = options.expected
+        return max(0, requested - lost_replicas) if requested else sum(demand.replicas for demand in demands.values())
 
     expected = count_expected()
-    sightings = _ContainerTracker(options, from_journal(events, options.owns), asked_for.sizes)
+    tracker = _ContainerTracker(options, from_journal(events, options.owns), awaited.sizes)
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
-    polls = Observer(cluster)
+    poller = Observer(cluster)
     workers = _WorkerMonitor(observer, reporter)
     changes, pace = Changes(reporter), ProgressMonitor(expected, reporter)
     started = time.monotonic()
     settled = False
-    slowest = options.interval
+    longest_interval = options.interval
     # Write a sample row as each container starts, so that a killed run still leaves samples.
     # If the phase finishes, it overwrites the samples with the final state of every container.
     with reporter.table(COLUMNS) as table:
         while True:
             poll_started = time.monotonic()
             try:
-                polled = await polls.containers()
-                begun = sightings.record_poll([record for record in polled if record.service_id not in deleted])
-                table.append(samples.lines(_sample_row(record, wanted, stamps, sightings) for record in begun))
+                records = await poller.containers()
+                newly_running = tracker.record_poll([record for record in records if record.service_id not in deleted])
+                table.append(samples.lines(_sample_row(record, demands, stamps, tracker) for record in newly_running))
                 retries.answered()
-                changes.take(watched_records(polled, options.run_id), time.time())
-                if asked_for.any_global:
-                    wanted, stamps = asked_for.on(await observer.nodes())
+                changes.take(watched_records(records, options.run_id), time.time())
+                if awaited.any_global:
+                    demands, stamps = awaited.on(await observer.nodes())
                     expected = pace.expected = count_expected()
             except WarrenError as error:
                 retries.failed(error)
-            running = sightings.running
-            settled = running >= expected and (options.expected is not None or sightings.all_running(wanted))
+            running = tracker.running
+            settled = running >= expected and (options.expected is not None or tracker.all_running(demands))
             # Without a ready worker, a global service needs no container, but it does not run either.
-            settled = settled and (not asked_for.any_global or any(slot.node for slot in wanted))
+            settled = settled and (not awaited.any_global or any(slot.node for slot in demands))
             give_up_reason = (
-                await workers.poll() or retries.gone() or (None if settled else sightings.reason_to_give_up(wanted))
+                await workers.poll() or retries.gone() or (None if settled else tracker.reason_to_give_up(demands))
             )
             if not (settled or give_up_reason):
-                give_up_reason = pace.reason_to_give_up(running, sightings.placed, sightings.pulling_count)
-            text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
-            brief, last = f"{running}/{expected} running, {sightings.placed} placed", give_up_reason is not None
+                give_up_reason = pace.reason_to_give_up(running, tracker.placed, tracker.pulling_count)
+            text = f"{running} of {expected} containers running, {tracker.placed} placed on nodes{workers.text}"
+            brief, giving_up = f"{running}/{expected} running, {tracker.placed} placed", give_up_reason is not None
             reporter.progress(
-                running, expected, "containers", with_brief(text, brief + workers.text), now=settled or last
+                running, expected, "containers", with_brief(text, brief + workers.text), now=settled or giving_up
             )
             if settled:
                 break
             if reporter.stopped() or give_up_reason:
                 reporter.end_early(give_up_reason or "it was stopped")
                 break
-            interval = max(options.interval, POLL_INTERVAL_FACTOR * polls.last_time)
-            slowest = max(slowest, interval)
+            interval = max(options.interval, POLL_INTERVAL_FACTOR * poller.last_time)
+            longest_interval = max(longest_interval, interval)
             await reporter.pause(interval - (time.monotonic() - poll_started))
-    duration, ended = time.monotonic() - started, time.time()
+    duration, ended_at = time.monotonic() - started, time.time()
     if settled:
         await pace.wait_for_capture()
     nodes: list[NodeRecord] | None = None
@@ -386,40 +391,40 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         nodes = await observer.nodes()
     except WarrenError as error:
         reporter.problems.append(f"the ready nodes could not be counted at the end of the phase ({error})")
-    times = _compute_times(wanted, stamps, sightings)
+    times = _compute_times(demands, stamps, tracker)
     reporter.samples(COLUMNS, times.rows)
-    rows = _timeline_rows(wanted, stamps, sightings)
-    scheduler = _scheduler_summary(wanted, stamps, sightings)
-    creating = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
+    rows = _timeline_rows(demands, stamps, tracker)
+    scheduler = _scheduler_summary(demands, stamps, tracker)
+    create_seconds = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
     # Mark the scheduling rate as capped if the create rate limit accounts for half or more of the scheduling time.
-    if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:
+    if capped and create_seconds >= (scheduler["duration"]["value"] or 0.0) / 2:
         scheduler["rate"]["capped"] = CAP
     sentences = []
     if not settled:
-        placed = _by_slot(sightings).keys()
-        served = {slot.service for slot in placed}
-        skipped = [slot for slot in wanted.keys() - placed if slot.service in served]
+        placed_slots = _by_slot(tracker).keys()
+        placed_services = {slot.service for slot in placed_slots}
+        skipped = [slot for slot in demands.keys() - placed_slots if slot.service in placed_services]
         sentences = describe_skipped_nodes(skipped) + explain_missing(
-            sightings.records.values(),
+            tracker.records.values(),
             nodes,
             unscheduled=times.unscheduled - len(skipped),
-            lost=len(asked_for.sizes.keys() - asked_for.stamps.keys()),
-            silent=time.monotonic() - sightings.grew_at,
-            now=time.time() + asked_for.leader_ahead(),
+            lost=len(awaited.sizes.keys() - awaited.stamps.keys()),
+            silent=time.monotonic() - tracker.grew_at,
+            now=time.time() + awaited.leader_ahead(),
         )
-    by_node = Counter(record.node_id for record in sightings.records.values() if record.desired_state == "running")
+    by_node = Counter(record.node_id for record in tracker.records.values() if record.desired_state == "running")
     measured = {
         "expected": expected,
         "lost": len(lost),
-        "records": len(sightings.records),
-        "running": sightings.running,
+        "records": len(tracker.records),
+        "running": tracker.running,
         "settled": settled,
         "unscheduled": times.unscheduled,
         "not_running": times.not_running,
-        **sightings.starts(wanted, nodes or []),
+        **tracker.starts(demands, nodes or []),
         "duration": duration,
-        "ended": ended,
-        "states": dict(Counter(record.actual_state for record in sightings.records.values()).most_common()),
+        "ended": ended_at,
+        "states": dict(Counter(record.actual_state for record in tracker.records.values()).most_common()),
         "scheduling_latency": censored(
             add_tick_intervals(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
         ),
@@ -432,14 +437,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "ticks": rows,
         "scheduler": scheduler,
         "missing": sentences,
-        "polls": polls.looks,
+        "polls": poller.looks,
         "poll_interval": options.interval,
-        "poll_interval_max": slowest,
-        "poll_time": polls.time,
-        "poll_share": 100 * polls.time / duration if duration else None,
-        "poll_bytes": polls.bytes,
-        "poll_cpu_estimate": sightings.records_read * DECODE_SECONDS,
-        "last_running": max(sightings.running_at.values(), default=None),
+        "poll_interval_max": longest_interval,
+        "poll_time": poller.time,
+        "poll_share": 100 * poller.time / duration if duration else None,
+        "poll_bytes": poller.bytes,
+        "poll_cpu_estimate": tracker.records_read * DECODE_SECONDS,
+        "last_running": max(tracker.running_at.values(), default=None),
     }
     probes = ProbeServices(cluster, options, reporter)
     measured["probes"] = probed = await probes.finish() if settled and not lost else None
@@ -468,7 +473,7 @@ def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str,
 
 
 def _timeline_rows(
-    wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sightings: _ContainerTracker
+    demands: dict[Slot, _Expected], stamps: dict[Slot, int], tracker: _ContainerTracker
 ) -> list[dict[str, float]]:
     """Return a timeline of the cumulative numbers of created, placed and running containers since the first create.
 
@@ -476,44 +481,46 @@ def _timeline_rows(
     """
     if not stamps:
         return []
-    first = min(stamps.values())
-    sent = min((demand.sent for demand in wanted.values() if demand.sent is not None), default=first / 1e9)
-    created = [((stamp - first) / 1e9, wanted[name].replicas) for name, stamp in stamps.items()]
-    records = sightings.records.values()
-    assigned = [(nanoseconds(record.created_at) - first) / 1e9 for record in records if record.node_id]
-    return container_timeline(created, assigned, [at - sent for at in sightings.running_at.values()])
+    first_stamp = min(stamps.values())
+    first_sent = min((demand.sent for demand in demands.values() if demand.sent is not None), default=first_stamp / 1e9)
+    created = [((stamp - first_stamp) / 1e9, demands[slot].replicas) for slot, stamp in stamps.items()]
+    records = tracker.records.values()
+    assigned = [(nanoseconds(record.created_at) - first_stamp) / 1e9 for record in records if record.node_id]
+    return container_timeline(
+        created, assigned, [running_at - first_sent for running_at in tracker.running_at.values()]
+    )
 
 
 def _scheduler_summary(
-    wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sightings: _ContainerTracker
+    demands: dict[Slot, _Expected], stamps: dict[Slot, int], tracker: _ContainerTracker
 ) -> _SchedulerSummary:
     """Summarize the scheduler's ticks from the leader's timestamps, ignoring replacement containers."""
-    first = min(stamps.values(), default=0)
-    sent = min((demand.sent for demand in wanted.values() if demand.sent is not None), default=first / 1e9)
+    first_stamp = min(stamps.values(), default=0)
+    first_sent = min((demand.sent for demand in demands.values() if demand.sent is not None), default=first_stamp / 1e9)
     placed = [
-        ((nanoseconds(record.created_at) - first) / 1e9, record.service_id, record.node_id)
-        for name, records in _by_slot(sightings).items()
-        if name in stamps
-        for record in records[: wanted[name].replicas]
+        ((nanoseconds(record.created_at) - first_stamp) / 1e9, record.service_id, record.node_id)
+        for slot, records in _by_slot(tracker).items()
+        if slot in stamps
+        for record in records[: demands[slot].replicas]
         if record.node_id
     ]
-    ticks = scheduler_ticks(placed, [at - sent for at in sightings.running_at.values()])
-    took = max((at for at, _service, _node in placed), default=None)
+    ticks = scheduler_ticks(placed, [running_at - first_sent for running_at in tracker.running_at.values()])
+    duration = max((placed_at for placed_at, _service, _node in placed), default=None)
     return {
         "ticks": ticks["count"],
         "largest": ticks["largest"],
         "placing": number(ticks["placing"], "s", len(placed)),
         "rows": ticks["rows"],
-        "duration": number(took, "s", len(placed)),
-        "rate": number(60 * len(placed) / took if took else None, "1/min", len(placed)),
+        "duration": number(duration, "s", len(placed)),
+        "rate": number(60 * len(placed) / duration if duration else None, "1/min", len(placed)),
     }
 
 
-def _by_slot(sightings: _ContainerTracker) -> dict[Slot, list[ContainerRecord]]:
+def _by_slot(tracker: _ContainerTracker) -> dict[Slot, list[ContainerRecord]]:
     """Group the container records by slot, oldest first."""
     records: dict[Slot, list[ContainerRecord]] = defaultdict(list)
-    for record in sorted(sightings.records.values(), key=lambda record: nanoseconds(record.created_at)):
-        records[sightings.slot(record)].append(record)
+    for record in sorted(tracker.records.values(), key=lambda record: nanoseconds(record.created_at)):
+        records[tracker.slot(record)].append(record)
     return records
 
 
@@ -554,74 +561,72 @@ class _Times:
         """
         return statistics.median_high(self.gaps) if self.gaps else None
 
-    def add_start_time(self, taken: float, earliest: float, waited: float) -> None:
-        """Record how long a container took to start. The true value is between ``earliest`` and ``taken`` seconds."""
-        self.add_duration(self.to_running, taken, waited)
+    def add_start_time(self, seconds: float, earliest: float, waited: float) -> None:
+        """Record how long a container took to start. The true value is between ``earliest`` and ``seconds`` seconds."""
+        self.add_duration(self.to_running, seconds, waited)
         if len(self.earliest) < len(self.to_running):
-            self.earliest.append(min(earliest, taken))
+            self.earliest.append(min(earliest, seconds))
 
-    def add_duration(self, times: list[float], taken: float, waited: float) -> None:
-        """Append the duration ``taken`` to ``times`` if it is plausible. Otherwise, count it as impossible.
+    def add_duration(self, times: list[float], seconds: float, waited: float) -> None:
+        """Append the duration ``seconds`` to ``times`` if it is plausible. Otherwise, count it as impossible.
 
         A clock change or a missing timestamp can make a duration negative, or longer than the total wait ``waited``.
         """
-        if 0 <= taken <= waited + MAX_CLOCK_SKEW:
-            times.append(taken)
+        if 0 <= seconds <= waited + MAX_CLOCK_SKEW:
+            times.append(seconds)
         else:
             self.impossible += 1
 
 
 def _sample_row(
-    record: ContainerRecord, wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sightings: _ContainerTracker
+    record: ContainerRecord, demands: dict[Slot, _Expected], stamps: dict[Slot, int], tracker: _ContainerTracker
 ) -> tuple[str | float, ...]:
     """Return a container's sample row, in the order of COLUMNS."""
-    slot = sightings.slot(record)
-    seen, sent = sightings.running_at.get(record.id), wanted[slot].sent if slot in wanted else None
-    placed = nanoseconds(record.created_at)
-    latency = (placed - stamps[slot]) / 1e9 if slot in stamps else ""
-    taken = "" if seen is None or sent is None else seen - sent
-    moments = ("" if at is None else at for at in (sent, sightings.not_running_at.get(record.id), seen))
-    return record.id, slot.service, record.node_id, latency, taken, record.actual_state, placed / 1e9, *moments
+    slot = tracker.slot(record)
+    running_at, sent = tracker.running_at.get(record.id), demands[slot].sent if slot in demands else None
+    placed_ns = nanoseconds(record.created_at)
+    latency = (placed_ns - stamps[slot]) / 1e9 if slot in stamps else ""
+    seconds = "" if running_at is None or sent is None else running_at - sent
+    moments = ("" if moment is None else moment for moment in (sent, tracker.not_running_at.get(record.id), running_at))
+    return record.id, slot.service, record.node_id, latency, seconds, record.actual_state, placed_ns / 1e9, *moments
 
 
-def _compute_times(wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sightings: _ContainerTracker) -> _Times:
+def _compute_times(demands: dict[Slot, _Expected], stamps: dict[Slot, int], tracker: _ContainerTracker) -> _Times:
     """Compute the scheduling and start times of the first ``replicas`` containers of each slot.
 
     Later containers are replacements and are not timed. For a missing container, the time waited so far is used as a
     lower bound.
     """
     times = _Times()
-    records = _by_slot(sightings)
+    records = _by_slot(tracker)
     now = time.time()
-    for slot, service in sorted(wanted.items()):
-        first = sorted(sightings.placed_at[slot])[: service.replicas]
+    for slot, demand in sorted(demands.items()):
+        placement_stamps = sorted(tracker.placed_at[slot])[: demand.replicas]
         stamp = stamps.get(slot)
-        times.rows += [_sample_row(record, wanted, stamps, sightings) for record in records[slot]]
-        waited = now - service.sent if service.sent is not None else float("inf")
+        times.rows += [_sample_row(record, demands, stamps, tracker) for record in records[slot]]
+        waited = now - demand.sent if demand.sent is not None else float("inf")
         if stamp is not None:
-            for placed in first:
-                times.add_duration(times.scheduling, (placed - stamp) / 1e9, waited if stamp else -MAX_CLOCK_SKEW)
-        missing = service.replicas - len(first)
+            for placed_ns in placement_stamps:
+                times.add_duration(times.scheduling, (placed_ns - stamp) / 1e9, waited if stamp else -MAX_CLOCK_SKEW)
+        missing = demand.replicas - len(placement_stamps)
         times.unscheduled += missing
-        times.rows += [("", *slot, "", "", "unscheduled", "", service.sent or "", "", "")] * missing
-        ran = sorted(
-            (sightings.running_at[record.id], record.id)
-            for record in records[slot]
-            if record.id in sightings.running_at
+        times.rows += [("", *slot, "", "", "unscheduled", "", demand.sent or "", "", "")] * missing
+        start_times = sorted(
+            (tracker.running_at[record.id], record.id) for record in records[slot] if record.id in tracker.running_at
         )
-        ran = ran[: service.replicas]
-        times.not_running += service.replicas - len(ran)
-        if service.sent is not None:
-            for at, container in ran:
-                before = max(service.sent, sightings.not_running_at.get(container, 0.0))
-                times.add_start_time(at - service.sent, before - service.sent, waited)
-                times.gaps.append(max(0.0, at - before))
-                node = sightings.records[container].node_id
-                times.slowest_by_node[node] = max(at - service.sent, times.slowest_by_node.get(node, 0.0))
+        start_times = start_times[: demand.replicas]
+        times.not_running += demand.replicas - len(start_times)
+        if demand.sent is not None:
+            for running_at, container_id in start_times:
+                earliest_start = max(demand.sent, tracker.not_running_at.get(container_id, 0.0))
+                times.add_start_time(running_at - demand.sent, earliest_start - demand.sent, waited)
+                times.gaps.append(max(0.0, running_at - earliest_start))
+                node = tracker.records[container_id].node_id
+                times.slowest_by_node[node] = max(running_at - demand.sent, times.slowest_by_node.get(node, 0.0))
             for _replica in range(missing):
                 times.add_duration(times.scheduling, waited, waited)
                 times.unscheduled_for = min(waited, times.unscheduled_for or waited)
-            for _replica in range(service.replicas - len(ran)):
+            for _replica in range(demand.replicas - len(start_times)):
                 times.add_start_time(waited, waited, waited)
                 times.not_running_for = min(waited, times.not_running_for or waited)
     return times

@@ -42,8 +42,8 @@ class ProgressMonitor:
         ``pulling`` is the number of containers whose node may still be pulling their image.
         """
         now = time.monotonic()
-        done = min(running, self.expected) + min(placed, self.expected)
-        self._polls.append((now, max(done, self._polls[-1][1]) if self._polls else done))
+        progress = min(running, self.expected) + min(placed, self.expected)
+        self._polls.append((now, max(progress, self._polls[-1][1]) if self._polls else progress))
         if placed > self._most_placed or running < placed:
             self._busy_at, self._most_placed = now, max(placed, self._most_placed)
         # Ignore slow progress during an image pull, because a worker starts many containers at once afterwards.
@@ -51,16 +51,21 @@ class ProgressMonitor:
             self._pulling_at = now
         if now - self._busy_at >= STANDSTILL:
             return f"the scheduler has placed no container for {now - self._busy_at:.0f} s"
-        left = self._reporter.time_left()
-        needed = self._time_needed(STALL_SECONDS) if now - self._pulling_at >= STALL_SECONDS else 0.0
-        if left > STALL_SECONDS and min(needed, self._time_needed(GIVE_UP_WINDOW)) > MARGIN * left:
+        seconds_left = self._reporter.time_left()
+        seconds_needed = self._time_needed(STALL_SECONDS) if now - self._pulling_at >= STALL_SECONDS else 0.0
+        if (
+            seconds_left > STALL_SECONDS
+            and min(seconds_needed, self._time_needed(GIVE_UP_WINDOW)) > MARGIN * seconds_left
+        ):
             return (
                 f"{running} of {self.expected} containers run, and at the pace of the last {GIVE_UP_WINDOW:.0f} s the "
-                f"rest would not run within the {left:.0f} s that remain of warren_load_await_deadline"
+                f"rest would not run within the {seconds_left:.0f} s that remain of warren_load_await_deadline"
             )
-        late = needed == math.inf or min(needed, self._time_needed(PROFILE_WINDOW)) > MARGIN * left
+        too_slow = (
+            seconds_needed == math.inf or min(seconds_needed, self._time_needed(PROFILE_WINDOW)) > MARGIN * seconds_left
+        )
         burst_limit = self._reporter.limits.get("schedule-p95", math.inf)
-        if late or (placed < 0.95 * self.expected and now - self._began >= burst_limit):
+        if too_slow or (placed < 0.95 * self.expected and now - self._began >= burst_limit):
             self._request_capture(now)
         return None
 
@@ -70,8 +75,8 @@ class ProgressMonitor:
             await self._reporter.pause(max(0.0, self._captures[-1] + CAPTURE_LEAD + CAPTURE_SECONDS - time.monotonic()))
 
     def _request_capture(self, now: float) -> None:
-        due = not self._captures or now - self._captures[-1] >= CAPTURE_INTERVAL
-        if due and self._reporter.limits and len(self._captures) < MOST_CAPTURES:
+        is_due = not self._captures or now - self._captures[-1] >= CAPTURE_INTERVAL
+        if is_due and self._reporter.limits and len(self._captures) < MOST_CAPTURES:
             self._captures.append(now)
             self._reporter.request_capture("containers")
 
@@ -80,9 +85,9 @@ class ProgressMonitor:
 
         The result is 0 if the polls do not yet cover ``window`` seconds.
         """
-        now, done = self._polls[-1]
+        now, progress = self._polls[-1]
         earlier = next((poll for poll in reversed(self._polls) if now - poll[0] >= window), None)
         if earlier is None:
             return 0.0
-        gained = done - earlier[1]
-        return (2 * self.expected - done) * (now - earlier[0]) / gained if gained > 0 else math.inf
+        gained = progress - earlier[1]
+        return (2 * self.expected - progress) * (now - earlier[0]) / gained if gained > 0 else math.inf

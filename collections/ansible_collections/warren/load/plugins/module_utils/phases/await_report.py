@@ -77,10 +77,10 @@ def container_timeline(
     pair for each service. ``assigned`` has the time at which each container was assigned to a node, which is also when
     Warren creates its record. ``running`` has the time at which each container was first seen running.
     """
-    last = max((0.0, *(moment for moment, _count in created), *assigned, *running))
-    step = seconds_per_row(last)
+    last_moment = max((0.0, *(moment for moment, _count in created), *assigned, *running))
+    step = seconds_per_row(last_moment)
     rows = []
-    for index in range(1, max(1, math.ceil(last / step)) + 1):
+    for index in range(1, max(1, math.ceil(last_moment / step)) + 1):
         end = index * step
         rows.append(
             {
@@ -106,8 +106,8 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
     """
     groups: list[list[tuple[float, str, str]]] = []
     for assignment in sorted(placed, key=lambda assignment: assignment[0]):
-        last = groups[-1][-1] if groups else None
-        if last is None or assignment[1] < last[1] or assignment[0] - last[0] > PAUSE:
+        previous = groups[-1][-1] if groups else None
+        if previous is None or assignment[1] < previous[1] or assignment[0] - previous[0] > PAUSE:
             groups.append([])
         groups[-1].append(assignment)
     rows: list[TickRow] = [
@@ -185,12 +185,12 @@ def explain_missing(
     ``unscheduled`` is the number of containers that have no record. ``lost`` is the number of created services that no
     longer exist. ``silent`` is the number of seconds since the last new record, and ``now`` is a Unix time.
     """
-    wanted = [record for record in records if record.desired_state == "running" and not is_running(record)]
-    down = {node.id for node in nodes or () if node.status == "down"}
+    not_running = [record for record in records if record.desired_state == "running" and not is_running(record)]
+    down_nodes = {node.id for node in nodes or () if node.status == "down"}
     failed = [
         record
         for record in records
-        if record.actual_state == "failed" and not (record.node_id in down and not record.error)
+        if record.actual_state == "failed" and not (record.node_id in down_nodes and not record.error)
     ]
     ready = None if nodes is None else ready_workers(list(nodes))
     messages = []
@@ -198,21 +198,27 @@ def explain_missing(
         messages.append(f"{pluralize(lost, 'acknowledged service')} cannot be found on the cluster any more.")
     if unscheduled:
         messages.append(_describe_unscheduled(unscheduled, ready, silent))
-    unassigned = sum(not record.node_id for record in wanted)
+    unassigned = sum(not record.node_id for record in not_running)
     if unassigned:
         messages.append(
             f"{pluralize(unassigned, 'container')} with a record but no node: the scheduler did not assign them."
         )
-    waiting = Counter(record.node_id for record in wanted if record.node_id and record.actual_state != "failed")
+    waiting_by_node = Counter(
+        record.node_id for record in not_running if record.node_id and record.actual_state != "failed"
+    )
     by_id = {node.id: node for node in nodes or ()}
-    for name, count in waiting.most_common(MAX_NODES):
+    for name, count in waiting_by_node.most_common(MAX_NODES):
         trouble = _describe_node(by_id.get(name), nodes is not None, now)
         messages.append(f"{pluralize(count, 'container')} on {name} not running yet{trouble}.")
-    if len(waiting) > MAX_NODES:
-        others = sum(count for _name, count in waiting.most_common()[MAX_NODES:])
-        messages.append(f"{pluralize(others, 'container')} on {len(waiting) - MAX_NODES} other nodes not running yet.")
+    if len(waiting_by_node) > MAX_NODES:
+        other_count = sum(count for _name, count in waiting_by_node.most_common()[MAX_NODES:])
+        messages.append(
+            f"{pluralize(other_count, 'container')} on {len(waiting_by_node) - MAX_NODES} other nodes not running yet."
+        )
     messages += [
-        _describe_down_node(node, now) for node in nodes or () if node.id not in waiting and node.status == "down"
+        _describe_down_node(node, now)
+        for node in nodes or ()
+        if node.id not in waiting_by_node and node.status == "down"
     ][:MAX_NODES]
     if nodes and not ready:
         messages.append(
@@ -222,18 +228,18 @@ def explain_missing(
     return messages + _describe_failures(failed)
 
 
-def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) -> str:
-    what = f"{pluralize(count, 'container')} without a record"
+def _describe_unscheduled(count: int, ready: list[str] | None, idle_seconds: float) -> str:
+    subject = f"{pluralize(count, 'container')} without a record"
     if ready == []:
-        return f"{what}: no worker is ready."
-    if silent > SCHEDULER_BUSY_SECONDS:
-        return f"{what}: the scheduler has created none for {silent:.0f} s."
-    return f"{what}: the scheduler was still creating them."
+        return f"{subject}: no worker is ready."
+    if idle_seconds > SCHEDULER_BUSY_SECONDS:
+        return f"{subject}: the scheduler has created none for {idle_seconds:.0f} s."
+    return f"{subject}: the scheduler was still creating them."
 
 
-def _describe_node(node: NodeRecord | None, known: bool, now: float) -> str:
+def _describe_node(node: NodeRecord | None, nodes_were_read: bool, now: float) -> str:
     """Return a message suffix that describes the state of a node whose containers are not running."""
-    if not known:
+    if not nodes_were_read:
         return ""
     if node is None:
         return ": the node is not registered any more"
@@ -253,12 +259,14 @@ def _describe_down_node(node: NodeRecord, now: float) -> str:
 def _describe_failures(failed: list[ContainerRecord]) -> list[str]:
     """Return a message for each of the three most common container errors, and one for failures without an error."""
     texts = Counter(generalise(record.error) for record in failed)
-    silent = texts.pop("", 0)
+    without_error = texts.pop("", 0)
     messages = [f"{pluralize(count, 'container')} failed: {text}." for text, count in texts.most_common(3)]
-    if silent:
+    if without_error:
         images = sorted({record.image for record in failed if not record.error.split() and record.image})
-        of = f" of {images[0]}" if len(images) == 1 else ""
-        messages.append(f"{pluralize(silent, 'container')}{of} failed without an error message: see the worker's log.")
+        image_suffix = f" of {images[0]}" if len(images) == 1 else ""
+        messages.append(
+            f"{pluralize(without_error, 'container')}{image_suffix} failed without an error message: see the worker's log."
+        )
     return messages
 
 

@@ -141,9 +141,9 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Delete services, purge records and count leftovers. Return the ``cleanup`` module's measurements."""
     started = time.monotonic()
-    counting = options.one_run and not options.check_mode
+    takes_measurements = options.one_run and not options.check_mode
     cleanup, checks = await _first_look(cluster, options, reporter), FinalChecks(cluster, reporter)
-    if counting:
+    if takes_measurements:
         await withdrawal.note(cluster, reporter)
         await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
         await checks.compare_managers(options.run_id)
@@ -153,7 +153,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             )
     if options.tell_containers:
         reporter.returned["containers"] = _container_history(cleanup, reporter, checks)
-    if counting:
+    if takes_measurements:
         reporter.returned["_reported"] = checks.reported_running(hollow=not options.tell_containers)
     vanished = cleanup.vanished
     if vanished and not options.losses_judged:
@@ -162,41 +162,49 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             "lost by Warren, so the measured load differs from the requested load"
         )
     if options.claim_only:
-        read = await _read_back(cluster, cleanup, options, reporter)
+        read_back_part = await _read_back(cluster, cleanup, options, reporter)
         await release(cluster, cleanup.claims, cleanup.retries)
         text = "the services are kept, and the cluster is released for other runs"
         reporter.progress(0, 0, "records", text, now=True)
-        return {"services_vanished": vanished, **read, **(checks.measurements() if counting else {})}
-    initial = _initial_counts(cleanup, options)
+        return {
+            "services_vanished": vanished,
+            **read_back_part,
+            **(checks.measurements() if takes_measurements else {}),
+        }
+    initial_counts = _initial_counts(cleanup, options)
     if cleanup.left and not options.check_mode:
-        reporter.event("cleanup", services=initial["services_found"], containers=initial["containers_found"])
+        reporter.event(
+            "cleanup", services=initial_counts["services_found"], containers=initial_counts["containers_found"]
+        )
         reporter.extend()  # on an overloaded manager, the final checks can take the whole deadline
         reporter.allow_extra(SECONDS_PER_RECORD * len(cleanup.containers))
-        measuring = cleanup.deletes.measuring() if counting else contextlib.nullcontext()
+        measuring = cleanup.deletes.measuring() if takes_measurements else contextlib.nullcontext()
         async with renewing(cluster, options.run_id), measuring:
             await _remove(cleanup, options, reporter)
     if options.tell_containers:
         # Reread the journal to include containers that appeared during the cleanup, and the deletion times.
         reporter.returned["containers"]["services"] = service_histories(journal.read(reporter.journal.path))
-    read = await _read_back(cluster, cleanup, options, reporter)
+    read_back_part = await _read_back(cluster, cleanup, options, reporter)
     if not (options.check_mode or options.discard):
         await _release(cluster, cleanup, options, reporter)
     cleanup.progress(now=True)
-    left = _final_counts(cleanup, options)
-    reporter.event("cleaned", services_left=left["services_left"], containers_left=left["containers_left"])
+    final_counts = _final_counts(cleanup, options)
+    reporter.event(
+        "cleaned", services_left=final_counts["services_left"], containers_left=final_counts["containers_left"]
+    )
     # Whether deleted services leave container records behind is unknown until Warren's reconciler has run.
-    unknown = options.discard and cleanup.leftovers.waiting and cleanup.leftovers.left_behind
-    fates = (UNDECIDED if unknown and fate == UNTOUCHED else fate for fate in cleanup.leftovers.fates().values())
+    fates_unknown = options.discard and cleanup.leftovers.waiting and cleanup.leftovers.left_behind
+    fates = (UNDECIDED if fates_unknown and fate == UNTOUCHED else fate for fate in cleanup.leftovers.fates().values())
     return {
-        **initial,
-        **left,
-        **read,
+        **initial_counts,
+        **final_counts,
+        **read_back_part,
         "services_vanished": vanished,
-        "containers_left_behind": cleanup.leftovers.left_behind if counting and not unknown else None,
-        **({"fates": count_fates(fates)} if counting else {}),
+        "containers_left_behind": cleanup.leftovers.left_behind if takes_measurements and not fates_unknown else None,
+        **({"fates": count_fates(fates)} if takes_measurements else {}),
         "duration": time.monotonic() - started,
         **cleanup.deletes.measurements(),
-        **(checks.measurements() if counting else {}),
+        **(checks.measurements() if takes_measurements else {}),
     }
 
 
@@ -218,10 +226,10 @@ async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, repor
 async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
     """List what must be cleaned up. Delete leftover canaries first, so that they affect no check or timing."""
     cleanup = await _look(cluster, options, reporter)
-    left = [service.id for service in cleanup.services.values() if run_id_of_canary(service.name)]
-    if not (left and options.one_run and options.run_id) or options.check_mode:
+    canary_ids = [service.id for service in cleanup.services.values() if run_id_of_canary(service.name)]
+    if not (canary_ids and options.one_run and options.run_id) or options.check_mode:
         return cleanup
-    await canaries.remove(cluster, options.run_id, reporter, left)
+    await canaries.remove(cluster, options.run_id, reporter, canary_ids)
     return await _look(cluster, options, reporter)
 
 
@@ -268,9 +276,9 @@ async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> Non
         await cleanup.look(leader=timed_out)
     except WarrenError as error:
         reporter.problems.append(f"the final count of leftovers failed ({error}); the previous count is reported")
-    if timed_out and (left := cleanup.services_left - cleanup.undeletable):
+    if timed_out and (undeleted := cleanup.services_left - cleanup.undeletable):
         reporter.problems.append(
-            f"the deletes were stopped after {DISCARD_TIMEOUT:g} s with {pluralize(len(left), 'service')} to go, "
+            f"the deletes were stopped after {DISCARD_TIMEOUT:g} s with {pluralize(len(undeleted), 'service')} to go, "
             "as the cluster is discarded"
         )
 
@@ -297,9 +305,9 @@ async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporte
 
 
 def _why_records_are_left(cleanup: Cleanup) -> list[str]:
-    left = [record for record in cleanup.containers_left.values() if record.id not in cleanup.stuck]
-    tried = [record for record in left if record.id in cleanup.failed_once or record.desired_state != "running"]
-    untried = len(left) - len(tried)
+    remaining = [record for record in cleanup.containers_left.values() if record.id not in cleanup.stuck]
+    tried = [record for record in remaining if record.id in cleanup.failed_once or record.desired_state != "running"]
+    untried = len(remaining) - len(tried)
     reasons = why_left(tried)
     if untried:
         return [*reasons, f"the purge had not reached {pluralize(untried, 'container record')}"]
@@ -329,21 +337,26 @@ def _final_counts(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
     names = [service.name for service in cleanup.services.values()]
     names += [record.service_name for record in cleanup.containers.values()]
     probes = (cleanup.probes if options.one_run else set()) - cleanup.services_left - cleanup.containers_left.keys()
-    by_warren, records = cleanup.leftovers.removed_by_warren, len(cleanup.containers_left)
-    why = [] if options.discard or options.check_mode else _why_records_are_left(cleanup)
-    failed = [f"{pluralize(count, 'call')} failed with {error}" for error, count in cleanup.failures.most_common(1)]
-    discarded = {"containers_discarded": records, "services_discarded": len(cleanup.services_left - cleanup.undeleted)}
+    by_warren, records_left = cleanup.leftovers.removed_by_warren, len(cleanup.containers_left)
+    reasons = [] if options.discard or options.check_mode else _why_records_are_left(cleanup)
+    top_failure = [
+        f"{pluralize(count, 'call')} failed with {error}" for error, count in cleanup.failures.most_common(1)
+    ]
+    discarded = {
+        "containers_discarded": records_left,
+        "services_discarded": len(cleanup.services_left - cleanup.undeleted),
+    }
     return {
         "services_deleted": len(cleanup.services.keys() - cleanup.services_left - probes),
         "probes_removed": len(probes),
         "services_left": len(cleanup.undeleted if options.discard else cleanup.services_left),
         "containers_purged": cleanup.purged - len(probes & cleanup.containers.keys() - by_warren),
         "containers_removed_by_warren": len(by_warren - probes),
-        "containers_left": 0 if options.discard else records,
+        "containers_left": 0 if options.discard else records_left,
         **(discarded if options.discard else {}),
         "forced": len(cleanup.forced),
         "stuck": len(cleanup.stuck),
-        **({"why_left": why + failed} if why else {}),
+        **({"why_left": reasons + top_failure} if reasons else {}),
         "writes": cleanup.writes,
         "failures": dict(cleanup.failures.most_common()),
         "runs": sorted({run_id for name in names if (run_id := owning_run(name)) is not None}),

@@ -81,15 +81,15 @@ class Options:
 
 async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: bool = False) -> ClusterView:
     """Return the cluster's state. At least one manager must answer. ``leader`` is None if there is no leader."""
-    listed = set(cluster.managers)  # copied now, because finding the leader may add a manager
+    listed_names = set(cluster.managers)  # copied now, because finding the leader may add a manager
     leader: str | None = None
-    unlisted = ""
+    unlisted_leader = ""
     try:
         leader = (await cluster.leader(leader_timeout))[0]
     except NoLeader:
         pass
     except UnlistedLeader as error:
-        unlisted = error.details
+        unlisted_leader = error.details
     managers: list[ManagerRow] = []
     for name, manager in cluster.managers.items():
         resolved = cluster.resolved.get(name)
@@ -99,7 +99,7 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
                 "name": name,
                 "api_address": manager.api_address,
                 "raft_address": manager.raft_address,
-                "listed": name in listed,
+                "listed": name in listed_names,
                 "reachable": view is not None,
                 "voters": None if view is None else _voters(view),
                 "leader": name == leader,
@@ -111,14 +111,18 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         )
     info = await cluster.info(leader)
     observer = Observer(cluster)
-    everything, containers, nodes = await observer.services(), await observer.containers(), await observer.nodes()
-    claims = claims_among(everything)
-    services = [service for service in everything if run_id_of_claim(service.name) is None]
+    services_and_claims, containers, nodes = (
+        await observer.services(),
+        await observer.containers(),
+        await observer.nodes(),
+    )
+    claims = claims_among(services_and_claims)
+    services = [service for service in services_and_claims if run_id_of_claim(service.name) is None]
     connection = cluster.resolved.get(leader or "") or next(iter(cluster.resolved.values()))
     service_ids = {service.id for service in services}
     state: ClusterView = {
         "leader": leader,
-        "unlisted_leader": unlisted,
+        "unlisted_leader": unlisted_leader,
         "managers": managers,
         "voters": sorted(_voters(info)),
         "voter_addresses": _voters(info),
@@ -157,16 +161,16 @@ def _container_ids_by_run(containers: list[ContainerRecord]) -> dict[str, list[s
     return ids_by_run
 
 
-def _ended_containers(containers: list[ContainerRecord], services: set[str]) -> dict[str, float]:
+def _ended_containers(containers: list[ContainerRecord], service_ids: set[str]) -> dict[str, float]:
     """Return the newest containers that exited or failed, as ``{container id: age in seconds}``.
 
     Containers of deleted services are ignored.
     """
     now = time.time()
-    ended = [
-        container for container in containers if container.actual_state in ENDED and container.service_id in services
+    ended_records = [
+        container for container in containers if container.actual_state in ENDED and container.service_id in service_ids
     ]
-    ages = {container.id: round(now - nanoseconds(container.created_at) / 1e9, 1) for container in ended}
+    ages = {container.id: round(now - nanoseconds(container.created_at) / 1e9, 1) for container in ended_records}
     return dict(sorted(ages.items(), key=lambda id_and_age: id_and_age[1])[:MAX_ENDED_CONTAINERS])
 
 
@@ -269,12 +273,12 @@ async def _wait_until_ready(cluster: Cluster, options: Options, query: Query) ->
     """Poll until the cluster meets ``wait_for``, and return its state. Raise ValueError on timeout."""
     while True:
         state = await read_state(cluster, min(LEADER_QUERY_TIMEOUT, options.timeout), options.tell_containers)
-        lacking = _unmet_condition(state, options.wait_for) if options.wait_for is not None else None
-        if lacking is None:
+        unmet_condition = _unmet_condition(state, options.wait_for) if options.wait_for is not None else None
+        if unmet_condition is None:
             _correct_ages(state, await _leader_ahead(cluster, state, query))
             return {**state, "retries": dict(query.retries)}
         if query.stopped():
-            raise ValueError(f"the cluster is not ready after {options.timeout:g} s: {lacking}")
+            raise ValueError(f"the cluster is not ready after {options.timeout:g} s: {unmet_condition}")
         await query.pause(PAUSE)
 
 

@@ -64,25 +64,27 @@ class Target:
         """Update the state from the poll at ``now``. ``since`` is the time of the previous poll."""
         available = frozenset(record.id for record in records if is_running(record))
         ready = self.available | self.starting if now - since <= MAX_HANDOVER_SECONDS else self.available
-        throughout = min(len(available & ready), len(self.available))
-        self.fewest, self.fewest_bound = min(self.fewest, len(available)), min(self.fewest_bound, throughout)
+        available_throughout = min(len(available & ready), len(self.available))
+        self.fewest, self.fewest_bound = min(self.fewest, len(available)), min(self.fewest_bound, available_throughout)
         self.downtime += 0.0 if available or self.available else now - since
-        self.downtime_bound += 0.0 if throughout else now - since
+        self.downtime_bound += 0.0 if available_throughout else now - since
         self.available = available
         self._classify_stopped(records)
-        wanted = [
+        active = [
             record for record in records if record.desired_state == "running" and record.actual_state not in ENDED
         ]
-        self.starting = frozenset(record.id for record in wanted) - available
-        self.updated = sum(is_running(record) and self._is_current(record) for record in wanted)
+        self.starting = frozenset(record.id for record in active) - available
+        self.updated = sum(is_running(record) and self._is_current(record) for record in active)
         self.stopping = sum(
             record.desired_state != "running" and record.actual_state == "running"
             for record in records
             if record.id in self.retired
         )
-        done = self.updated == len(wanted) == self.replicas
-        self.outdated = len(wanted) == len(available) == self.replicas and available != self.original and not done
-        self.converged = (self.converged or (since, now)) if done else None
+        has_converged = self.updated == len(active) == self.replicas
+        self.outdated = (
+            len(active) == len(available) == self.replicas and available != self.original and not has_converged
+        )
+        self.converged = (self.converged or (since, now)) if has_converged else None
 
     def _is_current(self, record: ContainerRecord) -> bool:
         return not self.image or (record.image == self.image and record.id not in self.original)
@@ -127,14 +129,14 @@ def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
     fewest = min(target.fewest for target in targets)
     missing = max(min(target.before, target.replicas) - target.fewest for target in targets)
     missing_bound = max(min(target.before, target.replicas) - target.fewest_bound for target in targets)
-    down, downtime = sum(not target.fewest for target in targets), max(target.downtime for target in targets)
+    services_down, downtime = sum(not target.fewest for target in targets), max(target.downtime for target in targets)
     figures = {
         "fewest_available": _bounded_measurement(
             fewest, "containers", min(target.fewest_bound for target in targets), fewest
         ),
         "most_unavailable": _bounded_measurement(max(0, missing), "containers", max(0, missing), max(0, missing_bound)),
         "services_down": _bounded_measurement(
-            down, "services", down, sum(not target.fewest_bound for target in targets)
+            services_down, "services", services_down, sum(not target.fewest_bound for target in targets)
         ),
         "downtime": _bounded_measurement(downtime, "s", downtime, max(target.downtime_bound for target in targets)),
     }

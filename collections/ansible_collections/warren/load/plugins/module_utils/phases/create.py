@@ -109,24 +109,24 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     acknowledged: set[int] = set()
     # Find the leader and connect to it before any timing starts.
     await Retries(reporter)(lambda: cluster.leader(options.service_deadline))
-    work, nodes = options.workload(), 0
-    if any(kind.mode == GLOBAL for kind in work.kinds):
+    service_mix, nodes = options.workload(), 0
+    if any(kind.mode == GLOBAL for kind in service_mix.kinds):
         nodes = len(ready_workers(await Retries(reporter)(Observer(cluster).nodes)))
     least_rate = reporter.limits.get("service-creation")
     slow = SlowCalls(reporter, "creates", 1e3 * options.concurrency / least_rate if least_rate else None)
 
     async def create(index: int) -> None:
         number = options.first + index
-        kind = work.of(number)
-        name = work.name(options.run_id, number)
+        kind = service_mix.of(number)
+        name = service_mix.name(options.run_id, number)
         request = kind.request(name)
         reporter.event("create", service=name, replicas=kind.containers(nodes), mode=kind.mode)
         sent = time.monotonic() - start
         deadline = max(LEAST_DEADLINE, min(options.service_deadline, reporter.time_left()))
         try:
             created = await cluster.create_service(request, deadline)
-        except BaseException as lost:  # after a cancellation or a bug, it is unknown whether the service exists
-            text = CUT_OFF if isinstance(lost, asyncio.CancelledError) else describe_by_type(lost)
+        except BaseException as interruption:  # after a cancellation or a bug, it is unknown whether the service exists
+            text = CUT_OFF if isinstance(interruption, asyncio.CancelledError) else describe_by_type(interruption)
             reporter.event("ambiguous", service=name, id="", attempts=1, error=text)
             raise
         done = time.monotonic() - start
@@ -140,17 +140,21 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         rows.append(_Row(name, sent, done, created.status, created.attempts, service_id, error))
         table.append(lines([(start_wall, *rows[-1])]))
 
-    figures, counted = LiveMetrics(), ""
+    live_metrics, counts_text = LiveMetrics(), ""
 
     def progress(_done: int) -> None:
-        nonlocal counted
+        nonlocal counts_text
         elapsed = max(time.monotonic() - start, _planned_time(len(rows), options.rate), 1e-6)
         existing = counts["created"] + counts["found"]
-        bad = counts["failed"] + counts["ambiguous"]
-        counted = f"{existing} of {options.services} services created, {existing / elapsed:.1f}/s, {bad} failed"
-        times, total = figures.percentiles(), options.services
-        brief = f"{existing}/{total}, {bad} failed{times}"
-        reporter.progress(len(rows), total, "services", with_brief(counted + times, brief), now=len(rows) == total)
+        failures = counts["failed"] + counts["ambiguous"]
+        counts_text = (
+            f"{existing} of {options.services} services created, {existing / elapsed:.1f}/s, {failures} failed"
+        )
+        percentiles, total = live_metrics.percentiles(), options.services
+        brief = f"{existing}/{total}, {failures} failed{percentiles}"
+        reporter.progress(
+            len(rows), total, "services", with_brief(counts_text + percentiles, brief), now=len(rows) == total
+        )
 
     async def create_all() -> Recording:
         if not options.rate:
@@ -161,7 +165,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 drain=DRAIN,
                 ended=reporter.stopped,
                 progress=progress,
-                keep=figures.update_callback(),
+                keep=live_metrics.update_callback(),
             )
         return await open_loop(
             create,
@@ -171,7 +175,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             drain=DRAIN,
             ended=reporter.stopped,
             progress=progress,
-            keep=figures.update_callback(),
+            keep=live_metrics.update_callback(),
         )
 
     reads, poller = TimedReads(cluster, reporter, adding=options.services), Poller(cluster, options.run_id, reporter)
@@ -181,31 +185,35 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 start, start_wall = time.monotonic(), time.time()
                 recording = await create_all()
         numbers = [options.first + index for index in acknowledged]
-        healthy = (number for number in numbers if not work.of(number).failing)
-        replicas = {work.name(options.run_id, number): work.of(number).containers(nodes) for number in healthy}
+        healthy = (number for number in numbers if not service_mix.of(number).failing)
+        replicas = {
+            service_mix.name(options.run_id, number): service_mix.of(number).containers(nodes) for number in healthy
+        }
         await poller.poll_until_running(replicas, options.linger)
-    reporter.progress(len(rows), options.services, "services", counted + figures.percentiles(fresh=True), now=True)
+    reporter.progress(
+        len(rows), options.services, "services", counts_text + live_metrics.percentiles(fresh=True), now=True
+    )
     if recording.unsent or len(rows) < options.services:
         reporter.end_early()
     untracked = recording.errors()
     # Creates that were still in flight when sending ended have an unknown outcome.
-    for failure, times in untracked.items():
-        counts["ambiguous"] += times
-        reporter.problems.append(f"{times} creates were not tracked to completion ({failure})")
+    for failure, count in untracked.items():
+        counts["ambiguous"] += count
+        reporter.problems.append(f"{count} creates were not tracked to completion ({failure})")
     existing = [row for row in rows if row.status in ("created", "found")]
     duration = max(row.done for row in existing) - min(row.sent for row in rows) if existing else None
     answered = recording.only(acknowledged.__contains__)
     causes = Counter(row.error for row in rows if row.status in ("failed", "ambiguous")) + Counter(untracked)
-    since = min((row.sent for row in rows), default=0.0)
-    stalled = [audit.stalls.within(start + since, start + row.done) for row in existing]
-    planned = _planned_time(len(rows), options.rate)
-    rate = _rate([row.done for row in existing], since, planned)
+    first_sent = min((row.sent for row in rows), default=0.0)
+    stall_seconds = [audit.stalls.within(start + first_sent, start + row.done) for row in existing]
+    planned_seconds = _planned_time(len(rows), options.rate)
+    rate = _rate([row.done for row in existing], first_sent, planned_seconds)
     if _kept_up(rows, options.rate):
         rate["capped"] = CAP
         reporter.event(CAPPED, first=options.first)
     return {
         "services": options.services,
-        "workload": work.digest() if options.kinds else "none",
+        "workload": service_mix.digest() if options.kinds else "none",
         "replicas": options.replicas,
         **{status: counts[status] for status in STATUSES},
         "left_out": recording.unsent,
@@ -217,8 +225,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "send_lag": summary(recording.send_lag() if options.rate else [], "ms"),
         "duration": duration,
         "rate": rate,
-        "stalled": max(stalled, default=0.0),
-        "server_rate": _rate([row.done - lost for row, lost in zip(existing, stalled, strict=True)], since, planned),
+        "stalled": max(stall_seconds, default=0.0),
+        "server_rate": _rate(
+            [row.done - stall for row, stall in zip(existing, stall_seconds, strict=True)], first_sent, planned_seconds
+        ),
         "service_time": _summarize_times(answered.service_time(), len(recording)),
         "response_time": _summarize_times(answered.response_time() if options.rate else [], len(recording)),
         "first_sent": start_wall + min(row.sent for row in rows) if rows else None,
@@ -233,9 +243,9 @@ def _planned_time(creates: int, rate: float) -> float:
     return creates / rate if rate else 0.0
 
 
-def _rate(done: list[float], since: float, planned: float) -> Number:
+def _rate(finish_times: list[float], since: float, planned: float) -> Number:
     """Return the number of services created per second, averaged over at least ``planned`` seconds."""
-    return rate_number(done, min(since, max(done, default=0.0) - planned), "1/s")
+    return rate_number(finish_times, min(since, max(finish_times, default=0.0) - planned), "1/s")
 
 
 def _kept_up(rows: list[_Row], rate: float) -> bool:
@@ -247,15 +257,15 @@ def _kept_up(rows: list[_Row], rate: float) -> bool:
     return elapsed <= max(SCHEDULE_TOLERANCE * len(rows) / rate, SCHEDULE_TOLERANCE * (len(rows) - 1) / rate + fastest)
 
 
-def _summarize_times(times: list[float], sent: int) -> dict[str, Number]:
+def _summarize_times(times: list[float], sent_count: int) -> dict[str, Number]:
     """Summarize the durations of the successful create calls, in ms.
 
     If any call failed, the summary is marked as incomplete, so that it cannot pass an objective.
     """
     spread = summary(times, "ms")
-    if 0 < len(times) < sent:
+    if 0 < len(times) < sent_count:
         for figure in spread.values():
-            figure |= {"complete": False, "coverage": f"{len(times)} of {sent} creates"}
+            figure |= {"complete": False, "coverage": f"{len(times)} of {sent_count} creates"}
     return spread
 
 

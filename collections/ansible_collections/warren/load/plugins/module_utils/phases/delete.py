@@ -50,8 +50,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         changes.take(watched_records(await leader.containers(), options.run_id), time.time())
 
     services = [service for service in await retries(leader.services) if run_id_of(service.name) == options.run_id]
-    temporary = ExpectedServices(journal.read(reporter.journal.path)).ids_of(lambda kind: kind.temporary)
-    ids = [service.id for service in services if service.id in temporary]
+    temporary_ids = ExpectedServices(journal.read(reporter.journal.path)).ids_of(lambda kind: kind.temporary)
+    ids = [service.id for service in services if service.id in temporary_ids]
     if not ids:
         raise ValueError("the cluster lists no temporary service of the run, so there is nothing to delete")
     await retries(poll)  # so that earlier changes are not blamed on the deletes
@@ -63,9 +63,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         reporter.event("deleted", ids=[service_id])
     text = f"{pluralize(len(ids), 'service')} deleted, watching the other {len(services) - len(ids)}"
     end = time.monotonic() + options.seconds
-    while (left := end - time.monotonic()) > 0 and not reporter.stopped():
-        reporter.progress(int(options.seconds - left), int(options.seconds), "s", text)
-        await reporter.pause(min(left, max(POLL_INTERVAL, (POLL_INTERVAL_FACTOR - 1) * leader.last_time)))
+    while (seconds_left := end - time.monotonic()) > 0 and not reporter.stopped():
+        reporter.progress(int(options.seconds - seconds_left), int(options.seconds), "s", text)
+        await reporter.pause(min(seconds_left, max(POLL_INTERVAL, (POLL_INTERVAL_FACTOR - 1) * leader.last_time)))
         await retries(poll)
     if reporter.stopped():
         reporter.end_early()

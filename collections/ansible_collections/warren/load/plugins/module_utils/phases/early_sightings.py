@@ -56,14 +56,14 @@ class PollResults:
 
 def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]) -> PollResults:
     """Rebuild the poll results from journal events, for the services whose name ``owns`` accepts."""
-    seen = PollResults()
+    results = PollResults()
     for event in (event for event in events if event.get("event") == EVENT):
         for container in (container_id for name, ids in event["running"].items() if owns(name) for container_id in ids):
-            seen.running_at[container] = event["at"]
-            if seen.polled_at is not None:
-                seen.not_running_at[container] = seen.polled_at
-        seen.polled_at = event["at"]
-    return seen
+            results.running_at[container] = event["at"]
+            if results.polled_at is not None:
+                results.not_running_at[container] = results.polled_at
+        results.polled_at = event["at"]
+    return results
 
 
 class Poller:
@@ -110,17 +110,17 @@ class Poller:
             await reporter.pause(INTERVAL / 10)
 
     async def _poll_forever(self) -> None:
-        pause, records = INTERVAL, 0
+        pause, record_count = INTERVAL, 0
         while True:
             await asyncio.sleep(pause)
             began = time.monotonic()
             with contextlib.suppress(WarrenError):  # a failed poll only makes the start times less precise
-                records = await self._poll()
-            pause = poll_interval(self._observer.last_time, records) - (time.monotonic() - began)
+                record_count = await self._poll()
+            pause = poll_interval(self._observer.last_time, record_count) - (time.monotonic() - began)
 
     async def _poll(self) -> int:
         reply = await self._observer.reply("ListContainers")
-        at = time.time()
+        polled_at = time.time()
         records = decode_reply("ListContainers", reply).containers
         running: dict[str, list[str]] = {}
         for start in range(0, len(records), RECORDS_PER_BATCH):
@@ -133,6 +133,6 @@ class Poller:
                     self._known.add(record.id)
                     running.setdefault(record.service_name, []).append(record.id)
             await asyncio.sleep(0)
-        self._reporter.event(EVENT, at=at, running=running)
+        self._reporter.event(EVENT, at=polled_at, running=running)
         self._running.update({name: len(ids) for name, ids in running.items()})
         return len(records)

@@ -42,32 +42,32 @@ class Options:
 
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, object]:
     """Note the state of the services, or journal those that have changed since then."""
-    retries, asked = Retries(Query(PATIENCE)), time.time()
+    retries, listed_at = Retries(Query(PATIENCE)), time.time()
     async with await retries(open_cluster) as cluster:
-        listed = await retries(Observer(cluster).services)
-    return _compare(listed, asked, options)
+        services = await retries(Observer(cluster).services)
+    return _compare(services, listed_at, options)
 
 
-def _compare(listed: list[ServiceRecord], asked: float, options: Options) -> dict[str, object]:
+def _compare(services: list[ServiceRecord], listed_at: float, options: Options) -> dict[str, object]:
     file = Path(options.run_dir, f"{options.step}.services")
-    now = {
+    current_states = {
         # An update to the same image changes nothing but the timestamp, and yet replaces the containers.
         service.id: [service.replicas, service.image, 0 if options.rewritten else nanoseconds(service.updated_at)]
-        for service in listed
+        for service in services
         if run_id_of(service.name) == options.run_id
     }
     if not options.ended:
-        file.write_text(json.dumps({"since": asked, "services": now}), encoding="utf-8")
+        file.write_text(json.dumps({"since": listed_at, "services": current_states}), encoding="utf-8")
         return {"edited": 0}
     if not file.exists():
         raise ValueError("the services were not listed before the step")
     before = json.loads(file.read_text(encoding="utf-8"))
     file.unlink()
-    edited = sorted(
-        service_id for service_id, state in before["services"].items() if now.get(service_id, state) != state
+    edited_ids = sorted(
+        service_id for service_id, state in before["services"].items() if current_states.get(service_id, state) != state
     )
     with contextlib.closing(Journal(Path(options.run_dir, "journal.jsonl"))) as journal:
         journal.write(
-            USER_TASKS_PHASE, {"event": EDITED, "step": options.step, "since": before["since"], "ids": edited}
+            USER_TASKS_PHASE, {"event": EDITED, "step": options.step, "since": before["since"], "ids": edited_ids}
         )
-    return {"edited": len(edited)}
+    return {"edited": len(edited_ids)}

@@ -118,7 +118,7 @@ def _choose_managers(view: ClusterView, options: Options) -> Choice:
         )
     answering = [row["name"] for row in view["managers"] if row["reachable"] and row["name"] not in options.gone]
     followers = sorted(name for name in answering if name != leader and name in voters and name not in options.hit)
-    alone = len(voters) == 1
+    single_manager = len(voters) == 1
     if options.role == "follower" and len(followers) < options.count:
         raise ValueError(
             f"a fault on {_followers_text(options.count)} needs that many reachable followers, but {leader} has "
@@ -127,19 +127,19 @@ def _choose_managers(view: ClusterView, options: Options) -> Choice:
         )
     targets = [leader] if options.role == "leader" else followers[: options.count]
     refusals, notes = [], []
-    fatal, silent = options.kind in FATAL, options.kind in UNRESPONSIVE_KINDS
+    fatal, unresponsive = options.kind in FATAL, options.kind in UNRESPONSIVE_KINDS
     cannot_join = view["dialect"] == Dialect.CONTAINERS.value and options.assumes(MANAGER_JOIN)
-    if alone and fatal:
+    if single_manager and fatal:
         refusals.append(
             f"The cluster has one manager, {leader}: no other manager can take over, and a killed one stays down; "
             "set warren_load_fault to `cut`, "
             + (f"or {ANYWAY}. {MANAGER_JOIN.assumption}" if cannot_join else f"start 3 managers, or {ANYWAY}.")
         )
-    left = len([name for name in answering if name in voters and name not in targets])
+    voters_left = len([name for name in answering if name in voters and name not in targets])
     majority = len(voters) // 2 + 1
-    if not alone and silent and left < majority:
+    if not single_manager and unresponsive and voters_left < majority:
         problem = (
-            f"Fault `{options.kind}` hits {all_of(targets)}, which leaves {left} of {len(voters)} managers, but "
+            f"Fault `{options.kind}` hits {all_of(targets)}, which leaves {voters_left} of {len(voters)} managers, but "
             f"electing a leader needs {majority}"
         )
         if fatal:
@@ -149,7 +149,7 @@ def _choose_managers(view: ClusterView, options: Options) -> Choice:
             )
         else:
             notes.append(f"{problem}: nothing is written until the fault is undone.")
-    if fatal and not alone and cannot_join and options.assumes(MANAGER_RESTART):
+    if fatal and not single_manager and cannot_join and options.assumes(MANAGER_RESTART):
         refusals.append(
             f"{all_of(targets)} could not be restarted after the fault: set warren_load_fault to `pause`, or "
             f"{ANYWAY}. {assuming(MANAGER_JOIN, MANAGER_RESTART)}"
@@ -159,9 +159,9 @@ def _choose_managers(view: ClusterView, options: Options) -> Choice:
 
 def _choose_workers(view: ClusterView, options: Options) -> Choice:
     ready = set(view["workers_ready"]) - set(options.gone)
-    held = {row["name"]: row["held"] for row in view["node_list"] if row["name"] in ready}
+    container_counts = {row["name"]: row["held"] for row in view["node_list"] if row["name"] in ready}
     # Prefer the worker with the most containers, to maximize the effect. Break ties by name, for repeatability.
-    ranked = sorted(held.keys() - set(options.hit), key=lambda name: (-held[name], name))
+    ranked = sorted(container_counts.keys() - set(options.hit), key=lambda name: (-container_counts[name], name))
     if len(ranked) < options.count:
         raise ValueError(
             f"a fault on {_workers_text(options.count)} needs that many ready workers, but there are "
@@ -169,17 +169,17 @@ def _choose_workers(view: ClusterView, options: Options) -> Choice:
         )
     targets, refusals, notes = ranked[: options.count], [], []
     # Accept an empty worker after an earlier fault, because Warren may not have rescheduled the containers yet.
-    if not held[targets[0]] and not options.hit:
+    if not container_counts[targets[0]] and not options.hit:
         raise ValueError("no worker holds a container, so there is nothing to replace: put load on the cluster first")
-    left = len(held) - len(targets)
-    if options.kind in UNRESPONSIVE_KINDS and left < WORKERS_LEFT:
+    workers_left = len(container_counts) - len(targets)
+    if options.kind in UNRESPONSIVE_KINDS and workers_left < WORKERS_LEFT:
         refusals.append(
-            f"Not enough workers are left: fault `{options.kind}` hits {all_of(targets)}, which leaves {left} of "
-            f"{len(held)}, so the containers cannot be rescheduled; {ADD_WORKERS}, or {ANYWAY}."
+            f"Not enough workers are left: fault `{options.kind}` hits {all_of(targets)}, which leaves {workers_left} of "
+            f"{len(container_counts)}, so the containers cannot be rescheduled; {ADD_WORKERS}, or {ANYWAY}."
         )
-    if len(held) > 1 and held[targets[0]] == sum(held.values()) > 0:
+    if len(container_counts) > 1 and container_counts[targets[0]] == sum(container_counts.values()) > 0:
         notes.append(
-            f"{targets[0]} holds all {held[targets[0]]} containers, because Warren's scheduler placed them all there."
+            f"{targets[0]} holds all {container_counts[targets[0]]} containers, because Warren's scheduler placed them all there."
         )
     return Choice(targets, refusals, notes)
 
@@ -218,16 +218,16 @@ async def _wait_until_due(folder: Path, after: float) -> None:
 
     Raise ValueError if the load never starts or ends first.
     """
-    end, begun = time.monotonic() + LOAD_PATIENCE, math.inf
-    while math.isinf(begun):
-        begun = load_began(folder)
+    end, began_at = time.monotonic() + LOAD_PATIENCE, math.inf
+    while math.isinf(began_at):
+        began_at = load_began(folder)
         _check_load_running(folder)
-        if math.isinf(begun) and time.monotonic() > end:
+        if math.isinf(began_at) and time.monotonic() > end:
             raise ValueError(
                 f"no service was created within {LOAD_PATIENCE:.0f} s, so the fault cannot be injected under load"
             )
         await asyncio.sleep(JOURNAL_POLL_INTERVAL)
-    while time.time() < begun + after:
+    while time.time() < began_at + after:
         _check_load_running(folder)
         await asyncio.sleep(JOURNAL_POLL_INTERVAL)
 

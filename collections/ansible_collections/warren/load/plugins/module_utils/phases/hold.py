@@ -162,17 +162,17 @@ class _Hold:
 
     async def begin(self) -> None:
         """Find the run's services, and start the clock. Raise ValueError if there are none."""
-        ours = [
+        run_services = [
             service
             for service in await self._retries(self._observer.services)
             if run_id_of(service.name) == self._options.run_id
         ]
-        if not ours:
+        if not run_services:
             raise ValueError(
                 f"run_id: run {self._options.run_id} has no services on the cluster; create them first, under the "
                 "same run id"
             )
-        for service in sorted(ours, key=lambda service: index_of(service.name)):
+        for service in sorted(run_services, key=lambda service: index_of(service.name)):
             self.live[service.name] = size_of(service)
         await self._retries(self._poll_nodes)
         self._ready_since = dict.fromkeys(self._ready_since, -math.inf)
@@ -189,8 +189,8 @@ class _Hold:
             began = time.monotonic()
             await self.look()
             pause = max(self._options.interval, POLL_INTERVAL_FACTOR * self._observer.last_time)
-            left = self._options.seconds - self.elapsed
-            await self._reporter.pause(min(pause - (time.monotonic() - began), max(0.1, left)))
+            seconds_left = self._options.seconds - self.elapsed
+            await self._reporter.pause(min(pause - (time.monotonic() - began), max(0.1, seconds_left)))
 
     async def _poll_nodes(self) -> None:
         if None in self.live.values() or any(kind.mode == GLOBAL for kind in self._workload.kinds):
@@ -200,68 +200,72 @@ class _Hold:
     async def look(self) -> None:
         """Poll once, and record how much of the load is running."""
         sizes = dict(self.live)  # copy the dict, because churn may change it during the poll
-        orphans, asked = set(self.orphans), time.time()
+        orphans, asked_at = set(self.orphans), time.time()
         try:
-            listed = {service.name for service in await self._observer.services()}
+            listed_names = {service.name for service in await self._observer.services()}
             records = await self._observer.containers()
             await self._poll_nodes()
         except WarrenError as error:
             self.say(f"no manager answers: {error}")
-            if await self._wait_out_fault(asked):
+            if await self._wait_out_fault(asked_at):
                 return
             self.failed_looks += 1
             self._retries.failed(error)
             return
         self.looks += 1
-        ours = watched_records(records, self._options.run_id)
-        self._changes.take(ours, time.time())
+        run_records = watched_records(records, self._options.run_id)
+        self._changes.take(run_records, time.time())
         now = time.monotonic()
         # A node that has just joined gets as long to start its containers as a new service.
-        nodes = {node for node, since in self._ready_since.items() if now - since >= GRACE_PERIOD}
-        live = {name: len(nodes) if size is None else size for name, size in sizes.items()}
-        up = {record.id: (record.service_name, record.node_id) for record in ours if is_running(record)}
-        running = _count_running(up.values(), sizes, nodes)
+        settled_nodes = {node for node, created_at in self._ready_since.items() if now - created_at >= GRACE_PERIOD}
+        replica_counts = {name: len(settled_nodes) if size is None else size for name, size in sizes.items()}
+        running_now = {record.id: (record.service_name, record.node_id) for record in run_records if is_running(record)}
+        running = _count_running(running_now.values(), sizes, settled_nodes)
         # Until the cluster has recovered from a fault, the containers of the worker that it hit count as running.
-        hit = {
+        hit_nodes = {
             node
             for episode in read_episodes(self._reporter.run_dir)
-            if asked <= episode.recovered
+            if asked_at <= episode.recovered
             for node in episode.nodes
         }
-        self._ran = up | {container_id: place for container_id, place in self._ran.items() if place[1] in hit}
-        counted = _count_running(self._ran.values(), sizes, nodes)
-        for gone in orphans - {record.id for record in ours}:
-            self.removal = max(self.removal, now - self.orphans.pop(gone))
+        self._ran = running_now | {
+            container_id: location for container_id, location in self._ran.items() if location[1] in hit_nodes
+        }
+        credited = _count_running(self._ran.values(), sizes, settled_nodes)
+        for removed_id in orphans - {record.id for record in run_records}:
+            self.removal = max(self.removal, now - self.orphans.pop(removed_id))
             self.fates[REMOVED] += 1
-        self.marked = (self.marked - orphans) | (orphans & _marked(ours))
-        short = wanted = ran = 0
-        for name, replicas in live.items():
+        self.marked = (self.marked - orphans) | (orphans & _marked(run_records))
+        short_services = expected_total = running_total = 0
+        for name, replicas in replica_counts.items():
             if name not in self.live:
                 continue
-            left = self.leaving.get(name)
-            if left is not None and now - left < GRACE_PERIOD:
+            leaving_since = self.leaving.get(name)
+            if leaving_since is not None and now - leaving_since < GRACE_PERIOD:
                 continue
-            fully_running = name in listed and counted[name] >= replicas
-            since = self.young.get(name)
-            if since is not None:
-                if not fully_running and now - since < GRACE_PERIOD:
+            fully_running = name in listed_names and credited[name] >= replicas
+            created_at = self.young.get(name)
+            if created_at is not None:
+                if not fully_running and now - created_at < GRACE_PERIOD:
                     continue
                 self.slow += not fully_running
                 if fully_running:
-                    self.to_running.append(now - since)
+                    self.to_running.append(now - created_at)
                 del self.young[name]
-            wanted += replicas
-            ran += min(counted[name], replicas) if name in listed else 0
-            short += not fully_running
-        self.short_looks += short > 0
-        self.least = min(self.least, 100.0 * ran / wanted if wanted else 100.0)
-        self.records_last = len(ours)
-        self.records_most = max(self.records_most, len(ours))
-        kept = listed & live.keys()  # exclude deleted services, whose containers may still be running
-        self._update_timeline(len(kept), sum(running[name] for name in kept), len(ours))
-        self.say(f"{sum(running[name] for name in kept)} of {sum(live.values())} containers running")
+            expected_total += replicas
+            running_total += min(credited[name], replicas) if name in listed_names else 0
+            short_services += not fully_running
+        self.short_looks += short_services > 0
+        self.least = min(self.least, 100.0 * running_total / expected_total if expected_total else 100.0)
+        self.records_last = len(run_records)
+        self.records_most = max(self.records_most, len(run_records))
+        present_names = (
+            listed_names & replica_counts.keys()
+        )  # exclude deleted services, whose containers may still be running
+        self._update_timeline(len(present_names), sum(running[name] for name in present_names), len(run_records))
+        self.say(f"{sum(running[name] for name in present_names)} of {sum(replica_counts.values())} containers running")
 
-    async def _wait_out_fault(self, asked: float) -> bool:
+    async def _wait_out_fault(self, asked_at: float) -> bool:
         """Return whether a fault on a manager explains a failed poll. If so, wait until a manager answers again."""
 
         def fault_end() -> float:
@@ -271,7 +275,7 @@ class _Hold:
                 default=-math.inf,
             )
 
-        if asked > fault_end():
+        if asked_at > fault_end():
             return False
         while not (self.over() or await self._cluster.reconnect(RECONNECT_PATIENCE)) and time.time() <= fault_end():
             self.say("waiting for the fault to end")
@@ -283,22 +287,29 @@ class _Hold:
         A row keeps the worst values of its polls: the fewest services, the fewest running containers and the most
         records.
         """
-        length = self._options.seconds / ROWS
-        part = min(ROWS - 1, int(self.elapsed / length))
-        if self.rows and self._slice_index == part:
+        slice_seconds = self._options.seconds / ROWS
+        slice_index = min(ROWS - 1, int(self.elapsed / slice_seconds))
+        if self.rows and self._slice_index == slice_index:
             row = self.rows[-1]
             row["services"], row["running"] = min(row["services"], services), min(row["running"], running)
             row["records"] = max(row["records"], records)
         else:
-            self._slice_index = part
+            self._slice_index = slice_index
             self.rows.append(
-                {"t": round(part * length, 1), "services": services, "running": running, "records": records}
+                {
+                    "t": round(slice_index * slice_seconds, 1),
+                    "services": services,
+                    "running": running,
+                    "records": records,
+                }
             )
 
     def say(self, text: str) -> None:
-        done = min(self.elapsed, self._options.seconds)
-        churned = f", {self.deleted} services replaced" if self._options.churn else ""
-        self._reporter.progress(int(done), int(self._options.seconds), "s", text + churned, now=self.over())
+        seconds_done = min(self.elapsed, self._options.seconds)
+        churn_suffix = f", {self.deleted} services replaced" if self._options.churn else ""
+        self._reporter.progress(
+            int(seconds_done), int(self._options.seconds), "s", text + churn_suffix, now=self.over()
+        )
 
     # --- churn --------------------------------------------------------------------------------------------------------
 
@@ -306,9 +317,9 @@ class _Hold:
         """Replace the oldest services every churn interval, until the hold ends."""
         if not self._options.churn:
             return
-        due = self._start + self._options.churn_interval
+        next_cycle_at = self._start + self._options.churn_interval
         while True:
-            await self._reporter.pause(min(due, self._start + self._options.seconds) - time.monotonic())
+            await self._reporter.pause(min(next_cycle_at, self._start + self._options.seconds) - time.monotonic())
             while self._purge_would_hide_starts() and not self.over():
                 await self._reporter.pause(min(1.0, self._options.interval))
             if self.over():
@@ -318,11 +329,11 @@ class _Hold:
             except WarrenError as error:
                 self._retries.failed(error)
             self.cycles += 1
-            due += self._options.churn_interval
-            if due < time.monotonic():
+            next_cycle_at += self._options.churn_interval
+            if next_cycle_at < time.monotonic():
                 # Skip missed cycles: catching up would make the load bursty.
                 self.late += 1
-                due = time.monotonic()
+                next_cycle_at = time.monotonic()
 
     def _purge_would_hide_starts(self) -> bool:
         """Return whether purging now would make recently created services look slow to start.
@@ -337,56 +348,58 @@ class _Hold:
         await self._create_replacements()
         if self.gone:
             return  # delete no more services until all earlier ones are replaced
-        share = max(1, round(self._options.churn * self.services / 100))
-        names = list(self.live)[:share]
+        batch_size = max(1, round(self._options.churn * self.services / 100))
+        names = list(self.live)[:batch_size]
         self._reporter.event("churn", services=names)
-        purge = Cleanup(self._cluster, _Batch(frozenset(names) | self.rest), self._reporter, silent=True)
+        cleanup = Cleanup(self._cluster, _Batch(frozenset(names) | self.rest), self._reporter, silent=True)
         # Purge immediately if an earlier cycle has shown that Warren does not remove the records itself.
-        purge.leftovers.waiting = not self.fates[UNTOUCHED]
-        purge.leftovers.patience = 0.0 if self.fates[MARKED] else math.inf
-        await self._delete(purge, names)
+        cleanup.leftovers.waiting = not self.fates[UNTOUCHED]
+        cleanup.leftovers.patience = 0.0 if self.fates[MARKED] else math.inf
+        await self._delete(cleanup, names)
         await self._create_replacements()
 
-    async def _delete(self, purge: Cleanup, names: list[str]) -> None:
+    async def _delete(self, cleanup: Cleanup, names: list[str]) -> None:
         """Delete the named services. If no manager answers, the next churn cycle retries them."""
-        await purge.first_look()
-        for service in purge.services.values():
+        await cleanup.first_look()
+        for service in cleanup.services.values():
             self.leaving[service.name] = time.monotonic()
             self.young.pop(service.name, None)
-        await purge.delete_services()
-        await purge.first_look()
+        await cleanup.delete_services()
+        await cleanup.first_look()
         if self._options.purge:
-            await self._purge(purge)
+            await self._purge(cleanup)
         else:
-            self.orphans |= {record.id: time.monotonic() for record in _orphans(purge) if record.id not in self.orphans}
-            self.marked |= _marked(_orphans(purge))
-            self.fates[REMOVED] += len(purge.leftovers.removed_by_warren)
-        left = {purge.services[service_id].name for service_id in purge.services_left}
-        self.gone = [name for name in names if name not in left]
+            self.orphans |= {
+                record.id: time.monotonic() for record in _orphans(cleanup) if record.id not in self.orphans
+            }
+            self.marked |= _marked(_orphans(cleanup))
+            self.fates[REMOVED] += len(cleanup.leftovers.removed_by_warren)
+        still_present = {cleanup.services[service_id].name for service_id in cleanup.services_left}
+        self.gone = [name for name in names if name not in still_present]
         self.deleted += len(self.gone)
-        self.rest &= left
+        self.rest &= still_present
         if self._options.purge:
-            self.rest.update(record.service_name for record in _orphans(purge))
+            self.rest.update(record.service_name for record in _orphans(cleanup))
 
-    async def _purge(self, purge: Cleanup) -> None:
+    async def _purge(self, cleanup: Cleanup) -> None:
         """Purge the deleted services' records.
 
         Call this before creating replacements, because hollow workers report no container starts during a purge.
         """
         began = time.monotonic()
-        names = [service.name for service in purge.services.values()]
+        names = [service.name for service in cleanup.services.values()]
         self.leaving.update(dict.fromkeys(names, began + PURGE_GRACE))
         async with suppress_container_reports(self._options.hollow_workers):
-            await purge.run()
+            await cleanup.run()
         self.purge_time = time.monotonic() - began
         self.leaving.update(dict.fromkeys(names, began + min(self.purge_time, PURGE_GRACE)))
-        fates = purge.leftovers.fates(earlier=True)
+        fates = cleanup.leftovers.fates(earlier=True)
         self.fates.update(
             fates[container_id]
             for container_id in fates
-            if purge.containers[container_id].service_name not in self.rest
+            if cleanup.containers[container_id].service_name not in self.rest
         )
-        self.purged += purge.purged
+        self.purged += cleanup.purged
 
     async def _create_replacements(self) -> None:
         """Create a replacement for each deleted service."""
@@ -421,14 +434,16 @@ class _Hold:
 
     def _fate(self, orphan: str) -> str:
         """Classify a leftover record. Warren is allowed twice the longest time that it has taken to remove one."""
-        fate, allowed = (MARKED, removal_time(self.removal)) if orphan in self.marked else (UNTOUCHED, 2 * self.removal)
-        return fate if time.monotonic() - self.orphans[orphan] >= allowed else UNDECIDED
+        fate, allowed_seconds = (
+            (MARKED, removal_time(self.removal)) if orphan in self.marked else (UNTOUCHED, 2 * self.removal)
+        )
+        return fate if time.monotonic() - self.orphans[orphan] >= allowed_seconds else UNDECIDED
 
     def churned(self) -> dict[str, t.Any] | None:
         if not self._options.churn:
             return None
         fates = count_fates([*self.fates.elements(), *map(self._fate, self.orphans)])
-        left = fates[UNTOUCHED] + fates[MARKED]
+        records_left = fates[UNTOUCHED] + fates[MARKED]
         return {
             "percent": self._options.churn,
             "interval": self._options.churn_interval,
@@ -439,20 +454,20 @@ class _Hold:
             "created": self.created,
             "failed": self.failed,
             "slow": self.slow,
-            "records_left": left,
+            "records_left": records_left,
             "fates": fates,
             "records_purged": self.purged,
-            "left_per_service": number(left / self.deleted if self.deleted else None, "records", self.deleted),
+            "left_per_service": number(records_left / self.deleted if self.deleted else None, "records", self.deleted),
             "create_time": summary(self.create_time, "ms"),
             "to_running": summary(self.to_running, "s"),
         }
 
 
-def _count_running(places: Iterable[tuple[str, str]], sizes: Sizes, nodes: set[str]) -> collections.Counter[str]:
+def _count_running(locations: Iterable[tuple[str, str]], sizes: Sizes, nodes: set[str]) -> collections.Counter[str]:
     """Count containers, given as (service, node), by service. A global service counts once on each of ``nodes``."""
-    places = list(places)
-    counts = collections.Counter(name for name, _node in places if sizes.get(name) is not None)
-    counts.update(name for name, node in set(places) if sizes.get(name, 0) is None and node in nodes)
+    locations = list(locations)
+    counts = collections.Counter(name for name, _node in locations if sizes.get(name) is not None)
+    counts.update(name for name, node in set(locations) if sizes.get(name, 0) is None and node in nodes)
     return counts
 
 
@@ -460,9 +475,9 @@ def _marked(records: Iterable[ContainerRecord]) -> set[str]:
     return {record.id for record in records if record.desired_state != "running"}
 
 
-def _orphans(purge: Cleanup) -> list[ContainerRecord]:
+def _orphans(cleanup: Cleanup) -> list[ContainerRecord]:
     """Return the remaining container records of deleted services."""
-    return [record for record in purge.containers_left.values() if record.service_id not in purge.services_left]
+    return [record for record in cleanup.containers_left.values() if record.service_id not in cleanup.services_left]
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:

@@ -33,8 +33,8 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     query = Query(options.timeout)
     retries = Retries(query)
     async with await retries(open_cluster) as cluster:
-        wait = _absent_managers if options.role == "manager" else _absent_workers
-        return {"absent": sorted(await wait(cluster, options, query))}
+        find_absent = _absent_managers if options.role == "manager" else _absent_workers
+        return {"absent": sorted(await find_absent(cluster, options, query))}
 
 
 async def _absent_workers(cluster: Cluster, options: Options, query: Query) -> set[str]:
@@ -46,8 +46,8 @@ async def _absent_workers(cluster: Cluster, options: Options, query: Query) -> s
     while True:
         for node in (await retries(lambda: cluster.read("ListNodes"))).nodes:
             beat = nanoseconds(node.last_heartbeat)
-            registered = options.registered.get(node.id) != str(nanoseconds(node.created_at))
-            if registered or first_beats.setdefault(node.id, beat) != beat:
+            newly_registered = options.registered.get(node.id) != str(nanoseconds(node.created_at))
+            if newly_registered or first_beats.setdefault(node.id, beat) != beat:
                 absent.discard(node.id)
         if not absent or query.stopped():
             return absent
@@ -56,17 +56,17 @@ async def _absent_workers(cluster: Cluster, options: Options, query: Query) -> s
 
 async def _absent_managers(cluster: Cluster, options: Options, query: Query) -> set[str]:
     """A manager has joined once it knows a leader and counts itself as a voter."""
-    absent, ended = set(options.nodes), set[str]()
+    absent, refused_connection = set(options.nodes), set[str]()
     while True:
-        for name in sorted(absent - ended):
+        for name in sorted(absent - refused_connection):
             try:
                 info = await cluster.info(name)
             except WarrenError as error:
                 if isinstance(error, Unreachable) and error.refused:
-                    ended.add(name)
+                    refused_connection.add(name)
                 continue
             if info.leader_addr and any(server.id == name and server.suffrage == "Voter" for server in info.servers):
                 absent.remove(name)
-        if absent == ended or query.stopped():
+        if absent == refused_connection or query.stopped():
             return absent
         await query.pause(PAUSE)

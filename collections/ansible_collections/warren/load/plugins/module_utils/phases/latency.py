@@ -100,92 +100,92 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     mix = parse_mix(options.methods)
     encoded = await retries(lambda: encoded_requests(client, options.run_id, mix))
     calls = Calls(mix, options.calls, options.drawn_from, encoded)
-    planned = not options.concurrency
-    rate = options.rate if planned else 0.0
-    offsets = schedule(options.arrivals, rate, options.calls, options.drawn_from) if planned else []
-    seconds = schedule_duration(options.arrivals, rate, options.calls) if planned else None
+    is_open_loop = not options.concurrency
+    rate = options.rate if is_open_loop else 0.0
+    offsets = schedule(options.arrivals, rate, options.calls, options.drawn_from) if is_open_loop else []
+    seconds = schedule_duration(options.arrivals, rate, options.calls) if is_open_loop else None
     probes = ProbeServices(cluster, options, reporter)
     sender = Sender(options.generators, 0, options, reporter)
     with reporter.table(COLUMNS) as table:
-        keep = calls_into(table, calls.plan.__getitem__)
+        write_samples = calls_into(table, calls.plan.__getitem__)
         async with calls.through(client, options.timeout, retries) as call:
             if options.calibration or options.warm_up:
                 reporter.progress(0, options.calls, "calls", "warming up")
             baseline = await calibrate(options.calibration, options.arrivals, rate, calls.reply_bytes, reporter)
             warm_up = WarmUp(call, options.calls, options, reporter)
-            if planned:
+            if is_open_loop:
                 await sender.warm_up(warm_up, manager, rate, options.calls)
             else:
                 await warm_up.closed(options.concurrency)
-            following = reconnecting(reporter.run_dir, manager, calls.reconnect)
+            reconnector = reconnecting(reporter.run_dir, manager, calls.reconnect)
             with frozen_gc():
-                async with following if options.beside_faults else contextlib.nullcontext():
+                async with reconnector if options.beside_faults else contextlib.nullcontext():
                     await sender.wait_for_start()
                     with Audit() as audit:
-                        started = time.time()
+                        started_at = time.time()
                         async with probes.during(seconds, options.drawn_from):
-                            recording = await _send(call, offsets, options, reporter, keep, sender)
-            ended = time.time()
-            warmed = await warm_up.recording()
+                            recording = await _send(call, offsets, options, reporter, write_samples, sender)
+            ended_at = time.time()
+            warm_up_recording = await warm_up.recording()
     # Finish the probes before checking the replies, because checking would delay a probe's in-flight create.
-    probed = await probes.finish(audit.stalls)
+    probe_results = await probes.finish(audit.stalls)
     checks = ReplyChecks(cluster, manager, reporter)
-    failed = recording.failed
+    failed_before_checks = recording.failed
     if sender.shared:
         recording = await sender.merge(recording, audit, offsets, calls, checks)
     else:
         await checks.apply(recording)
     # Rewrite the samples, to add the other generators' calls and to mark wrong replies as failed.
-    if sender.shared or recording.failed > failed:
+    if sender.shared or recording.failed > failed_before_checks:
         with reporter.table(COLUMNS) as table:
             calls_into(table, calls.plan.__getitem__)(recording)
     text = f"{len(recording)} of {options.calls} calls{final_text(recording)}"
     reporter.progress(len(recording), options.calls, "calls", text, now=True)
-    short = shortfall(recording, offsets) if planned else ""
+    missing_load = shortfall(recording, offsets) if is_open_loop else ""
     if recording.gave_up:
-        reporter.problems.append(f"{short}: {GAVE_UP}")
+        reporter.problems.append(f"{missing_load}: {GAVE_UP}")
     elif recording.left_out:
         reporter.end_early()
     reporter.problems += calls.closings()
-    lag = recording.own_lag() if planned else []
-    reporter.audit = {"generator": audit.report(lag, options.shares_host_with, short)}
+    lag = recording.own_lag() if is_open_loop else []
+    reporter.audit = {"generator": audit.report(lag, options.shares_host_with, missing_load)}
     sender.conclude()
-    calls.tally(warmed)
+    calls.tally(warm_up_recording)
     calls.tally(recording, judged=True)
-    await calls.settle(reporter, warmed, recording)
+    await calls.settle(reporter, warm_up_recording, recording)
     episodes = read_episodes(reporter.run_dir) if options.beside_faults else []
-    around, excused = around_faults(recording, episodes), 0.0
-    if around:
-        calls.excused, excused = touched(recording, episodes, manager, cluster.managers)
+    fault_periods, excused_seconds = around_faults(recording, episodes), 0.0
+    if fault_periods:
+        calls.excused, excused_seconds = touched(recording, episodes, manager, cluster.managers)
         recording = recording.only(lambda index: index not in calls.excused) if calls.excused else recording
     count = options.calls - len(calls.excused)
     measured = {
         **describe_mix(calls),
         "manager": manager,
-        "started": started,
-        "ended": ended,
+        "started": started_at,
+        "ended": ended_at,
         **(
             summarize_calls(recording, count, timeout=options.timeout, planned=False)
             if seconds is None
-            else summarize_open_loop(recording, count, seconds, options, audit.stalls, excused)
+            else summarize_open_loop(recording, count, seconds, options, audit.stalls, excused_seconds)
         ),
-        "rate_planned": rate if planned else None,
-        "arrivals": options.arrivals if planned else None,
+        "rate_planned": rate if is_open_loop else None,
+        "arrivals": options.arrivals if is_open_loop else None,
         "seed": options.drawn_from,
         "concurrency": options.concurrency,
         "calibration": baseline,
         "warm_up": await warm_up.told(),
-        "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls) if planned else [],
-        "methods": calls.by_method(recording, options, seconds, audit.stalls, excused),
+        "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls) if is_open_loop else [],
+        "methods": calls.by_method(recording, options, seconds, audit.stalls, excused_seconds),
         "slowest": calls.slowest(recording),
         "answers": answers(recording),
-        "probes": probed,
+        "probes": probe_results,
         "replies": checks.summary(),
-        **({"around_faults": around, "excused": len(calls.excused)} if around else {}),
+        **({"around_faults": fault_periods, "excused": len(calls.excused)} if fault_periods else {}),
         **sender.measurements,
     }
-    if planned:
-        await profile_if_slow(client, calls, recording, rate, probes, probed, options, reporter)
+    if is_open_loop:
+        await profile_if_slow(client, calls, recording, rate, probes, probe_results, options, reporter)
     return add_scheduler_ticks(measured)
 
 
@@ -197,12 +197,12 @@ async def _send(
     keep: Callable[[Recording], None],
     sender: Sender,
 ) -> Recording:
-    figures = LiveMetrics()
+    live_metrics = LiveMetrics()
     count = len(sender.own_offsets(offsets)) if sender.shared else options.calls
-    keep = figures.update_callback(keep)
+    keep = live_metrics.update_callback(keep)
 
     def progress(done: int) -> None:
-        times = figures.progress_text()
+        times = live_metrics.progress_text()
         text, brief = f"{done} of {count} calls{times}", f"{done}/{count}{times}"
         reporter.progress(done, count, "calls", with_brief(text, brief), now=done == count)
 

@@ -71,8 +71,8 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     try:
         async with await retries(open_cluster) as cluster:
             view = await retries(lambda: read_state(cluster, options.leader_timeout))
-            fit = await _check_and_claim(cluster, view, options, retries)
-            return {**fit, "retries": dict(query.retries)}
+            checked_state = await _check_and_claim(cluster, view, options, retries)
+            return {**checked_state, "retries": dict(query.retries)}
     except Unreachable as error:
         if error.method:
             raise

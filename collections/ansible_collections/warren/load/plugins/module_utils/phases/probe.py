@@ -155,9 +155,9 @@ class ManagerConnection:
                 self._opening = asyncio.create_task(self._open(client))
             raise
 
-    async def _open(self, lost: LeanClient | None = None) -> None:
-        if lost is not None:
-            await lost.__aexit__()
+    async def _open(self, dead_client: LeanClient | None = None) -> None:
+        if dead_client is not None:
+            await dead_client.__aexit__()
         attempts: set[asyncio.Task[None]] = set()
         try:
             while self._client is None:
@@ -236,17 +236,17 @@ async def _poll(
     cluster: Cluster, options: Options, reporter: Reporter, sending_canaries: Callable[[], bool]
 ) -> dict[str, t.Any]:
     managers = [manager for name, manager in cluster.managers.items() if name in cluster.resolved]
-    views = LeaderTracker(
+    leaders = LeaderTracker(
         {manager.raft_address: manager.name for manager in cluster.managers.values() if manager.raft_address}
     )
     encoded = requests(options.run_id, [])
     streams = [(manager.name, method) for manager in managers for method in STREAMS]
-    width = len(streams)
+    stream_count = len(streams)
     cells = {stream: lines([stream]).rstrip() for stream in streams}
     replaced: set[int] = set()  # the write polls that asked for the leader instead
 
     def cell(index: int) -> str:
-        name, method = streams[index % width]
+        name, method = streams[index % stream_count]
         return cells[name, VIEW if index in replaced else method]
 
     rounds = max(2, round(options.seconds * options.rate))
@@ -254,107 +254,107 @@ async def _poll(
     async with contextlib.AsyncExitStack() as stack:
         connections = {}
         for manager in managers:
-            line = ManagerConnection(manager, cluster.resolved[manager.name], cluster.dialect, options.timeout)
-            connections[manager.name] = await stack.enter_async_context(line)
-        ways = [(connections[name], method, encoded[method][0]) for name, method in streams]
+            connection = ManagerConnection(manager, cluster.resolved[manager.name], cluster.dialect, options.timeout)
+            connections[manager.name] = await stack.enter_async_context(connection)
+        stream_calls = [(connections[name], method, encoded[method][0]) for name, method in streams]
 
         async def call(index: int) -> None:
-            line, method, request = ways[index % width]
+            connection, method, request = stream_calls[index % stream_count]
             # A forwarded write poll costs a commit and measures nothing. With the canaries, they could overload the
             # leader, which would look like an outage.
-            if method == WRITE and sending_canaries() and views.follows_live_leader(line.name, clock() - start):
+            if method == WRITE and sending_canaries() and leaders.follows_live_leader(connection.name, clock() - start):
                 replaced.add(index)
                 method, request = VIEW, encoded[VIEW][0]
-            reply = await line.call(method, request)
+            reply = await connection.call(method, request)
             if method == VIEW:
-                views.see(clock() - start, line.name, reply)
+                leaders.see(clock() - start, connection.name, reply)
 
-        figures = LiveMetrics()
+        live_metrics = LiveMetrics()
 
         def progress(done: int) -> None:
             # The total number of polls is unknown (0), because a concurrent step decides when polling stops.
             # The progress text says "refused or failed" because followers may refuse writes, which is not an error.
-            text = f"{done} polls of {pluralize(len(managers), 'manager')}{figures.percentiles()}"
-            brief = f"{figures.errors} refused or failed{figures.percentiles()}"
-            reporter.progress(done, 0, "polls", with_brief(f"{text}, {figures.errors} refused or failed", brief))
+            text = f"{done} polls of {pluralize(len(managers), 'manager')}{live_metrics.percentiles()}"
+            brief = f"{live_metrics.errors} refused or failed{live_metrics.percentiles()}"
+            reporter.progress(done, 0, "polls", with_brief(f"{text}, {live_metrics.errors} refused or failed", brief))
 
         # Stagger the streams evenly, so that no two polls are sent at the same time.
-        offsets = [index / (options.rate * width) for index in range(rounds * width)]
+        offsets = [index / (options.rate * stream_count) for index in range(rounds * stream_count)]
         table = stack.enter_context(reporter.table(COLUMNS))
         with frozen_gc(), Audit() as audit:
             start, began = clock() + engine.LEAD, time.time() + engine.LEAD
             recording = await engine.open_loop(
                 call,
                 offsets,
-                outstanding=max(1000, int(2 * width * options.rate * options.timeout)),
+                outstanding=max(1000, int(2 * stream_count * options.rate * options.timeout)),
                 drain=options.timeout,
                 ended=lambda: reporter.stopped() or (reporter.work_dir / END).exists(),
                 progress=progress,
-                keep=figures.update_callback(calls_into(table, cell)),
+                keep=live_metrics.update_callback(calls_into(table, cell)),
                 describe=describe,
             )
     if reporter.stopped():
         reporter.end_early()
     reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with)}
-    reads = recording.only(lambda index: streams[index % width][1] == READ)
-    around = around_faults(reads, read_episodes(reporter.run_dir))
-    return _measurements(recording, streams, views, options, began, replaced) | {"around_faults": around}
+    reads = recording.only(lambda index: streams[index % stream_count][1] == READ)
+    fault_periods = around_faults(reads, read_episodes(reporter.run_dir))
+    return _measurements(recording, streams, leaders, options, began, replaced) | {"around_faults": fault_periods}
 
 
 async def _unreachable_managers(cluster: Cluster, reporter: Reporter) -> list[str]:
     """Try once more to reach the unconnected managers, and return the names of those that still do not answer."""
-    silent = []
+    unreachable = []
     for name in sorted(set(cluster.managers) - set(cluster.resolved)):
         try:
             await cluster.reach(name)
         except WarrenError as error:
             reporter.retries[str(error)] += 1
-            silent.append(name)
-    return silent
+            unreachable.append(name)
+    return unreachable
 
 
 def _measurements(
     recording: Recording,
     streams: list[tuple[str, str]],
-    views: LeaderTracker,
+    leaders: LeaderTracker,
     options: Options,
     began: float,
     replaced: Container[int] = (),
 ) -> dict[str, t.Any]:
-    width = len(streams)
+    stream_count = len(streams)
     until = max(recording.sent, default=0.0)
-    parts = {stream: recording.only(lambda index, n=n: index % width == n) for n, stream in enumerate(streams)}  # type: ignore[misc]
+    parts = {stream: recording.only(lambda index, n=n: index % stream_count == n) for n, stream in enumerate(streams)}  # type: ignore[misc]
     poll_resolution = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
-    write_turns = [list(part.sent) for (_name, method), part in parts.items() if method == WRITE]
+    write_send_times = [list(part.sent) for (_name, method), part in parts.items() if method == WRITE]
     parts = {stream: part.only(lambda index: index not in replaced) for stream, part in parts.items()}
     for (_name, method), part in parts.items():
         tally(method, part, judged=method == WRITE)
     # A follower may forward a write, or answer by itself that there is nothing to delete. Neither makes it the leader.
     acknowledged = [
-        (done, name)
+        (done_at, name)
         for (name, method), part in parts.items()
         if method == WRITE
-        for done in _success_times(part)
-        if not views.followed(name, done)
+        for done_at in _success_times(part)
+        if not leaders.followed(name, done_at)
     ]
 
-    def summarize_outages(answers: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
+    def summarize_outages(answer_times: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
         """Summarize the outages. Ignore an outage if the load generator was stalled for most of it.
 
         The exception is an outage that never ended and was polled for more than ``least_outage`` seconds. Ignoring it
         would make the cluster appear to have recovered.
         """
-        known = [
+        candidates = [
             (outage, max(timing_uncertainty(sent, outage, until) for sent in streams_sent))
-            for outage in outages(answers, 0.0, until, options.least_outage)
+            for outage in outages(answer_times, 0.0, until, options.least_outage)
         ]
         counted = [
-            (outage, within)
-            for outage, within in known
-            if within < outage.seconds(until) / 2
-            or (outage.end is None and outage.seconds(until) - within > options.least_outage)
+            (outage, uncertainty)
+            for outage, uncertainty in candidates
+            if uncertainty < outage.seconds(until) / 2
+            or (outage.end is None and outage.seconds(until) - uncertainty > options.least_outage)
         ]
-        longest, within = max(counted, key=lambda entry: entry[0].seconds(until), default=(None, poll_resolution))
+        longest, uncertainty = max(counted, key=lambda entry: entry[0].seconds(until), default=(None, poll_resolution))
         seconds = longest.seconds(until) if longest else 0.0
         return {
             "outages": [
@@ -362,35 +362,39 @@ def _measurements(
                     "start": _round_time(began + outage.start),
                     "end": None if outage.end is None else _round_time(began + outage.end),
                     "seconds": round(outage.seconds(until), 3),
-                    "within": round(within, 3),
+                    "within": round(uncertainty, 3),
                 }
-                for outage, within in counted[:MAX_RESULT_ROWS]
+                for outage, uncertainty in counted[:MAX_RESULT_ROWS]
             ],
             "outage_count": len(counted),
             "longest_outage": number(
-                seconds, "s", len(counted), max(0.0, seconds - 2 * within), seconds if longest else options.least_outage
+                seconds,
+                "s",
+                len(counted),
+                max(0.0, seconds - 2 * uncertainty),
+                seconds if longest else options.least_outage,
             ),
             "recovered": not any(outage.end is None for outage, _within in counted),
         }
 
     rows = []
     for name in dict.fromkeys(name for name, _method in streams):
-        read = parts[name, READ]
+        reads = parts[name, READ]
         rows.append(
             {
                 "name": name,
-                "probes": len(read),
-                "answered": len(_success_times(read)),
-                "errors": most_frequent(Counter(read.errors()), 5),
+                "probes": len(reads),
+                "answered": len(_success_times(reads)),
+                "errors": most_frequent(Counter(reads.errors()), 5),
                 "writes_acknowledged": sum(manager == name for _done, manager in acknowledged),
-                "service_time": summary(read.service_time(), "ms"),
-                **summarize_outages(_success_times(read), [list(read.sent)]),
+                "service_time": summary(reads.service_time(), "ms"),
+                **summarize_outages(_success_times(reads), [list(reads.sent)]),
             }
         )
-    refused = Counter[str]()
+    write_errors = Counter[str]()
     for (_name, method), part in parts.items():
         if method == WRITE:
-            refused.update(part.errors())
+            write_errors.update(part.errors())
     return {
         "started": _round_time(began),
         "ended": _round_time(began + until),
@@ -402,8 +406,8 @@ def _measurements(
         "writes": {
             "probes": sum(len(part) for (_name, method), part in parts.items() if method == WRITE),
             "acknowledged": len(acknowledged),
-            "errors": most_frequent(refused, 10),
-            **summarize_outages([done for done, _name in acknowledged], write_turns),
+            "errors": most_frequent(write_errors, 10),
+            **summarize_outages([done_at for done_at, _name in acknowledged], write_send_times),
         },
         "managers": rows,
         "terms": [
@@ -412,13 +416,13 @@ def _measurements(
         ],
         "views": [
             {"time": _round_time(began + moment), "manager": manager, "leader": leader}
-            for moment, manager, leader in views.changes[:MAX_RESULT_ROWS]
+            for moment, manager, leader in leaders.changes[:MAX_RESULT_ROWS]
         ],
     }
 
 
 def _success_times(part: Recording) -> list[float]:
-    return [done for done, position in zip(part.done, part.outcome, strict=True) if not position]
+    return [done_at for done_at, error_index in zip(part.done, part.outcome, strict=True) if not error_index]
 
 
 def _round_time(unix: float) -> float:

@@ -201,29 +201,29 @@ class RecoveryTracker:
     def take(self, asked: float, nodes: list[NodeRecord], containers: list[ContainerRecord]) -> None:
         """Update the state with the results of a poll. ``asked`` is the Unix time at which the poll started."""
         now = time.time()
-        first = not self.status
+        is_first_poll = not self.status
         self._polls.append(now)
         for node in nodes:
             self._record_heartbeat(node, now)
             if self.status.get(node.id) != node.status:
                 self.status[node.id] = node.status
-                if not first:
+                if not is_first_poll:
                     self.changes.append((now, node.id, node.status))
         self.ready, self.listed = set(ready_workers(nodes)), {node.id for node in nodes}
         self.ever_ready |= self.ready
         self.ready_most = max(self.ready_most, len(self.ready))
         if self.ready:
             self.ready_at = now
-        active = {record.id for record in self.records.values() if is_active(record)}
+        was_active = {record.id for record in self.records.values() if is_active(record)}
         self.records = {record.id: record for record in containers if run_id_of(record.service_name) == self._run_id}
         self.ever.update(self.records)
         self.ran.update(record.id for record in self.records.values() if is_running(record))
-        if first:
+        if is_first_poll:
             self.ended_before = {record.id for record in self.records.values() if not is_active(record)}
-        new = set() if first else self.records.keys() - self.first_seen.keys()
-        self.stopped |= (active | new) - {record.id for record in self.records.values() if is_active(record)}
-        for name in self.running_at.keys() - self.records.keys():
-            del self.running_at[name]
+        new_ids = set() if is_first_poll else self.records.keys() - self.first_seen.keys()
+        self.stopped |= (was_active | new_ids) - {record.id for record in self.records.values() if is_active(record)}
+        for container_id in self.running_at.keys() - self.records.keys():
+            del self.running_at[container_id]
         for record in self.records.values():
             self.first_seen.setdefault(record.id, now)
             self.absent_at.setdefault(record.id, self._last_poll_start)
@@ -232,16 +232,16 @@ class RecoveryTracker:
             else:
                 self.running_at.pop(record.id, None)
         self._last_poll_start = asked
-        shown = (len(self.records), len(self.running_at), tuple(sorted(self.ready)))
-        if shown != self._last_state:
-            self._last_state, self.changed_at = shown, now
+        state = (len(self.records), len(self.running_at), tuple(sorted(self.ready)))
+        if state != self._last_state:
+            self._last_state, self.changed_at = state, now
 
     def _record_heartbeat(self, node: NodeRecord, now: float) -> None:
-        stamp, (before, _seen) = nanoseconds(node.last_heartbeat), self._heartbeats.get(node.id, (0, 0.0))
-        if stamp != before:
+        stamp, (previous_stamp, _seen) = nanoseconds(node.last_heartbeat), self._heartbeats.get(node.id, (0, 0.0))
+        if stamp != previous_stamp:
             self._heartbeats[node.id] = stamp, now
-            if before and stamp > before:
-                self._intervals.append((stamp - before) / 1e9)
+            if previous_stamp and stamp > previous_stamp:
+                self._intervals.append((stamp - previous_stamp) / 1e9)
                 self._silences[node.id] = max(self._silences.get(node.id, (0.0, now)), (self._intervals[-1], now))
 
     def back(self, ended: float) -> dict[str, float | None]:
@@ -250,10 +250,13 @@ class RecoveryTracker:
         That is the end of its longest silence, once it is ready and has sent a heartbeat since the fault.
         """
         # The first poll after an outage may show a heartbeat from before it, so only a later one is proof.
-        first = next((at for at in self._polls if at > ended), math.inf)
-        heard = {node for node in self.ready & self._silences.keys() if self._heartbeats[node][1] > first}
+        first_poll_after = next((polled_at for polled_at in self._polls if polled_at > ended), math.inf)
+        heard_nodes = {
+            node for node in self.ready & self._silences.keys() if self._heartbeats[node][1] > first_poll_after
+        }
         return {
-            node: self._silences[node][1] if node in heard else None for node in sorted(self.ever_ready & self.listed)
+            node: self._silences[node][1] if node in heard_nodes else None
+            for node in sorted(self.ever_ready & self.listed)
         }
 
     @property
@@ -277,39 +280,46 @@ class RecoveryTracker:
 
     def running_by_slot(self, lost: frozenset[str], sizes: Sizes) -> dict[Slot, list[float]]:
         """Return the sorted start times of each slot's running containers, excluding those on ``lost`` nodes."""
-        starts: dict[Slot, list[float]] = defaultdict(list)
-        for name, since in self.running_at.items():
-            if self.records[name].node_id not in lost:
-                starts[slot_of(self.records[name], sizes)].append(since)
-        return {slot: sorted(times) for slot, times in starts.items()}
+        start_times: dict[Slot, list[float]] = defaultdict(list)
+        for container_id, since in self.running_at.items():
+            if self.records[container_id].node_id not in lost:
+                start_times[slot_of(self.records[container_id], sizes)].append(since)
+        return {slot: sorted(times) for slot, times in start_times.items()}
 
     def down(self, lost: frozenset[str]) -> dict[str, float]:
         """Return the recovery time of each node that went down, as a Unix time, or infinity if it is still down."""
         until = dict.fromkeys(lost, math.inf)
-        for when, node, status in self.changes:
+        for changed_at, node, status in self.changes:
             if status == "down" or node in until:
-                until[node] = math.inf if status == "down" or node in lost else when
+                until[node] = math.inf if status == "down" or node in lost else changed_at
         return until
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measurements:
     """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
-    with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared:
-        sightings, over = RecoveryTracker(options.run_id), FaultProgress(load=options.steady)
+    with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared_journal:
+        tracker, progress = RecoveryTracker(options.run_id), FaultProgress(load=options.steady)
         folder = _marker_folder(options, reporter)
         restarts = RestartWatch(cluster, options.run_id, folder) if options.restarts else None
         async with restarts or contextlib.nullcontext():
-            measured = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over, restarts)
+            measured = await _watch(
+                cluster, options, reporter, Changes(reporter, shared_journal), tracker, progress, restarts
+            )
         if episode := fault_marks.read_episode(folder):
             until = time.time() if measured["settled"] else None
             # After a short fault, the longest silence may be an ordinary one from before it.
-            back = {node: None if at is None else max(at, episode.ended) for node, at in measured["back"].items()}
+            back_times = {
+                node: None if back_at is None else max(back_at, episode.ended)
+                for node, back_at in measured["back"].items()
+            }
             # A worker that was spared, or only slowed, may not have been heard from yet when the step ends.
-            heard = {node: at or (until if node in sightings.ready else None) for node, at in back.items()}
-            shared.write(reporter.phase, {"event": BACK, "since": episode.began, "at": heard})
-            for node in sorted(episode.nodes & sightings.status.keys()):
-                period = {"since": episode.began, "back": back.get(node), "until": until}
-                shared.write(reporter.phase, {"event": HIT_EVENT, "node": node, **period})
+            heard_times = {
+                node: back_at or (until if node in tracker.ready else None) for node, back_at in back_times.items()
+            }
+            shared_journal.write(reporter.phase, {"event": BACK, "since": episode.began, "at": heard_times})
+            for node in sorted(episode.nodes & tracker.status.keys()):
+                period = {"since": episode.began, "back": back_times.get(node), "until": until}
+                shared_journal.write(reporter.phase, {"event": HIT_EVENT, "node": node, **period})
             if measured["settled"]:
                 (folder / fault_marks.RECOVERED).touch()
         return measured
@@ -324,106 +334,114 @@ async def _watch(
     options: Options,
     reporter: Reporter,
     changes: Changes,
-    sightings: RecoveryTracker,
-    over: FaultProgress,
+    tracker: RecoveryTracker,
+    progress: FaultProgress,
     restarts: RestartWatch | None,
 ) -> Measurements:
-    polls = Observer(cluster)
+    observer = Observer(cluster)
     folder, factor = _marker_folder(options, reporter), options.clock_factor
-    started = last = time.time()
-    slowest, looks = 0.0, 0
+    started = last_poll_at = time.time()
+    longest_gap, poll_count = 0.0, 0
     sizes: Sizes = {}
     deleted = deleted_services(journal.read(reporter.run_dir / "journal.jsonl"))
     retries = Retries(reporter)
-    settled, why, connected = False, "", True
+    settled, give_up_reason, connected = False, "", True
     while True:
         poll_started = time.monotonic()
-        over.look(folder)
-        all_lost = over.lost >= cluster.managers.keys()
+        progress.look(folder)
+        all_lost = progress.lost >= cluster.managers.keys()
         connected = connected or (not all_lost and await cluster.reconnect(RECONNECT_PATIENCE))
         try:
             if connected:
-                if options.steady and not looks:
-                    ours = (service for service in await polls.services() if run_id_of(service.name) == options.run_id)
-                    sizes = {service.name: size_of(service) for service in ours}
-                asked, nodes, records = time.time(), await polls.nodes(), await polls.containers()
-                sightings.take(asked, nodes, [record for record in records if record.service_id not in deleted])
+                if options.steady and not poll_count:
+                    services = (
+                        service for service in await observer.services() if run_id_of(service.name) == options.run_id
+                    )
+                    sizes = {service.name: size_of(service) for service in services}
+                asked_at, nodes, records = time.time(), await observer.nodes(), await observer.containers()
+                tracker.take(asked_at, nodes, [record for record in records if record.service_id not in deleted])
                 now = time.time()
                 changes.take(watched_records(records, options.run_id), now)
-                slowest, last, looks = max(slowest, now - last), now, looks + 1
+                longest_gap, last_poll_at, poll_count = max(longest_gap, now - last_poll_at), now, poll_count + 1
                 if restarts and not restarts.has_begun:
-                    restarts.remember(state_of(options.run_id, nodes, await polls.services(), records))
+                    restarts.remember(state_of(options.run_id, nodes, await observer.services(), records))
                 if options.steady and not (folder / fault_marks.WATCHING).exists():
                     (folder / fault_marks.WATCHING).touch()
         except WarrenError as error:
             retries.failed(error)
             connected = not is_transient(error)
-        if over.load and not (sizes or options.steady):
+        if progress.load and not (sizes or options.steady):
             sizes = _expected_sizes(folder, options.run_id)
-        running, wanted = sightings.running_by_slot(over.lost, sizes), _needed(sizes, sightings, over)
-        count, expected = sum(map(len, running.values())), sum(wanted.values())
-        text = f"{count} containers run" if not wanted else f"{count} of {expected} containers run"
-        text += f", {len(sightings.ready)} of {len(sightings.status)} workers ready"
-        if over.fault and restarts and not restarts.finished:
+        running, needed = tracker.running_by_slot(progress.lost, sizes), _needed(sizes, tracker, progress)
+        count, expected = sum(map(len, running.values())), sum(needed.values())
+        text = f"{count} containers run" if not needed else f"{count} of {expected} containers run"
+        text += f", {len(tracker.ready)} of {len(tracker.status)} workers ready"
+        if progress.fault and restarts and not restarts.finished:
             text += ", waiting for the restarted manager"
-        elif over.load and not connected and all_lost:
-            why = "no manager is left"
-        elif over.load and over.fault:
+        elif progress.load and not connected and all_lost:
+            give_up_reason = "no manager is left"
+        elif progress.load and progress.fault:
             now = time.time()
-            detected = _detection_over(sightings, over, now, factor) and not _may_return(sightings, over, now, factor)
-            running_again = all(len(running.get(name, [])) >= count for name, count in wanted.items())
+            detected = _detection_over(tracker, progress, now, factor) and not _may_return(
+                tracker, progress, now, factor
+            )
+            running_again = all(len(running.get(slot, [])) >= count for slot, count in needed.items())
             settled = detected and connected and running_again
-            no_worker = max(NO_WORKER / factor, 2 * sightings.heartbeat)
-            if detected and not sightings.ready and now - sightings.ready_at >= no_worker:
-                why = "no worker is ready, and none came back"
-            elif detected and now - sightings.changed_at >= STALL_TIMEOUT:
-                why = f"nothing has changed for {STALL_TIMEOUT:.0f} s" if connected else "no manager answers"
-        reporter.progress(count, expected, "containers", text, now=settled or bool(why))
-        if settled or why:
+            no_worker_timeout = max(NO_WORKER / factor, 2 * tracker.heartbeat)
+            if detected and not tracker.ready and now - tracker.ready_at >= no_worker_timeout:
+                give_up_reason = "no worker is ready, and none came back"
+            elif detected and now - tracker.changed_at >= STALL_TIMEOUT:
+                give_up_reason = f"nothing has changed for {STALL_TIMEOUT:.0f} s" if connected else "no manager answers"
+        reporter.progress(count, expected, "containers", text, now=settled or bool(give_up_reason))
+        if settled or give_up_reason:
             break
         if reporter.stopped():
             reporter.end_early()
-            why = reporter.stopped() or "it was stopped"
+            give_up_reason = reporter.stopped() or "it was stopped"
             break
         await reporter.pause(
-            max(options.interval, POLL_INTERVAL_FACTOR * polls.last_time) - (time.monotonic() - poll_started)
+            max(options.interval, POLL_INTERVAL_FACTOR * observer.last_time) - (time.monotonic() - poll_started)
         )
     return {
         "started": round(started, 3),
         "ended": round(time.time(), 3),
         "duration": time.time() - started,
-        "looks": looks,
-        "resolution": slowest,
+        "looks": poll_count,
+        "resolution": longest_gap,
         "settled": settled,
-        "why": "" if settled else why,
+        "why": "" if settled else give_up_reason,
         "restarts": list(restarts.results.values()) if restarts else [],
-        **_measurements(sightings, sizes, over),
+        **_measurements(tracker, sizes, progress),
     }
 
 
-def _detection_over(sightings: RecoveryTracker, over: FaultProgress, now: float, factor: float) -> bool:
+def _detection_over(tracker: RecoveryTracker, progress: FaultProgress, now: float, factor: float) -> bool:
     """Return whether Warren has had time to detect every failed worker.
 
     This is true once each worker is either marked down or sending heartbeats, or once the detection timeout
     expires.
     """
-    if not over.silent or now >= over.last_hit + DETECTION_TIMEOUT / factor:
+    if not progress.silent or now >= progress.last_hit + DETECTION_TIMEOUT / factor:
         return True
     # Ignore heartbeats from just after the fault, which may already have been in flight.
-    undecided = sightings.silent_since(over.last_hit + DETECTION_TIME / factor / 2) | (over.lost & sightings.ready)
-    return now >= over.last_hit + DETECTION_TIME / factor and not undecided
+    undecided = tracker.silent_since(progress.last_hit + DETECTION_TIME / factor / 2) | (progress.lost & tracker.ready)
+    return now >= progress.last_hit + DETECTION_TIME / factor and not undecided
 
 
-def _may_return(sightings: RecoveryTracker, over: FaultProgress, now: float, factor: float) -> bool:
+def _may_return(tracker: RecoveryTracker, progress: FaultProgress, now: float, factor: float) -> bool:
     """Return whether a worker is still silent after a fault that ended, and has time left to come back."""
-    if over.lost or not over.silent or now >= over.ended + max(RETURN_TIMEOUT / factor, 3 * sightings.heartbeat):
+    if (
+        progress.lost
+        or not progress.silent
+        or now >= progress.ended + max(RETURN_TIMEOUT / factor, 3 * tracker.heartbeat)
+    ):
         return False
-    return None in sightings.back(over.ended).values()
+    return None in tracker.back(progress.ended).values()
 
 
-def _needed(sizes: Sizes, sightings: RecoveryTracker, over: FaultProgress) -> dict[Slot, int]:
+def _needed(sizes: Sizes, tracker: RecoveryTracker, progress: FaultProgress) -> dict[Slot, int]:
     """Return the containers that should run after the faults. Global services need every worker that was not killed."""
-    return slots(sizes, (sightings.ever_ready & sightings.listed) - over.lost)
+    return slots(sizes, (tracker.ever_ready & tracker.listed) - progress.lost)
 
 
 def _expected_sizes(folder: Path, run_id: str) -> Sizes:
@@ -441,57 +459,59 @@ def _expected_sizes(folder: Path, run_id: str) -> Sizes:
     return acknowledged
 
 
-def _measurements(sightings: RecoveryTracker, sizes: Sizes, over: FaultProgress) -> _Effects:
-    down, wanted = sightings.down(over.lost), _needed(sizes, sightings, over)
+def _measurements(tracker: RecoveryTracker, sizes: Sizes, progress: FaultProgress) -> _Effects:
+    down_until, needed = tracker.down(progress.lost), _needed(sizes, tracker, progress)
     records: dict[Slot, list[ContainerRecord]] = defaultdict(list)
-    for record in sightings.ever.values():
-        if record.id not in sightings.ended_before:
+    for record in tracker.ever.values():
+        if record.id not in tracker.ended_before:
             records[slot_of(record, sizes)].append(record)
-    touched, on_lost, replacements = set(), 0, []
-    began = min(over.hit.values(), default=0.0)
+    touched_slots, placed_on_lost, replacement_times = set(), 0, []
+    began = min(progress.hit.values(), default=0.0)
     # Only replicas can run elsewhere. The container of a global service waits for its node.
-    for name, replicas in slots(sizes, ()).items():
+    for slot, replicas in slots(sizes, ()).items():
         # Sort records by when a poll first saw them, because their timestamps may come from different leaders' clocks.
         ordered = sorted(
-            records[name], key=lambda record: (sightings.first_seen[record.id], nanoseconds(record.created_at))
+            records[slot], key=lambda record: (tracker.first_seen[record.id], nanoseconds(record.created_at))
         )
-        extra = (sightings.first_seen[record.id] for record in ordered[replicas:])
-        replacements += [seen for seen in extra if seen >= began]
+        extra_seen_at = (tracker.first_seen[record.id] for record in ordered[replicas:])
+        replacement_times += [seen_at for seen_at in extra_seen_at if seen_at >= began]
         # Only containers placed before their node came back were affected by the fault.
-        affected = [record for record in ordered if sightings.first_seen[record.id] < down.get(record.node_id, 0.0)]
+        affected = [record for record in ordered if tracker.first_seen[record.id] < down_until.get(record.node_id, 0.0)]
         if affected:
-            touched.add(name)
-        on_lost += sum(sightings.absent_at[record.id] >= over.hit.get(record.node_id, math.inf) for record in affected)
-    running = sightings.running_by_slot(over.lost, sizes)
-    all_restored = all(len(running.get(name, [])) >= wanted[name] for name in touched)
+            touched_slots.add(slot)
+        placed_on_lost += sum(
+            tracker.absent_at[record.id] >= progress.hit.get(record.node_id, math.inf) for record in affected
+        )
+    running = tracker.running_by_slot(progress.lost, sizes)
+    all_restored = all(len(running.get(slot, [])) >= needed[slot] for slot in touched_slots)
     bystanders = {
-        container_id for container_id in sightings.stopped if sightings.ever[container_id].node_id not in over.hit
+        container_id for container_id in tracker.stopped if tracker.ever[container_id].node_id not in progress.hit
     }
-    restore_times = [running[name][wanted[name] - 1] for name in touched] if all_restored else []
+    restore_times = [running[slot][needed[slot] - 1] for slot in touched_slots] if all_restored else []
     return {
-        "expected": sum(wanted.values()),
-        "running": sum(min(len(running.get(name, [])), replicas) for name, replicas in wanted.items()),
-        "records": len(sightings.records),
-        "states": dict(
-            Counter(f"{record.desired_state}/{record.actual_state}" for record in sightings.records.values())
-        ),
-        "lost": sorted(over.lost),
-        "touched": len(touched),
-        "replaced": len(replacements),
-        "last_replaced": max(replacements, default=None),
-        "placed_on_lost": on_lost,
+        "expected": sum(needed.values()),
+        "running": sum(min(len(running.get(slot, [])), replicas) for slot, replicas in needed.items()),
+        "records": len(tracker.records),
+        "states": dict(Counter(f"{record.desired_state}/{record.actual_state}" for record in tracker.records.values())),
+        "lost": sorted(progress.lost),
+        "touched": len(touched_slots),
+        "replaced": len(replacement_times),
+        "last_replaced": max(replacement_times, default=None),
+        "placed_on_lost": placed_on_lost,
         "restored_at": max(restore_times, default=None),
-        "workers": len(sightings.status),
-        "ready_most": sightings.ready_most,
-        "ready_end": len(sightings.ready),
+        "workers": len(tracker.status),
+        "ready_most": tracker.ready_most,
+        "ready_end": len(tracker.ready),
         "changes": [
             {"time": round(moment, 3), "node": node, "status": status}
-            for moment, node, status in sightings.changes[:MAX_STATUS_CHANGES]
+            for moment, node, status in tracker.changes[:MAX_STATUS_CHANGES]
         ],
-        "bystanders": len(bystanders & sightings.ran),
-        "bystanders_starting": len(bystanders - sightings.ran),
-        "heartbeat": round(sightings.regular_heartbeat, 3),
-        "back": {node: None if node in over.lost else at for node, at in sightings.back(over.ended).items()},
+        "bystanders": len(bystanders & tracker.ran),
+        "bystanders_starting": len(bystanders - tracker.ran),
+        "heartbeat": round(tracker.regular_heartbeat, 3),
+        "back": {
+            node: None if node in progress.lost else back_at for node, back_at in tracker.back(progress.ended).items()
+        },
     }
 
 

@@ -99,7 +99,7 @@ class Tracker:
             [max(0.0, moment - victim["at"]) for moment in self._whole.get(victim["id"], (self.polled, self.polled))]
             for victim in self._killed
         ]
-        low, high = (max(ends) for ends in zip(*spans, strict=True))
+        low, high = (max(bounds) for bounds in zip(*spans, strict=True))
         if self.unreplaced:
             return {**number(high, "s", low=low), "n": None, "at_least": True}
         return {**number(high, "s", low=low, high=high), "n": None}
@@ -121,12 +121,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             retries.answered()
             tracker.take(records, time.time())
             changes.take(records, tracker.polled)
-        idle = tracker.polled - tracker.changed
-        stalled = f"no container has changed for {idle:.0f} s" if idle >= STANDSTILL else None
-        reason = reporter.stopped() or retries.gone() or stalled
-        done = total - tracker.unreplaced
-        text = f"{done} of {pluralize(total, 'killed container')} replaced"
-        reporter.progress(done, total, "containers", text, now=bool(reason) or not tracker.unreplaced)
+        idle_seconds = tracker.polled - tracker.changed
+        stall_reason = f"no container has changed for {idle_seconds:.0f} s" if idle_seconds >= STANDSTILL else None
+        reason = reporter.stopped() or retries.gone() or stall_reason
+        replaced = total - tracker.unreplaced
+        text = f"{replaced} of {pluralize(total, 'killed container')} replaced"
+        reporter.progress(replaced, total, "containers", text, now=bool(reason) or not tracker.unreplaced)
         if not tracker.unreplaced:
             ids = [victim["id"] for victim in options.killed]
             reporter.event(KILLED, since=options.since, until=time.time(), ids=ids)

@@ -135,10 +135,10 @@ class RestartWatch:
         """Return when the faults are over, and each of their targets has a result."""
         tasks: dict[str, asyncio.Task[None]] = {}
         try:
-            over = False
-            while not over:
+            faults_over = False
+            while not faults_over:
                 await asyncio.sleep(POLL_INTERVAL)
-                over = (self._folder / FAULT_OVER).exists()
+                faults_over = (self._folder / FAULT_OVER).exists()
                 for name in self._targets() - tasks.keys():
                     tasks[name] = asyncio.create_task(self._follow(name))
             await asyncio.gather(*tasks.values())
@@ -160,56 +160,61 @@ class RestartWatch:
             example=None,
             error="",
         )
-        wanted: State | None = None
-        fewest, progressed_at = math.inf, 0.0
+        required: State | None = None
+        fewest_lacking, progressed_at = math.inf, 0.0
         while True:
-            asked, refuses = time.time(), False
+            asked_at, refuses_reads = time.time(), False
             try:
-                served, answered = await self._read(name), time.time()
+                served, answered_at = await self._read(name), time.time()
             except WarrenError as error:
-                catch_up["error"], refuses, answered = str(error), isinstance(error, NotLeader), asked
+                catch_up["error"], refuses_reads, answered_at = str(error), isinstance(error, NotLeader), asked_at
             else:
-                wanted = await self._still_wanted(name, wanted)
+                required = await self._still_wanted(name, required)
                 lacking = [
-                    key for key, version in wanted.items() if not (key in served and served[key].covers(version))
+                    key for key, version in required.items() if not (key in served and served[key].covers(version))
                 ]
                 catch_up.update(
-                    {"records": len(wanted), "lacking": len(lacking), "example": _example(lacking, served), "error": ""}
+                    {
+                        "records": len(required),
+                        "lacking": len(lacking),
+                        "example": _example(lacking, served),
+                        "error": "",
+                    }
                 )
                 if not lacking:
-                    if wanted:  # or else nothing could have been missing
-                        catch_up["result"], catch_up["served_at"] = "served", answered
+                    if required:  # or else nothing could have been missing
+                        catch_up["result"], catch_up["served_at"] = "served", answered_at
                     return
-                if len(lacking) < fewest:
-                    fewest, progressed_at = len(lacking), answered
-            catch_up["behind_at"], episode = asked, fault_marks.read_episode(self._folder)
+                if len(lacking) < fewest_lacking:
+                    fewest_lacking, progressed_at = len(lacking), answered_at
+            catch_up["behind_at"], episode = asked_at, fault_marks.read_episode(self._folder)
             if episode and name in episode.lost:  # the fault's evidence says why it has no process
                 return
-            if episode and asked - max(episode.ended, progressed_at) >= STALL_TIMEOUT:
-                by_design = refuses and wanted is None and len(self._cluster.managers) > 1
+            if episode and asked_at - max(episode.ended, progressed_at) >= STALL_TIMEOUT:
+                by_design = refuses_reads and required is None and len(self._cluster.managers) > 1
                 catch_up["result"] = "refuses reads" if by_design else "failed"
                 return
-            await asyncio.sleep(max(POLL_INTERVAL, PAUSE_FACTOR * (answered - asked)))
+            await asyncio.sleep(max(POLL_INTERVAL, PAUSE_FACTOR * (answered_at - asked_at)))
 
-    async def _still_wanted(self, name: str, wanted: State | None) -> State:
+    async def _still_wanted(self, name: str, required: State | None) -> State:
         """Return the records that a manager must have. Those that the cluster changes meanwhile drop out."""
         current = await self._read_other(name)
-        if wanted is None:
-            wanted = self._before if current is None else current
-        current = wanted if current is None else current
+        if required is None:
+            required = self._before if current is None else current
+        current = required if current is None else current
         return {
             key: version
-            for key, version in wanted.items()
+            for key, version in required.items()
             if key in current and current[key].active and current[key].covers(version)
         }
 
     async def _read_other(self, name: str) -> State | None:
         """Return the state of the leader or of another manager. Those that were restarted too come last."""
-        others, leader, targets = self._cluster.managers.keys() - {name}, "", self._targets()
-        if others:
+        other_managers, leader, targets = self._cluster.managers.keys() - {name}, "", self._targets()
+        if other_managers:
             with contextlib.suppress(WarrenError), call_times.recording():
                 leader, _client = await self._cluster.leader(LEADER_PATIENCE)
-        for other in sorted(others, key=lambda other: (other in targets, other != leader, other)):
+        for other in sorted(other_managers, key=lambda other: (other in targets, other != leader, other)):
             with contextlib.suppress(WarrenError):
                 return await self._read(other)
         return None

@@ -74,27 +74,31 @@ class Rollout:
 
         Raise ValueError on timeout.
         """
-        listed = await self._retries(self._observer.services)
-        ours = [service for service in listed if run_id_of(service.name) == self._run_id and index_of(service.name)]
-        if not ours:
+        all_services = await self._retries(self._observer.services)
+        services = [
+            service for service in all_services if run_id_of(service.name) == self._run_id and index_of(service.name)
+        ]
+        if not services:
             raise ValueError(
                 f"run_id: run {self._run_id} has no services on the cluster; create them first, under the same run id"
             )
-        self._services = ours
+        self._services = services
         bystanders = ExpectedServices(journal.read(self._reporter.journal.path)).ids_of(lambda kind: kind.bystander)
-        if bystanders.issuperset(service.id for service in ours):
+        if bystanders.issuperset(service.id for service in services):
             raise ValueError("every service of the run is a bystander, so there is nothing to change")
         while True:
             await self._retries(self._poll)
-            if None in map(size_of, ours):
+            if None in map(size_of, services):
                 self._nodes = len(ready_workers(await self._retries(self._observer.nodes)))
-            waiting = sum(sum(map(is_running, self._records[service.id])) != self.size(service) for service in ours)
-            if not waiting:
-                return [service for service in ours if service.id not in bystanders]
-            text = f"{waiting} of {pluralize(len(ours), 'service')} are not running their desired number of replicas"
+            unready_count = sum(
+                sum(map(is_running, self._records[service.id])) != self.size(service) for service in services
+            )
+            if not unready_count:
+                return [service for service in services if service.id not in bystanders]
+            text = f"{unready_count} of {pluralize(len(services), 'service')} are not running their desired number of replicas"
             if reason := self._reporter.stopped() or self._stall_reason():
                 raise ValueError(f"nothing was changed, because {text} and {reason}")
-            self._reporter.progress(0, len(ours), "rollouts", f"waiting: {text}")
+            self._reporter.progress(0, len(services), "rollouts", f"waiting: {text}")
             await self._pause()
 
     async def run(
@@ -169,27 +173,33 @@ class Rollout:
                 if await self._observe(targets):
                     table.append(samples.lines([(started, self._polled - self._origin, *_totals(targets))]))
                 accepted = [target for target in targets if target.id not in self._refused]
-                ends = [target.converged[1] for target in accepted if target.converged]
-                done = sending.done() and len(ends) == len(accepted)
-                if done or not sending.done():
+                converged_times = [target.converged[1] for target in accepted if target.converged]
+                all_converged = sending.done() and len(converged_times) == len(accepted)
+                if all_converged or not sending.done():
                     self._busy_at = time.monotonic()
                 reason = reporter.stopped() or self._retries.gone() or self._stall_reason()
-                waited = time.monotonic() - self._origin - max(ends, default=0.0)
-                over = bool(reason) or (
-                    done and (waited > stop_timeout or not any(target.stopping for target in targets))
+                waited = time.monotonic() - self._origin - max(converged_times, default=0.0)
+                stop_polling = bool(reason) or (
+                    all_converged and (waited > stop_timeout or not any(target.stopping for target in targets))
                 )
                 desired, running, _updated, stopping, _fewest = _totals(targets)
-                text = f"{len(ends)} of {len(targets)} services done, {running} of {desired} replicas available"
-                reporter.progress(len(ends), len(targets), "rollouts", f"{text}, {stopping} stopping", now=over)
-                if over:
+                text = (
+                    f"{len(converged_times)} of {len(targets)} services done, {running} of {desired} replicas available"
+                )
+                reporter.progress(
+                    len(converged_times), len(targets), "rollouts", f"{text}, {stopping} stopping", now=stop_polling
+                )
+                if stop_polling:
                     break
         if sending.done():
             sending.result()
-        if not done:
+        if not all_converged:
             reporter.end_early(reason or "")
         elif self._refused:
-            first = next(iter(self._refused.values()))
-            reporter.end_early(f"Warren refused {len(self._refused)} of {pluralize(len(targets), 'request')} ({first})")
+            first_error = next(iter(self._refused.values()))
+            reporter.end_early(
+                f"Warren refused {len(self._refused)} of {pluralize(len(targets), 'request')} ({first_error})"
+            )
 
     async def _observe(self, targets: Sequence[Target]) -> bool:
         """Poll once, and update the state of each service in ``targets``. Return False if the poll fails.
@@ -207,9 +217,9 @@ class Rollout:
         self._resolution = max(self._resolution, now - since)
         retired = {}
         for target in targets:
-            known = set(target.retired)
+            already_retired = set(target.retired)
             target.update(self._records[target.id], since, now)
-            if new := target.retired - known:
+            if new := target.retired - already_retired:
                 retired[target.id] = sorted(new)
         if retired:
             self._reporter.event("retired", of=retired)
@@ -217,7 +227,7 @@ class Rollout:
 
     async def _poll(self) -> None:
         # Clear the saved container states first, so that time spent in failed polls does not count as a stall.
-        previous, self._states = self._states, None
+        previous_states, self._states = self._states, None
         watched = watched_records(await self._observer.containers(), self._run_id)
         self._polled = time.monotonic()
         self._changes.take(watched, time.time())
@@ -225,7 +235,7 @@ class Rollout:
         self._records = by_service(records)
         self._states = {(record.id, record.desired_state, record.actual_state) for record in records}
         # A pending container counts as activity, because its node may be pulling the image.
-        if self._states != previous or any(state[1:] == ("running", "pending") for state in self._states):
+        if self._states != previous_states or any(state[1:] == ("running", "pending") for state in self._states):
             self._busy_at = self._polled
 
     def _stall_reason(self) -> str | None:

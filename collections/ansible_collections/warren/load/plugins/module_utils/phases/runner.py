@@ -118,8 +118,8 @@ def error_message(error: Exception) -> str:
     else:
         text = str(error) or type(error).__name__
     # Capitalize the message, unless it starts with an option name or a host name such as worker-1.
-    named = text.partition(":")[0].isidentifier() or not text.partition(" ")[0].isalpha()
-    return (text if named else text[:1].upper() + text[1:]).rstrip(".") + "."
+    starts_with_name = text.partition(":")[0].isidentifier() or not text.partition(" ")[0].isalpha()
+    return (text if starts_with_name else text[:1].upper() + text[1:]).rstrip(".") + "."
 
 
 def connect(params: dict[str, t.Any], may_pin: bool = False) -> Awaitable[Cluster]:
@@ -191,15 +191,16 @@ def _guarded(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | N
             msg=untrusted.sanitise_text(error_message(error)), **getattr(error, "returned", {}), **_disk_state(log)
         )
     except Exception as error:
-        where = ""
+        log_hint = ""
         if log is not None:
             try:
                 log.write_text(traceback.format_exc(), encoding="utf-8")
-                where = f"; its traceback is in {log}"
+                log_hint = f"; its traceback is in {log}"
             except OSError:
                 pass
         return module.fail_json(
-            msg=f"Unexpected {type(error).__name__}: {error}{where}. This is a bug in warren.load.", **_disk_state(log)
+            msg=f"Unexpected {type(error).__name__}: {error}{log_hint}. This is a bug in warren.load.",
+            **_disk_state(log),
         )
 
 
@@ -232,8 +233,8 @@ def run_phase(
     params = {**module.params, "check_mode": module.check_mode}
     work_dir, run_dir = Path(params["work_dir"]), Path(params["run_dir"] or params["work_dir"])
     step = params["step"] or name
-    if wrong := state_folder.name_error("step", step):
-        module.fail_json(msg=wrong)
+    if name_error := state_folder.name_error("step", step):
+        module.fail_json(msg=name_error)
 
     async def body(stop: Stop) -> dict[str, t.Any]:
         options = options_of(kind, params)
@@ -282,11 +283,11 @@ def run_phase(
         module.fail_json(msg=f"work_dir: {work_dir} cannot be created ({error.strerror}).", **_disk_state(work_dir))
     result = _guarded(module, body, work_dir / f"{step}-error.txt") | _disk_state(run_dir)
     # Journal the result too, in case the controller is killed before it receives it.
-    kept = journal.Journal(run_dir / "journal.jsonl")
-    kept.write(name, {"event": journal.ENDED, "step": step, "result": result})
-    kept.close()
-    counts = [*changing, *(would_change if module.check_mode else ())]
-    module.exit_json(changed=any(result["measurements"].get(count) for count in counts), **result)
+    run_journal = journal.Journal(run_dir / "journal.jsonl")
+    run_journal.write(name, {"event": journal.ENDED, "step": step, "result": result})
+    run_journal.close()
+    change_keys = [*changing, *(would_change if module.check_mode else ())]
+    module.exit_json(changed=any(result["measurements"].get(count) for count in change_keys), **result)
 
 
 def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bool = False) -> None:

@@ -30,8 +30,8 @@ def target_replicas(to: str, current: int, initial: int) -> int:
     if to in (DOUBLE, INITIAL):
         return 2 * current if to == DOUBLE else initial
     if not (to.isascii() and to.isdigit() and len(to) < 10 and 1 <= int(to) <= MAX_REPLICAS):
-        zero = " (Warren takes 0 to mean no change)" if to == "0" else ""
-        raise ValueError(f"give a number of replicas from 1 to {MAX_REPLICAS}{zero}, {DOUBLE} or {INITIAL}")
+        zero_hint = " (Warren takes 0 to mean no change)" if to == "0" else ""
+        raise ValueError(f"give a number of replicas from 1 to {MAX_REPLICAS}{zero_hint}, {DOUBLE} or {INITIAL}")
     return int(to)
 
 
@@ -57,12 +57,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Resize the replicated services, and return the ``scale`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
-    initial = {event.get("service"): event.get("replicas") for event in creates}
+    initial_replicas = {event.get("service"): event.get("replicas") for event in creates}
     targets = [
         Target(
             service.id,
             service.replicas,
-            target_replicas(options.to, service.replicas, initial.get(service.name) or service.replicas),
+            target_replicas(options.to, service.replicas, initial_replicas.get(service.name) or service.replicas),
         )
         for service in await rollout.wait_for_services()
         if service.mode != GLOBAL

@@ -62,7 +62,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     await checks.compare_managers(options.run_id)
     async with cleanup.deletes.measuring():
         while cleanup.services_left - cleanup.undeletable and not (reporter.stopped() or cleanup.retries.gone()):
-            refused = cleanup.failures.total()
+            failures_before = cleanup.failures.total()
             await cleanup.delete_services()
             try:
                 await cleanup.look()
@@ -70,15 +70,15 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 cleanup.retries.failed(error)
                 await reporter.pause(RETRY_PAUSE)
                 continue
-            if cleanup.failures.total() == refused:
+            if cleanup.failures.total() == failures_before:
                 break  # all deletes were acknowledged, so do not repeat them, even if a service is still listed
     observer = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     end = time.monotonic() + options.seconds
     cleanup.leftovers.patience = math.inf  # no purge follows
     while ((left := end - time.monotonic()) > 0 or cleanup.leftovers.being_removed) and not reporter.stopped():
         text = f"{len(cleanup.services_left)} services and {len(cleanup.containers_left)} container records remain"
-        done = options.seconds - max(0.0, left)
-        reporter.progress(int(done), int(options.seconds), "s", text)
+        seconds_done = options.seconds - max(0.0, left)
+        reporter.progress(int(seconds_done), int(options.seconds), "s", text)
         await reporter.pause(min(options.interval, max(0.05, left) if left > 0 else RETRY_PAUSE))
         try:
             await cleanup.look()
@@ -86,14 +86,17 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             cleanup.retries.failed(error)
     if reporter.stopped():
         reporter.end_early()
-    listed = await cleanup.retries(observer.services)
-    services, left = {service.id for service in listed}, sum(options.owns(service.name) for service in listed)
+    listed_services = await cleanup.retries(observer.services)
+    service_ids, left = (
+        {service.id for service in listed_services},
+        sum(options.owns(service.name) for service in listed_services),
+    )
     records = [record for record in await cleanup.retries(observer.containers) if options.owns(record.service_name)]
-    cleanup.leftovers.observe({record.id: record for record in records}, services)
+    cleanup.leftovers.observe({record.id: record for record in records}, service_ids)
     orphans = {
         record.id: UNTOUCHED if record.desired_state == "running" else MARKED
         for record in records
-        if record.service_id not in services
+        if record.service_id not in service_ids
     }
     deleted = len(cleanup.services) - left
     text = f"{deleted} services deleted, {len(records)} container records left"

@@ -126,40 +126,42 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     with reporter.table(("part", *COLUMNS)) as table, frozen_gc():
         checks = ReplyChecks(cluster, manager, reporter)
         test = _ThroughputTest(manager, client, encoded, options, reporter, table, checks)
-        kept = await test.run_concurrent_calls("ab", options.concurrency)
-        parallel = await test.run_parallel_clients()
-        wider, grew = await test.ramp_up_concurrency(max(kept, parallel, key=_Loop.achieved_rate))
-        loops = [kept, parallel, *wider]
-        best = max(wider or loops, key=_Loop.achieved_rate)
-        highest = best.achieved_rate()
+        ab_loop = await test.run_concurrent_calls("ab", options.concurrency)
+        parallel_loop = await test.run_parallel_clients()
+        wider_loops, grew = await test.ramp_up_concurrency(max(ab_loop, parallel_loop, key=_Loop.achieved_rate))
+        loops = [ab_loop, parallel_loop, *wider_loops]
+        best = max(wider_loops or loops, key=_Loop.achieved_rate)
+        highest_rate = best.achieved_rate()
         result: dict[str, t.Any] = {
-            **describe_mix(kept.calls),
+            **describe_mix(ab_loop.calls),
             "manager": manager,
             "started": began,
             "warm_up": test.warmed,
-            "ab": {"concurrency": options.concurrency, "connections": 1, **kept.to_measurements()},
+            "ab": {"concurrency": options.concurrency, "connections": 1, **ab_loop.to_measurements()},
             "parallel": {
                 "clients": options.clients,
                 "calls_each": options.calls_each,
                 "connections": options.clients,
-                **parallel.to_measurements(),
+                **parallel_loop.to_measurements(),
             },
-            "wider": [{"concurrency": loop.outstanding, "connections": 1, **loop.to_measurements()} for loop in wider],
+            "wider": [
+                {"concurrency": loop.outstanding, "connections": 1, **loop.to_measurements()} for loop in wider_loops
+            ],
             "highest_rate": best.rate,
-            "limit": _find_bottleneck(best, loops, grew=grew) if highest else None,
+            "limit": _find_bottleneck(best, loops, grew=grew) if highest_rate else None,
             "planned": None,
             "probe_services": 0,
         }
         reporter.problems += [sentence for loop in loops for sentence in loop.calls.closings()]
-        if not highest:
+        if not highest_rate:
             reporter.problems.append(
                 "The server sustained no call rate in the closed loops, so the open-loop rate could not be chosen"
             )
         elif not reporter.stopped():
             rate = (
-                highest * SHARE
+                highest_rate * SHARE
                 if options.planned_calls
-                else min(highest * SHARE, MAX_OPEN_LOOP_CALLS / options.seconds)
+                else min(highest_rate * SHARE, MAX_OPEN_LOOP_CALLS / options.seconds)
             )
             count = options.planned_calls or max(1, round(rate * mean_share(options.arrivals) * options.seconds))
             offsets = schedule(options.arrivals, rate, count, options.drawn_from)
@@ -167,7 +169,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 await test.run_open_loop(offsets, rate, ProbeServices(cluster, options, reporter))
             )
             result["probe_services"] = (result["planned"]["probes"] or {}).get("sent", 0)
-    if test.left_out or (highest and result["planned"] is None):
+    if test.left_out or (highest_rate and result["planned"] is None):
         reporter.end_early()
     test.sender.conclude()
     result["replies"] = checks.summary()
@@ -190,8 +192,8 @@ class _Loop:
     @functools.cached_property
     def rate(self) -> Number:
         """Return the answered calls per second, with a confidence interval based on the gaps between replies."""
-        between = rate_number(self.recording.answered().done, 0.0, "1/s")
-        return number(self.achieved_rate(), "1/s", between["n"], between["low"], between["high"])
+        rate_from_gaps = rate_number(self.recording.answered().done, 0.0, "1/s")
+        return number(self.achieved_rate(), "1/s", rate_from_gaps["n"], rate_from_gaps["low"], rate_from_gaps["high"])
 
     def achieved_rate(self) -> float:
         """Return the number of answered calls per second."""
@@ -201,8 +203,8 @@ class _Loop:
 
     def to_measurements(self) -> dict[str, t.Any]:
         """Return this closed loop's measurements, without the metrics that only apply to an open loop."""
-        made = len(self.recording) if self.name == "wider" else len(self.calls.plan)
-        measured = summarize_calls(self.recording, made, timeout=0.0, planned=False)
+        call_count = len(self.recording) if self.name == "wider" else len(self.calls.plan)
+        measured = summarize_calls(self.recording, call_count, timeout=0.0, planned=False)
         for name in ("rate_achieved", "response_time", "server_time", "send_lag", "withheld"):
             del measured[name]
         waited = None if self.share.waited is None else number(self.share.waited, "%")
@@ -221,19 +223,21 @@ def _find_bottleneck(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict
     "callers" (the concurrency was too low). ``grew`` is true if the rate was still rising at the highest
     concurrency.
     """
-    used, waited = best.share.used, best.share.waited or 0.0
+    cpu_used, cpu_waited = best.share.used, best.share.waited or 0.0
     widest = max(loops, key=lambda loop: loop.outstanding)
     streams = widest.calls.streams
-    if used + waited >= BUSY or waited >= CPU_WAIT_LIMIT_PERCENT:
-        what = f", and waited for a CPU {waited:.0f} % of the time" if waited >= 1 else ", and cannot use more than one"
-        return {"of": "generator", "because": f"the generator used {used:.0f} % of a CPU{what}"}
+    if cpu_used + cpu_waited >= BUSY or cpu_waited >= CPU_WAIT_LIMIT_PERCENT:
+        suffix = (
+            f", and waited for a CPU {cpu_waited:.0f} % of the time"
+            if cpu_waited >= 1
+            else ", and cannot use more than one"
+        )
+        return {"of": "generator", "because": f"the generator used {cpu_used:.0f} % of a CPU{suffix}"}
     if streams <= widest.outstanding and (grew or streams <= loops[0].outstanding):
         return {"of": "streams", "because": f"the server accepts {streams} calls at a time on a connection"}
     if grew or widest.outstanding <= loops[0].outstanding:
         return {"of": "callers", "because": f"no more than {widest.outstanding} outstanding calls were tried"}
-    because = (
-        f"{widest.outstanding} outstanding calls did not raise the rate, and the generator used {used:.0f} % of a CPU"
-    )
+    because = f"{widest.outstanding} outstanding calls did not raise the rate, and the generator used {cpu_used:.0f} % of a CPU"
     return {"of": "server", "because": because}
 
 
@@ -278,7 +282,7 @@ class _ThroughputTest:
         count = options.calls
         calls = self._calls(count)
 
-        def method(index: int) -> str:
+        def method_of(index: int) -> str:
             return calls.plan[index % count]
 
         async with calls.through(self._client, options.timeout, self._retries) as call:
@@ -288,8 +292,8 @@ class _ThroughputTest:
                 self.warmed = await warm_up.told()
                 calls.tally(await warm_up.recording())
             progress = self._progress_callback(f"{concurrency} at a time")
-            keep = self._sample_writer(method, name)
-            with Share() as share:
+            keep = self._sample_writer(method_of, name)
+            with Share() as cpu_share:
                 recording = await self._run_closed_loop(
                     lambda index: call(index % count),
                     count if fixed_count else MAX_CALLS,
@@ -298,10 +302,10 @@ class _ThroughputTest:
                     keep,
                     seconds,
                 )
-        await self._check(recording, method, name)
+        await self._check(recording, method_of, name)
         calls.tally(recording)
         self._add_to_progress(recording, fixed_count=fixed_count)
-        return _Loop(name, concurrency, calls, recording, share)
+        return _Loop(name, concurrency, calls, recording, cpu_share)
 
     async def run_parallel_clients(self) -> _Loop:
         """Run a closed loop with ``clients`` connections, each sending one call at a time."""
@@ -311,22 +315,22 @@ class _ThroughputTest:
         async with contextlib.AsyncExitStack() as stack:
             senders = []
             for _client in range(options.clients):
-                through = calls.through(self._client, options.timeout, self._retries)
-                senders.append(await stack.enter_async_context(through))
+                connection = calls.through(self._client, options.timeout, self._retries)
+                senders.append(await stack.enter_async_context(connection))
 
-            def closed(send: Way, first: int) -> Awaitable[Recording]:
-                keep = self._sample_writer(lambda index: calls.plan[first + index], "parallel")
-                return self._run_closed_loop(lambda index: send(first + index), calls_each, 1, progress, keep)
+            def run_client(send: Way, first_index: int) -> Awaitable[Recording]:
+                keep = self._sample_writer(lambda index: calls.plan[first_index + index], "parallel")
+                return self._run_closed_loop(lambda index: send(first_index + index), calls_each, 1, progress, keep)
 
             progress = self._progress_callback(f"{options.clients} clients")
             started = time.monotonic()
-            loops = [closed(send, calls_each * client) for client, send in enumerate(senders)]
-            with Share() as share:
+            loops = [run_client(send, calls_each * client) for client, send in enumerate(senders)]
+            with Share() as cpu_share:
                 recording = merged(await asyncio.gather(*loops), calls_each, time.monotonic() - started)
         await self._check(recording, calls.plan.__getitem__, "parallel")
         calls.tally(recording)
         self._add_to_progress(recording)
-        return _Loop("parallel", options.clients, calls, recording, share)
+        return _Loop("parallel", options.clients, calls, recording, cpu_share)
 
     async def ramp_up_concurrency(self, best: _Loop) -> tuple[list[_Loop], bool]:
         """Run closed loops at rising concurrency. Return them, and whether the last one still raised the rate.
@@ -375,9 +379,9 @@ class _ThroughputTest:
                             keep=self._sample_writer(calls.plan.__getitem__, "planned"),
                             describe=describe,
                         )
-            warmed = await warm_up.recording()
+            warm_up_recording = await warm_up.recording()
         # Finish the probes before checking the replies, because checking would delay a probe's in-flight create.
-        probed = await probes.finish(audit.stalls)
+        probe_results = await probes.finish(audit.stalls)
         if sender.shared:
             recording = await sender.merge(recording, audit, offsets, calls, self._checks)
             self._rewrite(recording, calls.plan.__getitem__, "planned")
@@ -391,11 +395,11 @@ class _ThroughputTest:
             reporter.problems.append(f"{missing_load}: {GAVE_UP}")
         reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with, missing_load)}
         reporter.problems += calls.closings()
-        calls.tally(warmed)
+        calls.tally(warm_up_recording)
         calls.tally(recording, judged=True)
-        await calls.settle(reporter, warmed, recording)
+        await calls.settle(reporter, warm_up_recording, recording)
         self.profile_if_slow = functools.partial(
-            profile_if_slow, self._client, calls, recording, rate, probes, probed, options, reporter
+            profile_if_slow, self._client, calls, recording, rate, probes, probe_results, options, reporter
         )
         return {
             **describe_mix(calls),
@@ -411,25 +415,25 @@ class _ThroughputTest:
             "methods": calls.by_method(recording, options, seconds, audit.stalls),
             "slowest": calls.slowest(recording),
             "answers": answers(recording),
-            "probes": probed,
+            "probes": probe_results,
             **sender.measurements,
         }
 
-    def _sample_writer(self, method: Callable[[int], str], part: str) -> Callable[[Recording], None]:
-        return self._figures.update_callback(calls_into(self._table, method, part))
+    def _sample_writer(self, method_of: Callable[[int], str], part: str) -> Callable[[Recording], None]:
+        return self._figures.update_callback(calls_into(self._table, method_of, part))
 
-    async def _check(self, recording: Recording, method: Callable[[int], str], part: str) -> None:
+    async def _check(self, recording: Recording, method_of: Callable[[int], str], part: str) -> None:
         """Check the replies of the loop that has just ended, and rewrite its samples if any reply was wrong."""
-        failed = recording.failed
+        failed_before = recording.failed
         await self._checks.apply(recording)
-        if recording.failed > failed:
-            self._rewrite(recording, method, part)
+        if recording.failed > failed_before:
+            self._rewrite(recording, method_of, part)
         self._checked = self._table.tell()
 
-    def _rewrite(self, recording: Recording, method: Callable[[int], str], part: str) -> None:
+    def _rewrite(self, recording: Recording, method_of: Callable[[int], str], part: str) -> None:
         """Replace the samples of the loop that has just ended."""
         self._table.truncate(self._checked)
-        calls_into(self._table, method, part)(recording)
+        calls_into(self._table, method_of, part)(recording)
 
     def _calls(self, count: int) -> Calls:
         return Calls(self._mix, count, self._options.drawn_from, self._encoded)

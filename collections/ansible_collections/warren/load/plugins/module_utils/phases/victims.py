@@ -63,8 +63,10 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         leader = Observer(cluster, leader_only=True)
         services, nodes = await retries(leader.services), await retries(leader.nodes)
         records = await retries(leader.containers)
-    ours = (service for service in services if run_id_of(service.name) == options.run_id and index_of(service.name))
-    victims, since = choose(ours, records, set(options.nodes).intersection(ready_workers(nodes))), time.time()
+    run_services = (
+        service for service in services if run_id_of(service.name) == options.run_id and index_of(service.name)
+    )
+    victims, since = choose(run_services, records, set(options.nodes).intersection(ready_workers(nodes))), time.time()
     with contextlib.closing(Journal(Path(options.run_dir, "journal.jsonl"))) as journal:
         journal.write(PHASE, {"event": KILLED, "since": since, "ids": [victim["id"] for victim in victims]})
     return {"victims": victims, "since": since}
@@ -77,11 +79,13 @@ def choose(
 
     One belongs to a global service, if there is any. If there are several victims, the last gets SIGTERM.
     """
-    grouped = by_service(records)
+    records_by_service = by_service(records)
     reachable: dict[str, list[ContainerRecord]] = {}
     candidates = []
     for service in sorted(services, key=lambda service: service.name):
-        active = grouped[service.id] = [record for record in grouped[service.id] if is_active(record)]
+        active = records_by_service[service.id] = [
+            record for record in records_by_service[service.id] if is_active(record)
+        ]
         reachable[service.id] = [record for record in active if record.node_id in nodes]
         if reachable[service.id] and all(map(is_running, active)) and size_of(service) in (None, len(active)):
             candidates.append(service)
@@ -104,7 +108,7 @@ def choose(
                 id=record.id,
                 node=record.node_id,
                 service=service.id,
-                replicas=len(grouped[service.id]),
+                replicas=len(records_by_service[service.id]),
                 is_global=size_of(service) is None,
                 signal=SIGKILL,
             )

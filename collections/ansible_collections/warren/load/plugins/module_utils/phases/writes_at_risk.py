@@ -106,11 +106,11 @@ class WritesAtRisk:
         began = math.inf
         while True:
             began = began if math.isfinite(began) else fault_marks.load_began(self._markers)
-            hit = fault_marks.marked_nodes(self._markers, fault_marks.HIT)
-            chosen = fault_marks.marked_nodes(self._markers, fault_marks.HITTING).keys() - hit.keys()
-            due = not hit and time.time() >= began + self._after - LEAD
-            imminent = (chosen or due) and not (self._markers / FAULT_OVER).exists()
-            self._hit_at = math.inf if imminent else max(hit.values(), default=-math.inf)
+            hit_times = fault_marks.marked_nodes(self._markers, fault_marks.HIT)
+            about_to_be_hit = fault_marks.marked_nodes(self._markers, fault_marks.HITTING).keys() - hit_times.keys()
+            is_due = not hit_times and time.time() >= began + self._after - LEAD
+            imminent = (about_to_be_hit or is_due) and not (self._markers / FAULT_OVER).exists()
+            self._hit_at = math.inf if imminent else max(hit_times.values(), default=-math.inf)
             if time.time() < self._hit_at + TAIL:
                 self._sending.set()
             elif self._sending.is_set():
@@ -127,17 +127,17 @@ class WritesAtRisk:
                 _name, leader = await self._cluster.leader(LIST_INTERVAL)
                 # Taking only those that are nearly old enough makes the list recent when the delete is sent.
                 cutoff = min(time.time(), self._hit_at) - MIN_AGE + 2 * LIST_INTERVAL
-                listed = {service.id for service in (await leader.call("ListServices", timeout=TIMEOUT)).services}
+                listed_ids = {service.id for service in (await leader.call("ListServices", timeout=TIMEOUT)).services}
                 for create in sorted(self._unlisted.values(), key=lambda write: write.time):
-                    if create.id in listed and create.time <= cutoff:
+                    if create.id in listed_ids and create.time <= cutoff:
                         self._deletable.append(self._unlisted.pop(create.id))
             await asyncio.sleep(LIST_INTERVAL)
 
     async def _repeat(self, write: Callable[[str], Awaitable[None]], manager: str, interval: float) -> None:
         while await self._sending.wait():
-            due = time.monotonic() + min(MAX_INTERVAL, max([interval, *self._durations.values()]))
+            next_write_at = time.monotonic() + min(MAX_INTERVAL, max([interval, *self._durations.values()]))
             await write(manager)
-            await asyncio.sleep(due - time.monotonic())
+            await asyncio.sleep(next_write_at - time.monotonic())
 
     async def _create(self, manager: str) -> None:
         if self._may_exist >= MAX_CANARIES:
@@ -200,13 +200,13 @@ class WritesAtRisk:
         if not writes or reporter.stopped() or (episode and episode.lost >= cluster.managers.keys()):
             return canary_writes.measurements(writes, None if writes else {})
         # A manager that was paused or cut off gets the unanswered writes only when the fault ends.
-        ended = episode.ended if episode and math.isfinite(episode.ended) else 0.0
-        await reporter.pause(max(ended, *(write.time for write in writes)) + SETTLE_SECONDS - time.time())
+        fault_ended_at = episode.ended if episode and math.isfinite(episode.ended) else 0.0
+        await reporter.pause(max(fault_ended_at, *(write.time for write in writes)) + SETTLE_SECONDS - time.time())
         try:
             await cluster.reconnect(TIMEOUT)
-            listed = await canaries.on_leader(cluster, self._run_id, min(LEADER_PATIENCE, reporter.time_left()))
+            names_by_id = await canaries.on_leader(cluster, self._run_id, min(LEADER_PATIENCE, reporter.time_left()))
         except WarrenError as error:
             reporter.problems.append(f"the writes around the fault were not checked ({error})")
             return canary_writes.measurements(writes, None)
-        await canaries.remove(cluster, self._run_id, reporter, listed)
-        return canary_writes.measurements(writes, listed)
+        await canaries.remove(cluster, self._run_id, reporter, names_by_id)
+        return canary_writes.measurements(writes, names_by_id)

@@ -145,16 +145,16 @@ def describe(error: BaseException) -> str:
 
 async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, list[bytes]]:
     """Encode the requests for the run's services. Raise ValueError if a method needs a service and there is none."""
-    updates: list[list[bytes]] = []
+    earlier_updates: list[list[bytes]] = []
     # Repeat the list call until its reply is usable.
     # One wrong service list must not fail the phase, or make UpdateService write a wrong replica count.
     for _attempt in range(TRIES):
         services = (await client.call("ListServices")).services
         encoded = requests(run_id, [service for service in services if run_id_of(service.name) == run_id])
         lacking = [name for name in mix if not encoded[name]]
-        if not lacking and ("UpdateService" not in mix or encoded["UpdateService"] in updates):
+        if not lacking and ("UpdateService" not in mix or encoded["UpdateService"] in earlier_updates):
             break
-        updates.append(encoded["UpdateService"])
+        earlier_updates.append(encoded["UpdateService"])
     if lacking:
         raise ValueError(
             f"methods: {lacking[0]} needs a service of run {run_id}; create a service first, or leave this method out"
@@ -189,8 +189,8 @@ class Calls:
         self.closed = Counter[str]()
         self.excused: set[int] = set()  # the numbers of the calls that are not judged, because a fault affected them
         self.reconnect: Callable[[], None] = lambda: None
-        turns = {name: itertools.cycle(encoded[name]) for name in mix}
-        self._requests = [next(turns[name]) for name in self.plan]
+        request_cycles = {name: itertools.cycle(encoded[name]) for name in mix}
+        self._requests = [next(request_cycles[name]) for name in self.plan]
         self._first_request = {name: encoded[name][0] for name in mix}
 
     @contextlib.asynccontextmanager
@@ -277,10 +277,10 @@ class Calls:
         rows = []
         spans = parts(options.arrivals, rate, schedule_duration(options.arrivals, rate, len(offsets)))
         for name, span in itertools.product(self.mix, spans):
-            due = range(bisect.bisect_left(offsets, span.begin), bisect.bisect_left(offsets, span.end))
-            wanted = {index for index in due if self.plan[index] == name} - self.excused
+            due_indexes = range(bisect.bisect_left(offsets, span.begin), bisect.bisect_left(offsets, span.end))
+            method_indexes = {index for index in due_indexes if self.plan[index] == name} - self.excused
             times = summarize_calls(
-                recording.only(wanted.__contains__), len(wanted), timeout=options.timeout, stalls=stalls
+                recording.only(method_indexes.__contains__), len(method_indexes), timeout=options.timeout, stalls=stalls
             )
             row = {"method": name, "low": span.low, "high": span.high, "seconds": span.end - span.begin}
             rows.append(row | {key: times[key] for key in _BREAKDOWN_KEYS})
@@ -319,9 +319,9 @@ def summarize_open_loop(
     limits assume a constant rate. ``excused`` is how many of the seconds are left out because of a fault.
     """
     answered, seconds = recording.answered(), _covered_seconds(recording, seconds)
-    starts, waits = answered.due(), answered.waits(options.timeout)
-    ends = [start + wait / 1e3 for start, wait in zip(starts, waits, strict=True)]
-    cycle = server_stalls.cycle(server_stalls.stalls(starts, ends), seconds, periods(options.clock_factor))
+    due_times, waits = answered.due(), answered.waits(options.timeout)
+    ends = [start + wait / 1e3 for start, wait in zip(due_times, waits, strict=True)]
+    cycle = server_stalls.cycle(server_stalls.stalls(due_times, ends), seconds, periods(options.clock_factor))
     regular = cycle.calls if cycle is not None and cycle.steady else ()
     measured = summarize_calls(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
     # Divide by at least the planned duration, because the last call is sent before the schedule ends.
@@ -354,10 +354,10 @@ def slow_spans(recording: Recording) -> list[SlowSpan]:
     for due, done in sorted(slowest):
         start, end, count = spans.pop() if spans and due <= spans[-1][1] else (due, done, 0)
         spans.append((start, max(end, done), count + 1))
-    kept = heapq.nlargest(TAIL_SPANS, spans, key=lambda span: (span[2], span[1] - span[0]))
+    fullest_spans = heapq.nlargest(TAIL_SPANS, spans, key=lambda span: (span[2], span[1] - span[0]))
     return [
         {"start": round(recording.origin + start, 3), "end": round(recording.origin + end, 3), "calls": count}
-        for start, end, count in sorted(kept)
+        for start, end, count in sorted(fullest_spans)
     ]
 
 
@@ -370,9 +370,9 @@ def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[Sl
             "due": round(recording.origin + intended, 3),
             "waited": round((done - intended) * 1e3, 3),
             "method": method(index),
-            "error": recording.texts[position],
+            "error": recording.texts[error_index],
         }
-        for index, intended, done, position in slowest
+        for index, intended, done, error_index in slowest
     ]
 
 
@@ -381,14 +381,14 @@ def _stall_summary(cycle: server_stalls.Cycle, waits: Sequence[float]) -> dict[s
 
     In the result, ``slower`` is the median latency during the stalls divided by the median latency between them.
     """
-    within = [wait for index, wait in enumerate(waits) if index in cycle.calls]
-    others = [wait for index, wait in enumerate(waits) if index not in cycle.calls]
-    usual = statistics.median(others) if others else 0.0
+    stalled_waits = [wait for index, wait in enumerate(waits) if index in cycle.calls]
+    other_waits = [wait for index, wait in enumerate(waits) if index not in cycle.calls]
+    usual_wait = statistics.median(other_waits) if other_waits else 0.0
     return {
         "period": cycle.period,
         "length": cycle.length,
         "first": cycle.first,
-        "slower": statistics.median(within) / usual if usual else None,
+        "slower": statistics.median(stalled_waits) / usual_wait if usual_wait else None,
         "seen": cycle.seen,
         "cycles": cycle.cycles,
     }
@@ -429,7 +429,7 @@ def summarize_calls(
     if planned:
         response_time = replied.waits(timeout)
         server_time = replied.waits(timeout, (stalls or Stalls()).within) + [0.0] * held_back
-    sending = recording.sending
+    sending_seconds = recording.sending
     return {
         "calls": calls,
         "ok": answered,
@@ -438,7 +438,7 @@ def summarize_calls(
         "error_count": errors.total(),
         "unsent": recording.unsent,
         "withheld": withheld,
-        "rate_achieved": number(answered / sending if sending else None, "1/s", answered),
+        "rate_achieved": number(answered / sending_seconds if sending_seconds else None, "1/s", answered),
         "send_lag": summary(recording.send_lag() if planned else [], "ms"),
         "service_time": latency_summary(replied.service_time(), missing),
         "response_time": latency_summary(response_time, missing, regular),
@@ -465,9 +465,9 @@ def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
         )
     if withheld:
         return f"{withheld} of {len(offsets)} planned calls were not sent, for reasons unrelated to the server"
-    planned = offsets[-1]
-    if recording.sending > 1.05 * planned + LATE_SLACK_SECONDS:
-        return f"{len(offsets)} calls planned for {planned:.1f} s were sent in {recording.sending:.1f} s"
+    planned_seconds = offsets[-1]
+    if recording.sending > 1.05 * planned_seconds + LATE_SLACK_SECONDS:
+        return f"{len(offsets)} calls planned for {planned_seconds:.1f} s were sent in {recording.sending:.1f} s"
     return ""
 
 

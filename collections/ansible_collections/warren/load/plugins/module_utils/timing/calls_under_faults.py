@@ -50,17 +50,17 @@ async def reconnecting(run_dir: Path, manager: str, reconnect: Callable[[], None
     After a cut, TCP would leave the old connection silent for about as long again as the cut lasted.
     """
 
-    def ended() -> int:
+    def count_ended_faults() -> int:
         return sum(
             manager in episode.nodes and episode.end_on(manager) < math.inf for episode in read_episodes(run_dir)
         )
 
     async def watch() -> None:
-        seen = ended()
+        previous_count = count_ended_faults()
         while True:
             await asyncio.sleep(POLL_INTERVAL)
-            if (now := ended()) > seen:
-                seen = now
+            if (count := count_ended_faults()) > previous_count:
+                previous_count = count
                 reconnect()
 
     watching = asyncio.create_task(watch())
@@ -85,7 +85,7 @@ def touched(
         if manager in episode.nodes
     ]
     on_managers = (episode for episode in episodes if episode.nodes & set(managers))
-    moved = min((episode.began for episode in on_managers), default=math.inf) - recording.origin
+    leader_moved_at = min((episode.began for episode in on_managers), default=math.inf) - recording.origin
     calls = [(index, due, due, "") for index, due in recording.unanswered]
     calls += [
         (index, due, done, error)
@@ -95,7 +95,7 @@ def touched(
         index
         for index, due, done, error in calls
         if any(since <= done and due <= until for since, until in periods)
-        or (len(managers) > 1 and done >= moved and ABOUT_LEADER in facts_of(error))
+        or (len(managers) > 1 and done >= leader_moved_at and ABOUT_LEADER in facts_of(error))
     }
     return affected, sum(max(0.0, min(until, recording.sending) - max(since, 0.0)) for since, until in periods)
 

@@ -70,8 +70,8 @@ def probing_time(seconds: float, clock_factor: float = 1.0) -> float:
 
 def probe_times(count: int, seconds: float, seed: int) -> list[float]:
     """Return one random time in each of ``count`` equal slots. Randomness avoids aliasing with Warren's timers."""
-    source = random.Random(f"probes {seed}")
-    return [(slot + source.random()) * seconds / count for slot in range(count)]
+    rng = random.Random(f"probes {seed}")
+    return [(slot + rng.random()) * seconds / count for slot in range(count)]
 
 
 def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
@@ -112,7 +112,9 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
             probes, [max(1e-6, probe.done - probe.sent - probe.stalled) for probe in probes]
         ),
         "scheduling_latency": latency,
-        "scheduler_period": timer_period([at for at, _wait in placements], [wait for _at, wait in placements]),
+        "scheduler_period": timer_period(
+            [placed_at for placed_at, _wait in placements], [wait for _at, wait in placements]
+        ),
     }
 
 
@@ -124,10 +126,10 @@ def add_scheduler_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
     """
     period = calls["probes"] and calls["probes"]["scheduler_period"]["value"]
     if period and (window := calls.get("window")):
-        before = window["sees"]
+        old_coverage = window["sees"]
         window["sees"] += f", {pluralize(round(window['seconds'] / period), 'scheduler tick')} of {period:.2g} s"
         for part in (calls, *calls["methods"]):
-            if part["response_time"]["p99"].get("coverage") == before:
+            if part["response_time"]["p99"].get("coverage") == old_coverage:
                 part["response_time"]["p99"]["coverage"] = window["sees"]
     return calls
 

@@ -160,12 +160,16 @@ class ProbeServices:
         """
         self._closing.clear()
         self._pending.clear()
-        first = len(self._probes)
-        most = first + MAX_PROFILING_PROBES
+        first_index = len(self._probes)
+        probe_limit = first_index + MAX_PROFILING_PROBES
         with call_times.recording():  # exclude these calls from the run's RPC statistics
             polling = asyncio.create_task(self._poll_during_window())
             try:
-                while (began := time.monotonic()) < end and len(self._probes) < most and not self._reporter.stopped():
+                while (
+                    (began := time.monotonic()) < end
+                    and len(self._probes) < probe_limit
+                    and not self._reporter.stopped()
+                ):
                     if slow_create is not None or len(self._pending) < BACKLOG:
                         await self._create()
                     if slow_create is None or time.monotonic() - began < slow_create:
@@ -174,7 +178,7 @@ class ProbeServices:
                 self._closing.set()
                 await polling
             await self._remove()
-        created = (probe for probe in self._probes[first:] if probe.id)
+        created = (probe for probe in self._probes[first_index:] if probe.id)
         return max(
             (math.inf if probe.placed is None else probe.placed - probe.created for probe in created), default=math.inf
         )
@@ -195,9 +199,9 @@ class ProbeServices:
 
     async def _create_all(self, seconds: float, seed: int) -> None:
         """Create the scheduled probes one at a time, skipping the slots that pass while a slow create is in flight."""
-        start, slot = time.monotonic(), seconds / self._count
+        start, slot_seconds = time.monotonic(), seconds / self._count
         for index, offset in enumerate(probe_times(self._count, seconds, seed)):
-            if self._probes and self._probes[-1].done > start + (index + 1) * slot:
+            if self._probes and self._probes[-1].done > start + (index + 1) * slot_seconds:
                 self._probes[-1].slots += 1
             elif await self._pause(start + offset - time.monotonic()):
                 await self._create()
@@ -222,9 +226,9 @@ class ProbeServices:
         self._reporter.event("probed", service=name, id=probe.id, error=probe.error)
 
     async def _poll_during_window(self) -> None:
-        took = 0.0
-        while await self._pause(self._poll_pause(POLL_INTERVAL, took)):
-            took = await self._poll()
+        read_seconds = 0.0
+        while await self._pause(self._poll_pause(POLL_INTERVAL, read_seconds)):
+            read_seconds = await self._poll()
 
     async def _wait(self, remaining: int) -> bool:
         """Poll until at most ``remaining`` probes are pending. Return False on timeout or if the phase is stopped."""
@@ -232,7 +236,7 @@ class ProbeServices:
             await self._drop_lost()
         while len(self._pending) > remaining:
             overdue = time.monotonic() - self._pending[0].done >= PLACEMENT_TIMEOUT
-            took = await self._poll()
+            read_seconds = await self._poll()
             if len(self._pending) <= remaining:
                 break
             if overdue or self._managers_gone or self._reporter.stopped():
@@ -240,7 +244,7 @@ class ProbeServices:
             total = len(self._probes)
             placed = total - len(self._pending)
             self._reporter.progress(placed, total, "probes", f"{placed} of {total} probe services placed")
-            await self._reporter.pause(min(POLL_INTERVAL, self._poll_pause(FINAL_POLL_INTERVAL, took)))
+            await self._reporter.pause(min(POLL_INTERVAL, self._poll_pause(FINAL_POLL_INTERVAL, read_seconds)))
         return True
 
     async def _drop_lost(self) -> None:
@@ -258,19 +262,19 @@ class ProbeServices:
         calls. Afterwards, a large backlog is read with a single list call, because each read can take seconds on an
         overloaded manager.
         """
-        took, self._managers_gone = 0.0, False
+        read_seconds, self._managers_gone = 0.0, False
         closing, pending = self._closing.is_set(), list(self._pending)
-        together = closing and len(pending) > MAX_SINGLE_POLLS
-        for probes in [pending] if together else [[probe] for probe in pending]:
+        in_one_call = closing and len(pending) > MAX_SINGLE_POLLS
+        for probes in [pending] if in_one_call else [[probe] for probe in pending]:
             began = time.monotonic()
-            request = message("ListContainersRequest")(service_id="" if together else probes[0].id)
+            request = message("ListContainersRequest")(service_id="" if in_one_call else probes[0].id)
             try:
                 reply = await self._cluster.read("ListContainers", request, timeout=self._timeout(10.0))
             except WarrenError as error:
                 self._reporter.retries[str(error)] += 1
                 self._managers_gone = isinstance(error, Unreachable) and error.refused
                 return time.monotonic() - began
-            took += time.monotonic() - began
+            read_seconds += time.monotonic() - began
             for probe in probes:
                 probe.polled = began
                 await self._delete_if_placed(
@@ -278,7 +282,7 @@ class ProbeServices:
                 )
             if self._closing.is_set() and not closing:
                 break  # the measurement window has ended; _wait() polls the remaining probes
-        return took
+        return read_seconds
 
     async def _delete_if_placed(self, probe: Probe, records: list[ContainerRecord]) -> None:
         self._roll.take(records)
@@ -304,8 +308,8 @@ class ProbeServices:
             await asyncio.wait_for(self._closing.wait(), max(0.0, seconds))
         return not self._closing.is_set()
 
-    def _poll_pause(self, interval: float, took: float) -> float:
-        return max(interval / self._clock_factor, min(LONGEST_POLL_PAUSE, POLL_PAUSE_FACTOR * took))
+    def _poll_pause(self, interval: float, read_seconds: float) -> float:
+        return max(interval / self._clock_factor, min(LONGEST_POLL_PAUSE, POLL_PAUSE_FACTOR * read_seconds))
 
     def _timeout(self, seconds: float) -> float:
         return max(1.0, min(seconds, self._reporter.time_left()))

@@ -74,10 +74,12 @@ class Sender:
     If there is only one generator, it sends all calls and never waits for the Ansible controller.
     """
 
-    def __init__(self, generators: Sequence[str], place: int, options: CallOptions, reporter: Reporter) -> None:
+    def __init__(
+        self, generators: Sequence[str], generator_index: int, options: CallOptions, reporter: Reporter
+    ) -> None:
         self._generators, self._options, self._reporter = generators, options, reporter
         self.shared = len(generators) > 1
-        self.share = Share(place, max(1, len(generators)))
+        self.share = Share(generator_index, max(1, len(generators)))
         self.measurements: dict[str, t.Any] = {}  # extra measurements for the phase, set by merge()
         self._audit: dict[str, t.Any] = {}
         self._lost: list[str] = []
@@ -108,9 +110,9 @@ class Sender:
     def own_results(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> GeneratorResults:
         """Return this load generator's results: its recorded calls, the times it stalled, and its health report."""
         own_offsets = self.own_offsets(offsets)
-        short = shortfall(recording, own_offsets) if own_offsets else ""
+        missing_load = shortfall(recording, own_offsets) if own_offsets else ""
         return GeneratorResults(
-            recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, short)
+            recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, missing_load)
         )
 
     async def merge(
@@ -121,22 +123,29 @@ class Sender:
             keep(recording)
         outcome = await self._ask_controller(SENT, OUTCOME, "collecting the samples of the other generators") or {}
         parts, rows = {}, []
-        for place, name in enumerate(self._generators):
-            numbers = range(place, len(offsets), self.share.of)
+        for generator_index, name in enumerate(self._generators):
+            call_indexes = range(generator_index, len(offsets), self.share.of)
             status: dict[str, t.Any] = outcome.get(name) or {"lost": self._reporter.stopped()}
-            offset = status.get("clock_offset")
-            row: dict[str, t.Any] = {"name": name, "calls": len(numbers), "clock_offset": offset, "lost": None}
+            clock_offset = status.get("clock_offset")
+            row: dict[str, t.Any] = {
+                "name": name,
+                "calls": len(call_indexes),
+                "clock_offset": clock_offset,
+                "lost": None,
+            }
             try:
                 part = (
-                    self._read_results(place, numbers, status) if place else self.own_results(recording, audit, offsets)
+                    self._read_results(generator_index, call_indexes, status)
+                    if generator_index
+                    else self.own_results(recording, audit, offsets)
                 )
             except ValueError as error:
-                self._lost.append(f"generator {name} was lost with its {len(numbers)} calls: {error}")
+                self._lost.append(f"generator {name} was lost with its {len(call_indexes)} calls: {error}")
                 rows.append(row | {"lost": str(error), "sent": 0, "ok": 0, "response_time": None, "audit": None})
                 continue
             part_calls = part.recording
             part_calls.origin = recording.origin
-            part_calls.clock_error = (offset["high"] - offset["low"]) / 2 if offset else 0.0
+            part_calls.clock_error = (clock_offset["high"] - clock_offset["low"]) / 2 if clock_offset else 0.0
             await checks.apply(part_calls)
             parts[name] = part
             self._reporter.problems += [f"Generator {name}: {text}" for text in part.problems]
@@ -173,21 +182,21 @@ class Sender:
             table.close()
             self._reporter.problems += [table.error] if table.error else []
 
-    def _read_results(self, place: int, numbers: range, status: dict[str, t.Any]) -> GeneratorResults:
+    def _read_results(self, generator_index: int, call_indexes: range, status: dict[str, t.Any]) -> GeneratorResults:
         """Read and delete another generator's result file. Raise ValueError with the reason if it is unavailable."""
         if status.get("lost"):
             raise ValueError(status["lost"])
-        path = self._reporter.work_dir / results_file_name(place)
+        path = self._reporter.work_dir / results_file_name(generator_index)
         try:
             content = path.read_bytes()
             path.unlink()
         except OSError as error:
             raise ValueError(f"its samples cannot be read ({error.strerror})") from error
-        return unpack(content, numbers)
+        return unpack(content, call_indexes)
 
-    async def _ask_controller(self, stage: str, name: str, text: str, **details: t.Any) -> dict[str, t.Any] | None:
-        """Wait for the controller's answer in the file ``name``. Return it, or None if the phase stops first."""
-        path = self._reporter.work_dir / name
+    async def _ask_controller(self, stage: str, file_name: str, text: str, **details: t.Any) -> dict[str, t.Any] | None:
+        """Wait for the controller's answer in the file ``file_name``. Return it, or None if the phase stops first."""
+        path = self._reporter.work_dir / file_name
         path.unlink(missing_ok=True)  # a killed run may have left this file behind
         with self._reporter.asking({"stage": stage, **details}):
             while not self._reporter.stopped():
@@ -228,7 +237,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     encoded = await retries(lambda: encoded_requests(client, options.run_id, mix))
     calls = Calls(mix, options.calls, options.drawn_from, encoded)
     offsets = schedule(options.arrivals, options.rate, options.calls, options.drawn_from)
-    sender, figures = Sender(options.generators, options.place, options, reporter), LiveMetrics()
+    sender, live_metrics = Sender(options.generators, options.place, options, reporter), LiveMetrics()
     count = len(sender.own_offsets(offsets))
     with sender.samples(calls) as keep:
         async with calls.through(client, options.timeout, retries) as call:
@@ -250,24 +259,24 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                             count,
                             "calls",
                             with_brief(
-                                f"{done} of {count} calls{figures.progress_text()}",
-                                f"{done}/{count}{figures.progress_text()}",
+                                f"{done} of {count} calls{live_metrics.progress_text()}",
+                                f"{done}/{count}{live_metrics.progress_text()}",
                             ),
                         ),
-                        keep=figures.update_callback(keep),
+                        keep=live_metrics.update_callback(keep),
                         describe=describe,
                     )
-            warmed = await warm_up.recording()
+            warm_up_recording = await warm_up.recording()
     text = f"{len(recording)} of {count} calls{final_text(recording)}"
     reporter.progress(len(recording), count, "calls", text, now=True)
-    await calls.settle(reporter, warmed, recording)
-    part = sender.own_results(recording, audit, offsets)
-    part.problems = [*reporter.problems, *calls.closings()]
+    await calls.settle(reporter, warm_up_recording, recording)
+    results = sender.own_results(recording, audit, offsets)
+    results.problems = [*reporter.problems, *calls.closings()]
     if recording.left_out and not recording.gave_up:
-        part.problems.append(f"it stopped early, as {reporter.stopped()}")
+        results.problems.append(f"it stopped early, as {reporter.stopped()}")
     path = reporter.work_dir / results_file_name(options.place)
     try:
-        write_whole(path, pack(part))
+        write_whole(path, pack(results))
     except OSError as error:
         raise ValueError(f"{path} cannot be written ({error.strerror}): free up space there") from error
     return {"calls": count, "sent": len(recording)}

@@ -95,7 +95,7 @@ async def profile_if_slow(
     timed: Recording,
     rate: float,
     probes: ProbeServices,
-    probed: Mapping[str, t.Any] | None,
+    probe_results: Mapping[str, t.Any] | None,
     options: CallOptions,
     reporter: Reporter,
 ) -> None:
@@ -106,35 +106,37 @@ async def profile_if_slow(
     if not reporter.limits or options.arrivals in RISING or not timed:
         return
     limit = _exceeded_limit(timed, calls, reporter.limits)
-    by_probes, slow_create = _probe_violations(probed, reporter)
-    families = [*([] if limit is None else ["calls"]), *by_probes]
-    usual = statistics.median(timed.answered().service_time() or [0.0])
-    if not families and usual > COSTLY_MS + calls.reply_bytes * COSTLY_MS_PER_BYTE:
+    probe_families, slow_create = _probe_violations(probe_results, reporter)
+    families = [*([] if limit is None else ["calls"]), *probe_families]
+    median_ms = statistics.median(timed.answered().service_time() or [0.0])
+    if not families and median_ms > COSTLY_MS + calls.reply_bytes * COSTLY_MS_PER_BYTE:
         families = [COST]
-    measured = len(calls.plan) / rate
-    seconds = min(CAPTURE_SECONDS, max(2.0, measured))
-    for _round in range(min(MAX_ROUNDS, math.ceil(measured / (CAPTURE_LEAD + seconds))) if families else 0):
+    measured_seconds = len(calls.plan) / rate
+    seconds = min(CAPTURE_SECONDS, max(2.0, measured_seconds))
+    for _round in range(min(MAX_ROUNDS, math.ceil(measured_seconds / (CAPTURE_LEAD + seconds))) if families else 0):
         if reporter.stopped() or reporter.time_left() < CAPTURE_LEAD + seconds + 2 * options.timeout:
             return
         reporter.progress(0, 0, "calls", "the calls were slow: repeating them to capture profiles")
         reporter.request_capture(*families, seconds=seconds)
         end = time.monotonic() + CAPTURE_LEAD + seconds
-        slowest, longest_wait = await asyncio.gather(
+        slowest_ms, longest_wait = await asyncio.gather(
             _repeat(client, calls, rate, (end - seconds, end), options, reporter),
-            probes.keep_probing(end, slow_create) if by_probes else asyncio.sleep(0, math.inf),
+            probes.keep_probing(end, slow_create) if probe_families else asyncio.sleep(0, math.inf),
         )
         await reporter.pause(max(0.0, end - time.monotonic()))
-        wait_recurred = "containers" not in by_probes or longest_wait >= reporter.limits["scheduler-latency"]
-        if wait_recurred and (limit is None or slowest > limit):
+        wait_recurred = "containers" not in probe_families or longest_wait >= reporter.limits["scheduler-latency"]
+        if wait_recurred and (limit is None or slowest_ms > limit):
             return
 
 
-async def profile_probes_if_slow(probes: ProbeServices, probed: Mapping[str, t.Any] | None, reporter: Reporter) -> None:
+async def profile_probes_if_slow(
+    probes: ProbeServices, probe_results: Mapping[str, t.Any] | None, reporter: Reporter
+) -> None:
     """If the probe services violated a limit, create more of them while profiling Warren.
 
     Phases that measure call latency use profile_if_slow() instead.
     """
-    families, slow_create = _probe_violations(probed, reporter)
+    families, slow_create = _probe_violations(probe_results, reporter)
     if families and not reporter.stopped() and reporter.time_left() > 2 * (CAPTURE_LEAD + CAPTURE_SECONDS):
         reporter.request_capture(*families)
         end = time.monotonic() + CAPTURE_LEAD + CAPTURE_SECONDS
@@ -160,24 +162,26 @@ def _exceeded_limit(timed: Recording, calls: Calls, limits: Mapping[str, float])
     return max((limits[name] for name, ms in measured if name in limits and ms >= limits[name]), default=None)
 
 
-def _probe_violations(probed: Mapping[str, t.Any] | None, reporter: Reporter) -> tuple[list[str], float | None]:
+def _probe_violations(probe_results: Mapping[str, t.Any] | None, reporter: Reporter) -> tuple[list[str], float | None]:
     """Check the probe services' measurements against the limits. Return ``(violations, slow create threshold)``.
 
     The violations include "containers" if scheduling was too slow, and "creates" if creates were too slow or failed.
     The threshold is the time in seconds above which a create counts as slow. It is None unless "creates" is listed.
     """
-    if not probed:
+    if not probe_results:
         return [], None
-    limits, longest, rate = (
+    limits, longest_wait, rate = (
         reporter.limits,
-        probed["scheduling_latency"]["p99"]["value"],
-        probed["create_rate"]["value"],
+        probe_results["scheduling_latency"]["p99"]["value"],
+        probe_results["create_rate"]["value"],
     )
-    families = ["containers"] if longest is not None and longest >= limits.get("scheduler-latency", math.inf) else []
-    least = limits.get("service-creation", 0.0)
-    if rate is not None and rate < least and rate < (least := least / _create_concurrency(reporter)):
-        return [*families, "creates"], 1 / least
-    if probed["failed"] > limits.get("failed-creations", math.inf):
+    families = (
+        ["containers"] if longest_wait is not None and longest_wait >= limits.get("scheduler-latency", math.inf) else []
+    )
+    min_rate = limits.get("service-creation", 0.0)
+    if rate is not None and rate < min_rate and rate < (min_rate := min_rate / _create_concurrency(reporter)):
+        return [*families, "creates"], 1 / min_rate
+    if probe_results["failed"] > limits.get("failed-creations", math.inf):
         return [*families, "creates"], math.inf
     return families, None
 
@@ -187,9 +191,11 @@ def _create_concurrency(reporter: Reporter) -> int:
 
     The probes' create rate is that of a single caller, so the required create rate is divided by this number.
     """
-    begun = (event for event in journal.read(reporter.journal.path) if event.get("event") == journal.BEGINS)
-    loads = (event.get("options") or {} for event in begun if event.get("phase") == "create")
-    return max((min(load.get("concurrency", 1), load.get("services", 1)) for load in loads), default=1)
+    begin_events = (event for event in journal.read(reporter.journal.path) if event.get("event") == journal.BEGINS)
+    create_options = (event.get("options") or {} for event in begin_events if event.get("phase") == "create")
+    return max(
+        (min(options.get("concurrency", 1), options.get("services", 1)) for options in create_options), default=1
+    )
 
 
 async def _repeat(

@@ -58,14 +58,14 @@ def read_rate(services: int) -> float:
     return min(MAX_RATE, max(MIN_RATE, RECORDS_PER_SECOND / max(1, services)))
 
 
-def read_offsets(rate: float, source: random.Random) -> Iterator[float]:
+def read_offsets(rate: float, rng: random.Random) -> Iterator[float]:
     """Yield the send times of the reads, in seconds: first 0, then one random time in each interval of 1/rate.
 
     Unlike Poisson arrivals, this leaves no long gaps. Unlike a fixed interval, it cannot lock in step with a timer.
     """
     yield 0.0
     for slot in itertools.count():
-        yield (slot + source.random()) / rate
+        yield (slot + rng.random()) / rate
 
 
 def needs_more_reads(longest: float, seconds: float, reads: int) -> bool:
@@ -129,9 +129,9 @@ class TimedReads:
         if self._checks is None or error is not None:
             return
         tally(METHOD, self._recording, judged=False)
-        failed = self._recording.failed
+        failed_before = self._recording.failed
         await self._checks.apply(self._recording)
-        if self._recording.failed > failed:  # rewrite the samples, to mark wrong replies as failed
+        if self._recording.failed > failed_before:  # rewrite the samples, to mark wrong replies as failed
             with self._reporter.table(COLUMNS, "reads") as table:
                 calls_into(table, lambda _index: METHOD)(self._recording)
 
@@ -195,11 +195,11 @@ class TimedReads:
                 return None
         else:
             return None
-        services = self._adding
+        service_count = self._adding
         with contextlib.suppress(WarrenError):
             warm_up = lean.raw(METHOD, max(STOP_POLL, min(TIMEOUT, self._reporter.time_left() / 4)))
-            services += len(decode_reply(METHOD, await warm_up(b"")).services)
-        self._rate = read_rate(services)
+            service_count += len(decode_reply(METHOD, await warm_up(b"")).services)
+        self._rate = read_rate(service_count)
         self._checks = ReplyChecks(self._cluster, self._manager, self._reporter, was_leader=True)
         table = self._stack.enter_context(self._reporter.table(COLUMNS, "reads"))
         self._keep = calls_into(table, lambda _index: METHOD)
