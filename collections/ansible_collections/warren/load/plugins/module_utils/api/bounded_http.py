@@ -56,10 +56,10 @@ class BoundedHandler(BaseHTTPRequestHandler):
 
     def parse_request(self) -> bool:
         """Parse the request. If it is valid, mark the connection as active, which protects it from eviction."""
-        good = super().parse_request()
-        if good:
+        is_valid = super().parse_request()
+        if is_valid:
             self.server.mark_active(self.connection)
-        return good
+        return is_valid
 
     def log_message(self, format: str, *arguments: t.Any) -> None:  # noqa: A002
         """Log nothing, because untrusted clients could otherwise fill the disk with log lines."""
@@ -86,12 +86,14 @@ class BoundedServer(ThreadingHTTPServer):
         """Admit a new connection, closing an idle one if at the limit. Return False if all connections are busy."""
         with self._lock:
             if len(self._open) >= MAX_CONNECTIONS:
-                silent = next((connection for connection, asked in self._open.items() if not asked), None)
-                if silent is None:
+                idle_connection = next(
+                    (connection for connection, is_active in self._open.items() if not is_active), None
+                )
+                if idle_connection is None:
                     return False
-                del self._open[silent]
+                del self._open[idle_connection]
                 try:
-                    silent.shutdown(socket.SHUT_RDWR)  # this ends the idle connection's handler thread
+                    idle_connection.shutdown(socket.SHUT_RDWR)  # this ends the idle connection's handler thread
                 except OSError:
                     pass
             self._open[request] = False

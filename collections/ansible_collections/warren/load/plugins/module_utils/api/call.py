@@ -62,10 +62,10 @@ class Call:
 
     def __await__(self) -> Generator[t.Any, None, bytes]:
         if not self.over:
-            ended = asyncio.get_running_loop().create_future()
-            self.then = lambda: None if ended.done() else ended.set_result(None)
+            completion = asyncio.get_running_loop().create_future()
+            self.then = lambda: None if completion.done() else completion.set_result(None)
             try:
-                yield from ended
+                yield from completion
             except asyncio.CancelledError:
                 self.cancel()
                 raise

@@ -61,8 +61,8 @@ class HandshakeRefused(SecurityError):
 def refuses_client(error: WarrenError) -> bool:
     """Return whether a call failed authentication or authorization."""
     # Warren's handlers return most errors without a code.
-    plain = error.code == "UNKNOWN" and bool(error.method) and "certificate" in error.details.lower()
-    return plain or error.code in ("UNAUTHENTICATED", "PERMISSION_DENIED")
+    certificate_error = error.code == "UNKNOWN" and bool(error.method) and "certificate" in error.details.lower()
+    return certificate_error or error.code in ("UNAUTHENTICATED", "PERMISSION_DENIED")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -176,9 +176,9 @@ def _fetch_certificate(address: str, name: str, timeout: float) -> tuple[bytes, 
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
-    with _connect(address, timeout) as plain:
+    with _connect(address, timeout) as tcp_socket:
         try:
-            with context.wrap_socket(plain, server_hostname=name) as tls:
+            with context.wrap_socket(tcp_socket, server_hostname=name) as tls:
                 return tls.getpeercert(binary_form=True) or b"", tls.version() or ""
         except TimeoutError as error:
             raise _no_response_error(address, timeout) from error
@@ -198,12 +198,12 @@ def _speaks_http2(address: str, timeout: float) -> bool:
     Called after a failed TLS handshake. Raises Unreachable if the port sends nothing or sends a TLS alert; an
     overloaded server can do either.
     """
-    with _connect(address, timeout) as plain:
+    with _connect(address, timeout) as tcp_socket:
         try:
-            plain.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + bytes((0, 0, 0, 4, 0, 0, 0, 0, 0)))
+            tcp_socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + bytes((0, 0, 0, 4, 0, 0, 0, 0, 0)))
             header = b""
-            while len(header) < 9 and (more := plain.recv(9 - len(header))):
-                header += more
+            while len(header) < 9 and (chunk := tcp_socket.recv(9 - len(header))):
+                header += chunk
         except TimeoutError as error:
             raise _no_response_error(address, timeout) from error
         except OSError:
@@ -221,17 +221,17 @@ def _verify_server(address: str, resolved: Resolved, ca_file: str | None, timeou
     """Verify the server with a trial TLS handshake. On failure, raise a SecurityError that suggests a fix."""
     name = resolved.server_name
     context = tls_context(resolved)
-    with _connect(address, timeout) as plain:
+    with _connect(address, timeout) as tcp_socket:
         try:
-            with context.wrap_socket(plain, server_hostname=name) as tls:
+            with context.wrap_socket(tcp_socket, server_hostname=name) as tls:
                 if tls.selected_alpn_protocol() == "h2":
                     _check_client_accepted(address, tls)
                     return
         except ssl.SSLCertVerificationError as error:
             if error.verify_code in WRONG_NAME:
-                carried = _certificate_names(address, name, context, timeout)
+                valid_names = _certificate_names(address, name, context, timeout)
                 raise SecurityError(
-                    f"the certificate of {address} is not valid for the name {name}, only for {carried}: set "
+                    f"the certificate of {address} is not valid for the name {name}, only for {valid_names}: set "
                     "warren_load_tls_name to a name in the certificate"
                 ) from error
             if ca_file and resolved.certificate:
@@ -250,17 +250,17 @@ def _verify_server(address: str, resolved: Resolved, ca_file: str | None, timeou
 
 def _check_name(address: str, resolved: Resolved, timeout: float) -> None:
     """Raise SecurityError if an untrusted certificate is for another name, as that of a proxy's default server is."""
-    itself = ssl.DER_cert_to_PEM_cert(resolved.certificate).encode()
-    context, name = tls_context(dataclasses.replace(resolved, root_pem=itself)), resolved.server_name
-    with _connect(address, timeout) as plain, contextlib.suppress(OSError):
+    own_pem = ssl.DER_cert_to_PEM_cert(resolved.certificate).encode()
+    context, name = tls_context(dataclasses.replace(resolved, root_pem=own_pem)), resolved.server_name
+    with _connect(address, timeout) as tcp_socket, contextlib.suppress(OSError):
         try:
-            context.wrap_socket(plain, server_hostname=name).close()
+            context.wrap_socket(tcp_socket, server_hostname=name).close()
         except ssl.SSLCertVerificationError as error:
             if error.verify_code in WRONG_NAME:
-                carried = _certificate_names(address, name, context, timeout)
+                valid_names = _certificate_names(address, name, context, timeout)
                 raise SecurityError(
                     f"the certificate of {address} matches neither the CA file nor the name {name}, and is for "
-                    f"{carried}: set warren_load_tls_name to the name under which the API is served"
+                    f"{valid_names}: set warren_load_tls_name to the name under which the API is served"
                 ) from error
 
 
@@ -279,14 +279,15 @@ def _check_client_accepted(address: str, tls: ssl.SSLSocket) -> None:
 def _certificate_names(address: str, name: str, context: ssl.SSLContext, timeout: float) -> str:
     """Return the subject alternative names of a server certificate that failed only the host name check."""
     context.check_hostname = False
-    with _connect(address, timeout) as plain:
+    with _connect(address, timeout) as tcp_socket:
         try:
-            with context.wrap_socket(plain, server_hostname=name) as tls:
-                carried = (tls.getpeercert() or {}).get("subjectAltName", ())
+            with context.wrap_socket(tcp_socket, server_hostname=name) as tls:
+                alt_names = (tls.getpeercert() or {}).get("subjectAltName", ())
         except OSError:
-            carried = ()
+            alt_names = ()
     return (
-        untrusted.sanitise_line(", ".join(str(value) for _kind, value in t.cast("t.Any", carried))[:200]) or "no other"
+        untrusted.sanitise_line(", ".join(str(value) for _kind, value in t.cast("t.Any", alt_names))[:200])
+        or "no other"
     )
 
 
@@ -314,13 +315,13 @@ def _rejection_message(address: str, ca_file: str | None, error: ssl.SSLCertVeri
     )
 
 
-def _read(path: str, what: str) -> bytes:
+def _read(path: str, description: str) -> bytes:
     try:
         return untrusted.read_file(path, untrusted.MEGABYTE)
     except OSError as error:
-        raise SecurityError(f"the {what} {path} cannot be read ({error.strerror})") from error
+        raise SecurityError(f"the {description} {path} cannot be read ({error.strerror})") from error
     except untrusted.TooLarge as error:
-        raise SecurityError(f"the {what} {error}") from error
+        raise SecurityError(f"the {description} {error}") from error
 
 
 def _client_pem(security: Security) -> tuple[bytes, bytes] | None:
@@ -365,10 +366,10 @@ def _check_or_save_pin(address: str, digest: str, pin_file: str) -> bool:
     folder = Path(pin_file).parent
     try:
         folder.mkdir(parents=True, exist_ok=True)
-        handle, part = tempfile.mkstemp(dir=folder)  # mode 0600; the rename below makes the write atomic
+        handle, temp_path = tempfile.mkstemp(dir=folder)  # mode 0600; the rename below makes the write atomic
         with os.fdopen(handle, "w", encoding="utf-8") as file:
             json.dump(pins, file, indent=1, sort_keys=True)
-        Path(part).replace(pin_file)
+        Path(temp_path).replace(pin_file)
     except OSError as error:
         raise SecurityError(
             f"the pin file {pin_file} cannot be written ({error.strerror}); set pin_file or warren_load_state_dir to "

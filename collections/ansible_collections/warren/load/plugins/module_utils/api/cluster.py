@@ -115,9 +115,9 @@ class Cluster:
             refused = all(error.refused for error in refusals)
             raise Unreachable("; ".join(error.details for error in refusals), sent=False, refused=refused)
         if dialect == "auto":
-            first = next(iter(cluster.resolved))
-            address = cluster.managers[first].api_address
-            cluster.dialect = await detect_dialect(address, cluster.resolved[first], timeout)
+            first_name = next(iter(cluster.resolved))
+            address = cluster.managers[first_name].api_address
+            cluster.dialect = await detect_dialect(address, cluster.resolved[first_name], timeout)
         else:
             cluster.dialect = Dialect(dialect)
         for name in cluster.resolved:
@@ -151,20 +151,20 @@ class Cluster:
             client = Client(
                 self.managers[name].api_address, self.resolved[name], self.dialect, name=name, own_connection=True
             )
-            opened.append(client)
+            new_clients.append(client)
             try:
                 await client.raw("GetClusterInfo")(b"", timeout=seconds - delay)
             except grpc.RpcError:
                 return None
             return client
 
-        opened: list[Client] = []
+        new_clients: list[Client] = []
         delays = [turn * RECONNECT_INTERVAL for turn in range(math.ceil(seconds / RECONNECT_INTERVAL))]
         attempts = [asyncio.create_task(attempt(name, delay)) for delay in delays for name in self.clients]
         try:
             for finished in asyncio.as_completed(attempts):
                 if client := await finished:
-                    opened.remove(client)
+                    new_clients.remove(client)
                     self._replaced.append(self.clients[client.name])
                     self.clients[client.name] = client
                     return True
@@ -172,7 +172,7 @@ class Cluster:
         finally:
             for task in attempts:
                 task.cancel()
-            await asyncio.gather(*attempts, *(unused.close() for unused in opened), return_exceptions=True)
+            await asyncio.gather(*attempts, *(unused.close() for unused in new_clients), return_exceptions=True)
 
     async def reach(self, name: str) -> Client:
         """Return a manager's client, connecting first if necessary. Raises Unreachable or SecurityError."""
@@ -195,7 +195,7 @@ class Cluster:
         """Send a read to ``manager``. By default, try the last known leader first, then the other managers."""
         if manager is not None:
             return await (await self.reach(manager)).call(method, request, timeout)
-        last: WarrenError = Unreachable("no manager is connected", sent=False)
+        last_error: WarrenError = Unreachable("no manager is connected", sent=False)
         names = list(self.clients)
         if self._leader in self.clients:
             names.sort(key=lambda name: name != self._leader)
@@ -203,8 +203,8 @@ class Cluster:
             try:
                 return await self.clients[name].call(method, request, timeout)
             except (Unreachable, DeadlineExceeded) as error:
-                last = error
-        raise last
+                last_error = error
+        raise last_error
 
     def _by_raft_address(self, raft_address: str | None) -> str | None:
         for name, manager in self.managers.items():
@@ -212,21 +212,23 @@ class Cluster:
                 return name
         return None
 
-    async def _identify(self, asked: str, info: t.Any) -> None:
-        """Learn the managers' node ids and Raft addresses from the GetClusterInfo reply of manager ``asked``."""
+    async def _identify(self, source: str, info: t.Any) -> None:
+        """Learn the managers' node ids and Raft addresses from the GetClusterInfo reply of manager ``source``."""
         servers = {server.id: server.address for server in info.servers}
         if len(servers) == 1:
-            node_ids = dict(zip([asked], servers, strict=True))
+            node_ids = dict(zip([source], servers, strict=True))
         else:
-            free = {node: address for node, address in servers.items() if node not in self._node_ids.values()}
-            listed = [
+            unmatched = {node: address for node, address in servers.items() if node not in self._node_ids.values()}
+            unidentified = [
                 members.Listed(
                     name, manager.api_address, manager.raft_address, self.resolved.get(name, PLAINTEXT).certificate
                 )
                 for name, manager in self.managers.items()
                 if name not in self._node_ids
             ]
-            node_ids = await asyncio.to_thread(members.match, listed, free) if listed and free else {}
+            node_ids = (
+                await asyncio.to_thread(members.match, unidentified, unmatched) if unidentified and unmatched else {}
+            )
         for name, node in node_ids.items():
             self._record(name, node, servers[node])
 
@@ -234,24 +236,26 @@ class Cluster:
         self._node_ids[name] = node_id
         self.managers[name] = dataclasses.replace(self.managers[name], raft_address=raft_address)
 
-    async def _identify_leader(self, asked: str, info: t.Any) -> str:
-        """Return the name of the leader that manager ``asked`` reports. Raises WarrenError if it is not listed."""
-        await self._identify(asked, info)
-        known = (name for name in self._node_ids if self.managers[name].raft_address == info.leader_addr)
-        if name := next(known, None):
+    async def _identify_leader(self, source: str, info: t.Any) -> str:
+        """Return the name of the leader that manager ``source`` reports. Raises WarrenError if it is not listed."""
+        await self._identify(source, info)
+        matching_names = (name for name in self._node_ids if self.managers[name].raft_address == info.leader_addr)
+        if name := next(matching_names, None):
             return name
         # Behind NAT or a tunnel, the addresses do not identify the leader.
-        others = [name for name in self.managers if name not in self._node_ids]
-        answers = dict(zip(others, await asyncio.gather(*map(self._accepts_writes, others)), strict=True))
-        if accepting := [name for name in others if answers[name]]:
+        unidentified = [name for name in self.managers if name not in self._node_ids]
+        accepts_writes = dict(
+            zip(unidentified, await asyncio.gather(*map(self._accepts_writes, unidentified)), strict=True)
+        )
+        if accepting := [name for name in unidentified if accepts_writes[name]]:
             if len(accepting) == 1:  # otherwise followers forward writes, and any of them will do
                 self._record(accepting[0], info.leader_id, info.leader_addr)
             return str(info.leader_id) if info.leader_id in accepting else accepting[0]
         # A manager that does not answer may be a leader that has just died. Only the inventory can tell.
-        for name in (name for name in others if answers[name] is None):
+        for name in (name for name in unidentified if accepts_writes[name] is None):
             if name == info.leader_id or self.managers[name].raft_address == info.leader_addr:
                 return name
-        return self._add_unlisted_leader(asked, info.leader_id, info.leader_addr)
+        return self._add_unlisted_leader(source, info.leader_id, info.leader_addr)
 
     async def _accepts_writes(self, name: str) -> bool | None:
         """Return whether a manager leads, or None if unknown. Probes with an update of a nonexistent service."""
@@ -264,12 +268,12 @@ class Cluster:
             return False if isinstance(error, NotLeader) else None
         return True
 
-    def _add_unlisted_leader(self, asked: str, leader_id: str, raft_address: str) -> str:
+    def _add_unlisted_leader(self, source: str, leader_id: str, raft_address: str) -> str:
         """Add a leader that is not in the inventory, assuming the same API port as the known managers. Return its name.
 
         Raises UnlistedLeader unless following unlisted leaders is allowed, and its API address can be guessed.
         """
-        api_address = self.managers[asked].api_address
+        api_address = self.managers[source].api_address
         problem = (
             f"the leader {leader_id} (Raft address {raft_address}) is not among the listed managers: put all "
             "managers into the group managers"
@@ -295,23 +299,23 @@ class Cluster:
         Raises NoLeader after ``deadline_s`` seconds.
         """
         end = time.monotonic() + deadline_s
-        last: WarrenError = NoLeader("no leader elected yet")
+        last_error: WarrenError = NoLeader("no leader elected yet")
         while True:
             for name in list(self.managers):
                 try:
                     client = await self.reach(name)
                     info = await client.call("GetClusterInfo", timeout=min(2.0, max(0.1, end - time.monotonic())))
                 except WarrenError as error:  # this manager may still be starting; ask the next one
-                    last = error
+                    last_error = error
                     continue
                 if info.leader_addr:
                     self._leader = await self._identify_leader(name, info)
                     try:
                         return self._leader, await self.reach(self._leader)
                     except Unreachable as error:
-                        last = error
+                        last_error = error
             if time.monotonic() + RETRY_PAUSE > end:
-                raise NoLeader(f"no manager named a leader within {deadline_s:.0f} s (last: {last.details})")
+                raise NoLeader(f"no manager named a leader within {deadline_s:.0f} s (last: {last_error.details})")
             await asyncio.sleep(RETRY_PAUSE)
 
     async def write(
@@ -330,17 +334,19 @@ class Cluster:
                 name, client = await self._leader_client(end)
                 attempts += 1
                 sent_at = time.monotonic()
-                left = max(0.1, end - time.monotonic())
-                return Answer(await self._send(client, method, request, min(timeout, left)), name, attempts, redirects)
+                time_left = max(0.1, end - time.monotonic())
+                return Answer(
+                    await self._send(client, method, request, min(timeout, time_left)), name, attempts, redirects
+                )
             except NotLeader as error:
                 redirects += 1
-                last: WarrenError = error
-                named = self._by_raft_address(error.raft_address)
+                last_error: WarrenError = error
+                named_leader = self._by_raft_address(error.raft_address)
                 # Managers with stale leader information could redirect us to each other forever.
                 # To break a redirect loop, ignore every second redirect and look up the leader again.
-                self._leader = named if redirects % 2 else None
+                self._leader = named_leader if redirects % 2 else None
             except (NoLeader, Unreachable, DeadlineExceeded, OutcomeUnknown) as error:
-                last = error
+                last_error = error
                 self._leader = None
                 if attempts and outcome_is_unknown(error):
                     unknown = OutcomeUnknown(error.details, error.code, method)
@@ -351,8 +357,8 @@ class Cluster:
                 error.attempts = attempts
                 raise
             if time.monotonic() + RETRY_PAUSE > end:
-                last.attempts = attempts
-                raise last
+                last_error.attempts = attempts
+                raise last_error
             if self._leader is None:
                 await asyncio.sleep(RETRY_PAUSE)
 
@@ -385,18 +391,18 @@ class Cluster:
                 return Created("created", answer.response.service, attempts + answer.attempts, None)
             except (OutcomeUnknown, AlreadyExists) as error:
                 attempts += error.attempts
-                unknown = error
+                create_error = error
             except WarrenError as error:
                 return Created("failed", None, attempts + error.attempts, error)
-            sent_at = unknown.sent_at if isinstance(unknown, OutcomeUnknown) else -math.inf
+            sent_at = create_error.sent_at if isinstance(create_error, OutcomeUnknown) else -math.inf
             try:
                 service = await self._find_service_after_barrier(request.name, sent_at, end)
             except WarrenError:
-                return Created("ambiguous", None, attempts, unknown)
+                return Created("ambiguous", None, attempts, create_error)
             if service is not None:
-                return Created("found", service, attempts, unknown)
-            if isinstance(unknown, AlreadyExists):
-                return Created("failed", None, attempts, unknown)
+                return Created("found", service, attempts, create_error)
+            if isinstance(create_error, AlreadyExists):
+                return Created("failed", None, attempts, create_error)
 
     async def _find_service_after_barrier(self, name: str, sent_at: float, end: float) -> t.Any:
         """Find out whether a CreateService call with an unknown outcome succeeded. Return the service, or None.

@@ -226,15 +226,15 @@ def _kind(code: str, text: str) -> type[WarrenError]:
         return kind
     if code == "UNAVAILABLE":
         return Unreachable
-    if any(words in text for words in (_STREAM_LOST if code == "UNKNOWN" else (_RESET,))):
+    if any(phrase in text for phrase in (_STREAM_LOST if code == "UNKNOWN" else (_RESET,))):
         return OutcomeUnknown
     return _KINDS_BY_CODE.get(code) or _kind_by_text(code, text)
 
 
 def _kind_by_text(code: str, text: str) -> type[WarrenError]:
-    if any(words in text for words in _INVALID_TOKEN):
+    if any(phrase in text for phrase in _INVALID_TOKEN):
         return InvalidToken
-    if any(words in text for words in _NOT_IMPLEMENTED):
+    if any(phrase in text for phrase in _NOT_IMPLEMENTED):
         return Unimplemented
     if _NOT_FOUND.search(text):
         return NotFound
@@ -248,7 +248,7 @@ def _unreachable(details: str, method: str) -> Unreachable:
         details = f"{_REFUSED} by {urllib.parse.unquote(refusal[1])}"
     text = details.lower()
     # A manager that forwards a call may quote the refusal of its own connection to the leader.
-    never_sent = text.startswith(_REFUSED) or any(words in text for words in _NEVER_SENT)
+    never_sent = text.startswith(_REFUSED) or any(phrase in text for phrase in _NEVER_SENT)
     return Unreachable(details, method=method, sent=not never_sent, refused=never_sent and _REFUSED in text)
 
 
@@ -355,13 +355,13 @@ def text_of(error: WarrenError) -> ErrorText:
 @functools.lru_cache(maxsize=256)  # during an outage, thousands of calls a second fail alike
 def _facts(code: str, details: str) -> frozenset[str]:
     error = classify(code, details)
-    known = {
+    truth_by_fact = {
         TIMEOUT: code == "DEADLINE_EXCEEDED" or "DEADLINE_EXCEEDED" in details,
         REFUSAL: not (is_transient(error) or isinstance(error, NotFound)),
         FROM_HANDLER: is_handler_error(error),
         ABOUT_LEADER: "leader" in details,
     }
-    return frozenset(fact for fact, true in known.items() if true)
+    return frozenset(fact for fact, is_true in truth_by_fact.items() if is_true)
 
 
 def other_than_timeouts(measured: Mapping[str, t.Any]) -> dict[str, int]:

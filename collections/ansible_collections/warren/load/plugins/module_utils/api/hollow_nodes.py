@@ -67,10 +67,10 @@ async def withdraw(
 
 async def write_all(write: Callable[[str, t.Any], Awaitable[object]], method: str, requests: Iterable[t.Any]) -> None:
     """Send the requests, a few at a time. Raises the first WarrenError, once no call is in flight any more."""
-    waiting = iter(requests)
+    unsent_requests = iter(requests)
 
     async def sender() -> None:
-        for request in waiting:
+        for request in unsent_requests:
             with contextlib.suppress(NotFound):
                 await write(method, request)
 

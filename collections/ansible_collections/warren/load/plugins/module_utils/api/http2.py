@@ -251,24 +251,24 @@ class Connection(asyncio.Protocol):
 
     def _read(self, data: bytes) -> None:
         data = self._leftover + data  # does not copy if nothing was left over
-        position, end, tried = 0, len(data), -1
+        position, end, fast_path_tried_at = 0, len(data), -1
         while end - position >= 9 and not self.lost:
-            first, flags, stream = _FRAME.unpack_from(data, position)
-            length, kind = first >> 8, first & 0xFF
-            if flags == END_HEADERS and position != tried:
-                position = tried = self._read_fast_path(data, position)
+            length_and_kind, flags, stream = _FRAME.unpack_from(data, position)
+            length, kind = length_and_kind >> 8, length_and_kind & 0xFF
+            if flags == END_HEADERS and position != fast_path_tried_at:
+                position = fast_path_tried_at = self._read_fast_path(data, position)
                 continue
             if length > FRAME_MAX:
                 raise ValueError(f"a frame of {length} bytes")
-            until = position + 9 + length
-            if until > end:
+            frame_end = position + 9 + length
+            if frame_end > end:
                 break
             if self._block_stream and kind != CONTINUATION:
                 raise ValueError("a header block was interrupted")
             handler = self._frames.get(kind)
             if handler:
-                handler(flags, stream & STREAM_MAX, data[position + 9 : until])
-            position = until
+                handler(flags, stream & STREAM_MAX, data[position + 9 : frame_end])
+            position = frame_end
         self._leftover = data[position:]
 
     def _read_fast_path(self, data: bytes, position: int) -> int:
@@ -279,12 +279,12 @@ class Connection(asyncio.Protocol):
         """
         if self._reply_template is None or self._block_stream or self._waiting or self.why:
             return position
-        layout, fixed, framed = self._reply_template
+        layout, fixed, data_size = self._reply_template
         calls, now, size, count = self.calls, self.loop.time(), layout.size, 0
         unpack = layout.unpack_from
         for begin in range(position, len(data) - size + 1, size):
-            head, stream, middle, second, prefix, reply, tail, third, trailers = unpack(data, begin)
-            if (head, middle, prefix, tail, trailers) != fixed or not stream == second == third:
+            head, stream, middle, data_stream, prefix, reply, tail, trailer_stream, trailers = unpack(data, begin)
+            if (head, middle, prefix, tail, trailers) != fixed or not stream == data_stream == trailer_stream:
                 break
             call = calls.get(stream)
             if call is None or call.left or call.reply or call.deadline <= now:
@@ -293,7 +293,7 @@ class Connection(asyncio.Protocol):
             count += 1
             call.reply = reply
             call.end()
-        self._acknowledge(count * framed)
+        self._acknowledge(count * data_size)
         if self._waiting:
             self._on_streams_freed()
         return position + count * size
@@ -335,8 +335,8 @@ class Connection(asyncio.Protocol):
                 start = len(call.request.message) - call.left
                 call.left -= size
                 self._window -= size
-                ended = 0 if call.left else END_STREAM
-                self._write(frame(DATA, ended, stream, call.request.message[start : start + size]))
+                flags = 0 if call.left else END_STREAM
+                self._write(frame(DATA, flags, stream, call.request.message[start : start + size]))
             if not call.left:
                 del self._partly_sent[stream]
                 call.sent_at = self.loop.time()
@@ -412,8 +412,8 @@ class Connection(asyncio.Protocol):
         elif status is None:
             call.end(_http_error(trailers.get(":status", "200"), call.method))
         else:
-            known = "UNKNOWN" if status.isdecimal() else "INTERNAL"
-            code = CODES[int(status)] if status.isdecimal() and int(status) < len(CODES) else known
+            fallback_code = "UNKNOWN" if status.isdecimal() else "INTERNAL"
+            code = CODES[int(status)] if status.isdecimal() and int(status) < len(CODES) else fallback_code
             error = classify(code, urllib.parse.unquote(trailers.get("grpc-message", "")), call.method)
             call.reply = b""
             call.end(None if is_already_deleted(error) else error)
@@ -529,29 +529,29 @@ class Connection(asyncio.Protocol):
 
     def _goaway(self, _flags: int, stream: int, payload: bytes) -> None:
         _require(not stream and len(payload) >= 8, "an invalid GOAWAY")
-        last = int.from_bytes(payload[:4], "big") & STREAM_MAX
+        last_stream = int.from_bytes(payload[:4], "big") & STREAM_MAX
         text = untrusted.sanitise_line(payload[8:200].decode(errors="replace"))
         code = _error_name(int.from_bytes(payload[4:8], "big"))
         self._start_draining(f"the server closed the connection ({code}{text and ': '}{text})")
-        for number in [number for number in reversed(self.calls) if number > last]:
-            call = self._pop_call(number)
+        for stream_id in [stream_id for stream_id in reversed(self.calls) if stream_id > last_stream]:
+            call = self._pop_call(stream_id)
             if call is not None:
-                self._owner.again(call, self.why, refused=not last)
+                self._owner.again(call, self.why, refused=not last_stream)
         self._on_streams_freed()
 
     def _window_update(self, _flags: int, stream: int, payload: bytes) -> None:
-        more = int.from_bytes(payload, "big")
-        if len(payload) != 4 or not 0 < more <= WINDOW_MAX:
-            raise ValueError(f"a window that grows by {more} bytes")
+        increment = int.from_bytes(payload, "big")
+        if len(payload) != 4 or not 0 < increment <= WINDOW_MAX:
+            raise ValueError(f"a window that grows by {increment} bytes")
         if stream:
             call = self.calls.get(stream)
             if call is None:
                 self._pop_call(stream)
                 return
-            call.granted += more
+            call.granted += increment
             _require(self._send_window(call) <= WINDOW_MAX, "a call's window is too large")
         else:
-            self._window += more
+            self._window += increment
             _require(self._window <= WINDOW_MAX, "the connection's window is too large")
         if self._partly_sent:
             self._send_parts()

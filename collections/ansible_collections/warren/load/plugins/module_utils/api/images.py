@@ -12,11 +12,11 @@ def image_name_error(image: str, setting: str = "warren_load_image") -> str:
 
     ``setting`` is the name of the setting to mention in the message.
     """
-    registry, slash, rest = image.partition("/")
-    if not (slash and rest) or not ("." in registry or ":" in registry or registry == "localhost"):
+    registry, slash, repository = image.partition("/")
+    if not (slash and repository) or not ("." in registry or ":" in registry or registry == "localhost"):
         full_name = f"docker.io/{image}" if slash else f"docker.io/library/{image}"
         problem = "names no registry"
-    elif "@" not in rest and ":" not in rest:
+    elif "@" not in repository and ":" not in repository:
         full_name, problem = image, "has neither a tag nor a digest"
     else:
         return ""

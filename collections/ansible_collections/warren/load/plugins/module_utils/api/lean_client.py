@@ -212,17 +212,17 @@ class LeanClient:
 
     def raw(self, method: str, timeout: float) -> Callable[[bytes], Call]:
         """Return a function that sends an encoded request to the RPC ``method``. ``timeout`` is in seconds."""
-        framed = functools.lru_cache(maxsize=REQUESTS_KEPT)(self._framer(method, timeout))
+        build_request = functools.lru_cache(maxsize=REQUESTS_KEPT)(self._framer(method, timeout))
         clock = asyncio.get_running_loop().time
-        return lambda encoded: self._send(framed(encoded), clock() + timeout)
+        return lambda encoded: self._send(build_request(encoded), clock() + timeout)
 
     def _framer(self, method: str, timeout: float) -> Callable[[bytes], Request]:
         # Choose the :authority header in the same way as the gRPC library.
         scheme, authority = ("https", self._resolved.server_name) if self._context else ("http", self.address)
         return _shared_framer(scheme, authority, self.dialect.path(method), method, timeout)
 
-    def _send(self, framed: Request, deadline: float) -> Call:
-        call = Call(framed, deadline)
+    def _send(self, framed_request: Request, deadline: float) -> Call:
+        call = Call(framed_request, deadline)
         connection = self._connection
         if connection is None or self.waiting or not connection.send(call):
             self._enqueue(call)
@@ -248,8 +248,10 @@ class LeanClient:
             call = self.waiting[0]
             if not call.over:
                 now = self._connection.loop.time()
-                old = call.request
-                call.request = request(old.method, old.fields, _timeout_header(call.deadline - now), old.message)
+                old_request = call.request
+                call.request = request(
+                    old_request.method, old_request.fields, _timeout_header(call.deadline - now), old_request.message
+                )
                 if not self._connection.send(call):
                     return
                 if not call.left:
@@ -286,8 +288,8 @@ class LeanClient:
             self._check_timer.cancel()
         loop = asyncio.get_running_loop()
         now = loop.time()
-        due = min(deadline, now + MAX_CHECK_INTERVAL) if self._polls_for_cancelled else deadline
-        self._next_check_at = max(now + MIN_CHECK_INTERVAL, due)
+        check_at = min(deadline, now + MAX_CHECK_INTERVAL) if self._polls_for_cancelled else deadline
+        self._next_check_at = max(now + MIN_CHECK_INTERVAL, check_at)
         self._check_timer = loop.call_at(self._next_check_at, self._check_deadlines)
 
     def _check_deadlines(self) -> None:

@@ -32,20 +32,20 @@ def match(listed: Sequence[Listed], members: Mapping[str, str]) -> dict[str, str
         manager._replace(raft_address=None) if manager.raft_address == _default_raft_address(manager) else manager
         for manager in listed
     ]
-    evidence: list[Callable[[Listed, str], bool]] = [
+    match_rules: list[Callable[[Listed, str], bool]] = [
         lambda manager, node: is_issued_to(manager.certificate, node),
         lambda manager, node: manager.raft_address == members[node],
         lambda manager, node: addresses.parse(manager.raft_address or "").same_as(addresses.parse(members[node])),
         lambda manager, node: on_one_host(manager.api_address, members[node]),
     ]
     node_ids: dict[str, str] = {}
-    for fits in evidence:
-        free = [node for node in members if node not in node_ids.values()]
+    for fits in match_rules:
+        unmatched_nodes = [node for node in members if node not in node_ids.values()]
         pairs = [
             (manager.name, node)
             for manager in listed
             if manager.name not in node_ids
-            for node in free
+            for node in unmatched_nodes
             if fits(manager, node)
         ]
         node_ids |= {name: node for name, node in pairs if sum(a == name or b == node for a, b in pairs) == 1}

@@ -48,5 +48,5 @@ def periods(clock_factor: float = 1.0) -> list[float]:
 def cycles_seen(seconds: float, clock_factor: float = 1.0) -> str:
     """Describe how many cycles of Warren's timers fit in ``seconds``, such as "12 scheduler ticks, ..."."""
     counts = [(math.floor(seconds * clock_factor / period + 0.05), name) for name, period in SEEN]
-    seen = [f"{count} {name}{'' if count == 1 else 's'}" for count, name in counts if count]
-    return ", ".join(seen) or "less than one scheduler tick"
+    phrases = [f"{count} {name}{'' if count == 1 else 's'}" for count, name in counts if count]
+    return ", ".join(phrases) or "less than one scheduler tick"

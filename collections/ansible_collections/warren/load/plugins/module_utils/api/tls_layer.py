@@ -53,22 +53,22 @@ class TlsLayer(asyncio.BufferedProtocol):
         if nbytes == len(self._buffer) < MAX_BUFFER:
             self._buffer = memoryview(bytearray(2 * nbytes))
         records: list[bytes] = []
-        ended = False
+        must_close = False
         try:
             if not self._handshake_done:
                 self._tls.do_handshake()
                 self._handshake_done = True
                 self._inner.connection_made(t.cast("asyncio.Transport", self))
-            while self._incoming.pending and not ended:
+            while self._incoming.pending and not must_close:
                 records.append(self._tls.read(RECORD))
-                ended = not records[-1]  # an empty read means that the peer sent close_notify
+                must_close = not records[-1]  # an empty read means that the peer sent close_notify
         except ssl.SSLWantReadError:
             pass
         except ssl.SSLError as error:
-            self._error, ended = error, True
+            self._error, must_close = error, True
         if self._outgoing.pending > 0:
             self._socket.write(self._outgoing.read())
-        if ended:
+        if must_close:
             self.abort()  # asyncio calls connection_lost() in the next loop iteration
         if records:
             self._inner.data_received(b"".join(records))

@@ -74,9 +74,9 @@ def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
     """
     failures: list[Failure] = sorted(row["failures"], key=lambda failure: CAUSES.index(failure["cause"]))
     # The CPU wait is summed over all threads, so divide it by the number of cores that the manager used.
-    waited = (row.get("cpu_wait") or 0.0) / max(1.0, (row.get("cpu") or 0.0) / 100)
-    if is_starved(waited / 100):
-        excuse = f", while a manager waited {waited:.0f} % of the time for a CPU that other programs used"
+    wait_percent = (row.get("cpu_wait") or 0.0) / max(1.0, (row.get("cpu") or 0.0) / 100)
+    if is_starved(wait_percent / 100):
+        excuse = f", while a manager waited {wait_percent:.0f} % of the time for a CPU that other programs used"
         failures = [
             Failure(cause=failure["cause"], of=CPU, evidence=failure["evidence"] + excuse)
             if failure["of"] == WARREN and _is_lateness(failure)
@@ -91,10 +91,12 @@ def bracketing_rows(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
 
     Rows of recovery checks, which repeat a smaller size after a failure, are ignored.
     """
-    tried = [row for row in rows if not row["recovery"]]
-    failed = min((row for row in tried if row["failures"]), key=lambda row: row["size"], default=None)
-    held = [row for row in tried if not row["failures"] and (failed is None or row["size"] < failed["size"])]
-    return max(held, key=lambda row: row["size"], default=None), failed
+    search_rows = [row for row in rows if not row["recovery"]]
+    failed_row = min((row for row in search_rows if row["failures"]), key=lambda row: row["size"], default=None)
+    passed_rows = [
+        row for row in search_rows if not row["failures"] and (failed_row is None or row["size"] < failed_row["size"])
+    ]
+    return max(passed_rows, key=lambda row: row["size"], default=None), failed_row
 
 
 def add_conclusions(search: Mapping[str, t.Any]) -> Data:
@@ -102,23 +104,23 @@ def add_conclusions(search: Mapping[str, t.Any]) -> Data:
 
     The record must have the keys ``dimension``, ``sizes``, ``max_size`` and ``predict``.
     """
-    held, failed = bracketing_rows(search["sizes"])
-    failures = rank_failures(failed) if failed else []
-    root: Mapping[str, t.Any] = failures[0] if failures else {}
-    warren_at_fault = root.get("of") == WARREN
+    held_row, failed_row = bracketing_rows(search["sizes"])
+    failures = rank_failures(failed_row) if failed_row else []
+    root_failure: Mapping[str, t.Any] = failures[0] if failures else {}
+    warren_at_fault = root_failure.get("of") == WARREN
     conclusions = {
         **search,
-        "holds": held["size"] if held else 0 if warren_at_fault else None,
-        "rate": held.get("rate") if held else None,
-        "fails_at": failed["size"] if failed and warren_at_fault else None,
-        "gave_out": root.get("of"),
-        "cause": root.get("cause"),
+        "holds": held_row["size"] if held_row else 0 if warren_at_fault else None,
+        "rate": held_row.get("rate") if held_row else None,
+        "fails_at": failed_row["size"] if failed_row and warren_at_fault else None,
+        "gave_out": root_failure.get("of"),
+        "cause": root_failure.get("cause"),
         "evidence": [failure["evidence"] for failure in failures],
-        "summary": _summary(search, held, failed, root),
+        "summary": _summary(search, held_row, failed_row, root_failure),
     }
     return (
         conclusions
-        | {name: _capacity_measurement(name, conclusions, held, failed) for name in TARGETS}
+        | {name: _capacity_measurement(name, conclusions, held_row, failed_row) for name in TARGETS}
         | _growth_and_prediction(search)
     )
 
@@ -129,16 +131,21 @@ def _format_row(row: Data, dimension: str) -> str:
     return format_load_size(row["size"], dimension) + spread + rate
 
 
-def _summary(search: Mapping[str, t.Any], held: Data | None, failed: Data | None, root: Mapping[str, t.Any]) -> str:
+def _summary(
+    search: Mapping[str, t.Any], held_row: Data | None, failed_row: Data | None, failure: Mapping[str, t.Any]
+) -> str:
     dimension = search["dimension"]
-    holds = _format_row(held, dimension) if held else ""
-    if failed is None:
-        return f"holds at least {holds}; nothing failed" if held else "no size was measured"
-    at = str(failed["size"]) if held else _format_row(failed, dimension)
-    if root["of"] == WARREN:
-        return f"{f'holds {holds},' if held else 'holds no size that was tried, and'} fails at {at}: {root['evidence']}"
-    bound = f"holds at least {holds}" if held else "Warren's limit is unknown"
-    return f"{bound}; at {at} the limit was {LIMITED_BY[root['of']]}, not Warren: {root['evidence']}"
+    held_text = _format_row(held_row, dimension) if held_row else ""
+    if failed_row is None:
+        return f"holds at least {held_text}; nothing failed" if held_row else "no size was measured"
+    failed_text = str(failed_row["size"]) if held_row else _format_row(failed_row, dimension)
+    if failure["of"] == WARREN:
+        return (
+            f"{f'holds {held_text},' if held_row else 'holds no size that was tried, and'} "
+            f"fails at {failed_text}: {failure['evidence']}"
+        )
+    bound = f"holds at least {held_text}" if held_row else "Warren's limit is unknown"
+    return f"{bound}; at {failed_text} the limit was {LIMITED_BY[failure['of']]}, not Warren: {failure['evidence']}"
 
 
 def searched_target(dimension: str, *, has_global: bool) -> str | None:
@@ -151,20 +158,20 @@ def searched_target(dimension: str, *, has_global: bool) -> str | None:
     return next((name for name, (target_dimension, _setting) in TARGETS.items() if target_dimension == dimension), None)
 
 
-def _capacity_measurement(name: str, conclusions: Data, held: Data | None, failed: Data | None) -> Data:
+def _capacity_measurement(name: str, conclusions: Data, held_row: Data | None, failed_row: Data | None) -> Data:
     """Return the cluster's capacity in nodes, services or containers, as a measurement that objectives can check."""
     dimension, setting = TARGETS[name]
-    value = held[name] if held else conclusions["holds"]
+    value = held_row[name] if held_row else conclusions["holds"]
     capacity: Data = {"value": value, "unit": name}
     has_global = any(row.get("per_node") for row in conclusions["sizes"])
     if name != searched_target(conclusions["dimension"], has_global=has_global):
         if conclusions["dimension"] == dimension:
             return capacity | {"unjudged": "global services are judged by their containers"}
-        if held and held.get("per_node") and name == "containers":
+        if held_row and held_row.get("per_node") and name == "containers":
             setting = TARGETS["services"][1]  # a global service has no replicas to raise
-        return capacity | {"capped": setting} if held else {"value": None, "unit": name}
-    if failed and conclusions["fails_at"]:
-        return capacity | {"low": value, "high": failed[name] - 1, "coverage": f"limited by {conclusions['cause']}"}
+        return capacity | {"capped": setting} if held_row else {"value": None, "unit": name}
+    if failed_row and conclusions["fails_at"]:
+        return capacity | {"low": value, "high": failed_row[name] - 1, "coverage": f"limited by {conclusions['cause']}"}
     capacity |= {"low": value, "high": None, "at_least": True}
     if conclusions["holds"] == conclusions["max_size"]:
         capacity["coverage"] = f"the most that {conclusions.get('capped_by') or 'warren_load_capacity_max'} allows"
@@ -176,7 +183,7 @@ def fit_growth_curves(rows: Sequence[Data]) -> dict[str, Growth]:
 
     Load sizes that failed are left out, because measurements of an overloaded cluster would distort the curve.
     """
-    first_failure = next((place for place, row in enumerate(rows) if row["failures"]), len(rows))
+    first_failure = next((index for index, row in enumerate(rows) if row["failures"]), len(rows))
     curves = {}
     for name in FITTED:
         # Memory stays high for a while after an overload, so ignore memory readings after the first failure.
@@ -195,10 +202,10 @@ def _growth_and_prediction(search: Mapping[str, t.Any]) -> Data:
     }
     if not size:
         return {"growth": growth, "prediction": None}
-    held = [row["size"] for row in search["sizes"] if not row["failures"]]
+    passed_sizes = [row["size"] for row in search["sizes"] if not row["failures"]]
     values = {name: _interval(curves[name].at(size), FITTED[name]) if name in curves else None for name in PREDICTED}
-    outside = not (held and min(held) <= size <= max(held))
-    return {"growth": growth, "prediction": {"size": size, "extrapolated": outside, **values}}
+    extrapolated = not (passed_sizes and min(passed_sizes) <= size <= max(passed_sizes))
+    return {"growth": growth, "prediction": {"size": size, "extrapolated": extrapolated, **values}}
 
 
 def _interval(estimate: tuple[float, float, float], unit: str) -> Data:

@@ -66,9 +66,11 @@ class Census:
         if self.unplaced:
             problems["scheduler"] = f"{self.unplaced} of {self.total} containers were not placed{when}"
             for node, count in self.lacking.most_common(1):
-                others = len(self.lacking) - 1
+                other_nodes = len(self.lacking) - 1
                 problems["scheduler"] += f": {node} lacked {count}"
-                problems["scheduler"] += f", and {pluralize(others, 'other node')} lacked some" if others else ""
+                problems["scheduler"] += (
+                    f", and {pluralize(other_nodes, 'other node')} lacked some" if other_nodes else ""
+                )
         return problems
 
 
@@ -80,20 +82,20 @@ def take_census(
     A global service is counted on each ready node separately, so a surplus on one node cannot hide a gap on another.
     """
     sizes = {name: None if kind.mode == GLOBAL else kind.replicas for name, kind in services.items()}
-    wanted = Counter(slots(sizes, ready))
-    kept = [record for record in records if record.desired_state == "running"]
+    wanted_slots = Counter(slots(sizes, ready))
+    desired_records = [record for record in records if record.desired_state == "running"]
     placed, active, running = (
         Counter(slot_of(record, sizes) for record in subset)
-        for subset in (kept, filter(is_active, kept), filter(is_running, kept))
+        for subset in (desired_records, filter(is_active, desired_records), filter(is_running, desired_records))
     )
-    unplaced = wanted - placed
+    unplaced = wanted_slots - placed
     return Census(
         nodes=nodes,
         not_ready=max(0, nodes - len(ready)),
         total=sum(kind.containers(max(nodes, len(ready))) for kind in services.values()),
-        running=(wanted & running).total(),
-        waiting=((wanted & placed) - running).total(),
+        running=(wanted_slots & running).total(),
+        waiting=((wanted_slots & placed) - running).total(),
         unplaced=unplaced.total(),
         lacking=Counter(slot.node for slot in unplaced if slot.node),
-        doubled=sorted(slot for slot in (active - wanted).elements() if slot.node and slot in wanted),
+        doubled=sorted(slot for slot in (active - wanted_slots).elements() if slot.node and slot in wanted_slots),
     )

@@ -135,17 +135,20 @@ class WorkerProcesses:
             return f"a process that runs hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
         if self._starting:
             return f"a process that runs hollow workers has not started (see {self._folder / 'hollow-workers.log'})"
-        for path, now in after.items():
-            if time.time() - now["time"] > STALE_AFTER:
-                return f"a process that runs hollow workers has been silent for {time.time() - now['time']:.0f} s"
-            if (then := before.get(path)) is None or now["time"] <= then["time"]:
+        for path, stats in after.items():
+            if time.time() - stats["time"] > STALE_AFTER:
+                return f"a process that runs hollow workers has been silent for {time.time() - stats['time']:.0f} s"
+            if (old_stats := before.get(path)) is None or stats["time"] <= old_stats["time"]:
                 continue
-            late, sent = (sum(now[kind][key] - then[kind][key] for kind in CALLS) for key in ("late", "sent"))
-            cpu = 100 * (now["cpu_seconds"] - then["cpu_seconds"]) / (now["time"] - then["time"])
-            if cpu >= BUSY_CPU_PERCENT or late >= max(FEWEST_LATE, MAX_LATE_FRACTION * sent):
-                workers = pluralize(now["nodes"], "hollow worker")
+            late_calls, sent_calls = (
+                sum(stats[kind][key] - old_stats[kind][key] for kind in CALLS) for key in ("late", "sent")
+            )
+            cpu = 100 * (stats["cpu_seconds"] - old_stats["cpu_seconds"]) / (stats["time"] - old_stats["time"])
+            if cpu >= BUSY_CPU_PERCENT or late_calls >= max(FEWEST_LATE, MAX_LATE_FRACTION * sent_calls):
+                workers = pluralize(stats["nodes"], "hollow worker")
                 return (
-                    f"the process that runs {workers} used {cpu:.0f} % of a core, and sent {late} of {sent} calls late"
+                    f"the process that runs {workers} used {cpu:.0f} % of a core, "
+                    f"and sent {late_calls} of {sent_calls} calls late"
                 )
         return ""
 
@@ -157,11 +160,11 @@ def failed_calls(snapshot: Snapshot) -> int:
 
 def _gained(before: Snapshot, after: Snapshot, *keys: str) -> Counter[str]:
     total: Counter[str] = Counter()
-    for path, now in after.items():
-        then = before.get(path, {})
+    for path, stats in after.items():
+        old_stats = before.get(path, {})
         for key in keys:
-            now, then = now.get(key, {}), then.get(key, {})
-        total += Counter(now) - Counter(then)
+            stats, old_stats = stats.get(key, {}), old_stats.get(key, {})
+        total += Counter(stats) - Counter(old_stats)
     return total
 
 
@@ -170,29 +173,29 @@ def time_calls(before: Snapshot, after: Snapshot, nodes: int) -> WorkerCalls | N
 
     Warren may put every container on one node, so the other nodes' calls prove nothing.
     """
-    share, slowest, timed = 0.0, 0.0, 0
-    for path, now in after.items():
-        if path not in before or (seconds := now["time"] - before[path]["time"]) <= 0:
+    share, slowest, timed_workers = 0.0, 0.0, 0
+    for path, stats in after.items():
+        if path not in before or (seconds := stats["time"] - before[path]["time"]) <= 0:
             continue
         beats, polls = (
-            _gained(before, {path: now}, "rpcs", rpc, "answered") for rpc in ("Heartbeat", "ListContainers")
+            _gained(before, {path: stats}, "rpcs", rpc, "answered") for rpc in ("Heartbeat", "ListContainers")
         )
-        timed += min(now["nodes"], beats.total())
+        timed_workers += min(stats["nodes"], beats.total())
         share += sum(count * bucket_to_ms(bucket) for bucket, count in beats.items()) / 1e3 / seconds
         slowest = max(slowest, max(map(bucket_to_ms, beats + polls), default=0.0) / 1e3)
-    return WorkerCalls(share, slowest) if timed >= max(1, nodes) else None
+    return WorkerCalls(share, slowest) if timed_workers >= max(1, nodes) else None
 
 
 def describe_failed_calls(before: Snapshot, after: Snapshot) -> str:
     """Describe the worker calls that failed between two snapshots, or return "" if too few failed to matter."""
-    gained = functools.partial(_gained, before, after)
+    increase_of = functools.partial(_gained, before, after)
     for kind, call in CALLS.items():
-        counts = gained(kind)
+        counts = increase_of(kind)
         if counts["failed"] < MIN_FAILED_CALLS:
             continue
-        nodes = gained("missed_by", kind)
+        nodes = increase_of("missed_by", kind)
         if not nodes:
-            errors = [text for text, _times in gained("errors").most_common(1)]
+            errors = [text for text, _times in increase_of("errors").most_common(1)]
             return ": ".join([f"{counts['failed']} of {counts['sent']} {call}s failed", *errors])
         if len(nodes) > 1:
             return f"{counts['missed']} of {counts['sent']} {call}s, from {len(nodes)} nodes, missed their deadline"

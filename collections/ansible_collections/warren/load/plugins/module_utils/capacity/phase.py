@@ -66,16 +66,16 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     started, observer, retries = time.monotonic(), Observer(cluster), Retries(reporter)
     nodes = len(ready_workers(await retries(observer.nodes)))
     services = await retries(observer.services)
-    others = [name for name in foreign_service_names(services) if not run_id_of_claim(name)]
-    others += [
+    other_services = [name for name in foreign_service_names(services) if not run_id_of_claim(name)]
+    other_services += [
         service.name
         for service in services
         if service.mode == GLOBAL and owning_run(service.name) not in (None, options.run_id)
     ]
-    if options.dimension == "nodes" and others:
+    if options.dimension == "nodes" and other_services:
         raise ValueError(
-            f"dimension: Warren could move the containers of {truncate_list(others)} to the added hollow nodes, where "
-            "they would not run; use a cluster without other services, or choose another dimension"
+            f"dimension: Warren could move the containers of {truncate_list(other_services)} to the added hollow "
+            "nodes, where they would not run; use a cluster without other services, or choose another dimension"
         )
     stats_file = Path(options.hollow_workers).with_name("stats.json") if options.hollow_workers else None
     fleets = WorkerProcesses(stats_file, options.hollow_command, options.run_id, reporter.work_dir)
@@ -85,9 +85,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     )
     search = _Search(options, load, trials, reporter)
     try:
-        ended = await search.run()
+        early_end_reason = await search.run()
     except LeftoversError as error:
-        ended = str(error)
+        early_end_reason = str(error)
     finally:
         # Removing the added nodes may make Warren replace containers, so later container changes are not failures.
         if fleets.added:
@@ -97,7 +97,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     if reporter.stopped():
         reporter.end_early()
     record = {name: getattr(options, name) for name in ("dimension", "budget", "predict", "seconds")}
-    record |= {"max_size": search.most, "sizes": search.rows, "ended": ended, "memory_limit": trials.memory_limit}
+    record |= {
+        "max_size": search.most,
+        "sizes": search.rows,
+        "ended": early_end_reason,
+        "memory_limit": trials.memory_limit,
+    }
     record |= {"capped_by": options.capped_by, "replies": trials.replies}
     answer = add_conclusions(record | {"duration": time.monotonic() - started})
     reporter.progress(1, 1, "", answer["summary"], now=True)
@@ -119,25 +124,28 @@ class _Search:
         """Test load sizes until the search is done. Return the reason if it ended early, else an empty string."""
         options = self._options
         size: int | None = max(self._min_size, options.first_size)
-        spent = f"the time budget of {clock(options.budget)} ran out"
+        out_of_budget = f"the time budget of {clock(options.budget)} ran out"
         while size is not None:
-            held, _failed = bracketing_rows(self.rows)
-            if held and self.rows[-1]["failures"]:
-                if (row := await self._try_size(held["size"], recovery=True)) is None:
-                    return self._reporter.stopped() or spent
+            held_row, _failed = bracketing_rows(self.rows)
+            if held_row and self.rows[-1]["failures"]:
+                if (row := await self._try_size(held_row["size"], recovery=True)) is None:
+                    return self._reporter.stopped() or out_of_budget
                 if row["failures"]:
-                    at, why = format_load_size(held["size"], options.dimension), rank_failures(row)[0]["evidence"]
-                    return f"after the failure it went back to {at}, which no longer held. This time, {why}"
+                    size_text, evidence = (
+                        format_load_size(held_row["size"], options.dimension),
+                        rank_failures(row)[0]["evidence"],
+                    )
+                    return f"after the failure it went back to {size_text}, which no longer held. This time, {evidence}"
             if (row := await self._try_size(size, recovery=False)) is None:
-                return self._reporter.stopped() or spent
+                return self._reporter.stopped() or out_of_budget
             if any(failure["cause"] == "crash" for failure in row["failures"]):
                 return rank_failures(row)[0]["evidence"]
-            held, failed = bracketing_rows(self.rows)
-            if not held and len(self.rows) > 1 and rank_failures(row)[0]["of"] != WARREN:
+            held_row, failed_row = bracketing_rows(self.rows)
+            if not held_row and len(self.rows) > 1 and rank_failures(row)[0]["of"] != WARREN:
                 return "halving the load did not help"
             size = next_size(
-                held["size"] if held else 0,
-                failed["size"] if failed else None,
+                held_row["size"] if held_row else 0,
+                failed_row["size"] if failed_row else None,
                 self._min_size,
                 self.most,
                 self._objective_sizes(),
@@ -184,8 +192,8 @@ class _Search:
         return dataclasses.replace(base, **{options.dimension: size})
 
     def _counts(self, shape: LoadSize) -> dict[str, int]:
-        work = workload(self._options.kinds, self._options.image, shape.replicas)
-        shares = list(zip(work.kinds, work.shares(shape.services), strict=True))
+        service_mix = workload(self._options.kinds, self._options.image, shape.replicas)
+        shares = list(zip(service_mix.kinds, service_mix.shares(shape.services), strict=True))
         return {
             "services": shape.services,
             "containers": sum(count * kind.containers(shape.nodes) for kind, count in shares),
@@ -194,11 +202,11 @@ class _Search:
         }
 
     def _label(self, size: int, recovery: bool, counts: dict[str, int]) -> str:
-        held, failed = bracketing_rows(self.rows)
-        known = [f"{word} {row['size']}" for word, row in (("holds", held), ("fails at", failed)) if row]
+        held_row, failed_row = bracketing_rows(self.rows)
+        bounds = [f"{word} {row['size']}" for word, row in (("holds", held_row), ("fails at", failed_row)) if row]
         text = f"{'back at ' if recovery else ''}{format_load_size(size, self._options.dimension)}"
         text += format_spread(self._options.dimension, counts["nodes"], counts["per_node"], counts["containers"])
-        return f"{text} ({', '.join(known)}): " if known else f"{text}: "
+        return f"{text} ({', '.join(bounds)}): " if bounds else f"{text}: "
 
     def _objective_sizes(self) -> list[int]:
         """Return the load sizes that appear as limits in the objectives, such as a required number of nodes."""

@@ -56,8 +56,8 @@ class NextStep(t.TypedDict):
 
 def objective_sign(name: str, value: float, limit: float, *, idle: float = 0.0, linear: bool = False) -> Sign:
     """Return the sign of an objective with an upper limit. ``idle`` is the most that it measures without load."""
-    used = max(0.0, value - idle) / (limit - idle) if limit > idle else float(value > 0)
-    return Sign(name, used, LINEAR if linear else QUADRATIC, near=value > NEAR_LIMIT_FRACTION * limit)
+    used_share = max(0.0, value - idle) / (limit - idle) if limit > idle else float(value > 0)
+    return Sign(name, used_share, LINEAR if linear else QUADRATIC, near=value > NEAR_LIMIT_FRACTION * limit)
 
 
 def cpu_sign(percent: float | None, cores: int) -> Sign:
@@ -79,8 +79,8 @@ def worker_signs(calls: WorkerCalls | None, clock_factor: float, *, any_failed: 
 
 def next_step(signs: Sequence[Sign]) -> NextStep:
     """Return the step that the signs allow. If several forbid doubling, prefer to name one that was measured."""
-    tight = [sign for sign in signs if sign.near or sign.used is None or sign.used > sign.allowed]
-    if not tight:
+    limiting_signs = [sign for sign in signs if sign.near or sign.used is None or sign.used > sign.allowed]
+    if not limiting_signs:
         return NextStep(factor=DOUBLE, limited_by=None)
-    worst = max(tight, key=lambda sign: (sign.near, (sign.used or 0.0) / sign.allowed))
+    worst = max(limiting_signs, key=lambda sign: (sign.near, (sign.used or 0.0) / sign.allowed))
     return NextStep(factor=PRECISION if worst.near else GROWTH, limited_by=worst.name)

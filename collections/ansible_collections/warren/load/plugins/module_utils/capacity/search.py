@@ -78,9 +78,9 @@ def format_spread(dimension: str, nodes: int, per_node: int, containers: int) ->
     """
     if not per_node:
         return ""
-    where = "each" if dimension == "nodes" else f"on each of {nodes} nodes" if nodes != 1 else "on 1 node"
+    location = "each" if dimension == "nodes" else f"on each of {nodes} nodes" if nodes != 1 else "on 1 node"
     replicas = containers - per_node * nodes
-    return f" with {pluralize(per_node, 'container')} {where}" + (
+    return f" with {pluralize(per_node, 'container')} {location}" + (
         f" and {pluralize(replicas, 'replica')}" if replicas else ""
     )
 

@@ -78,8 +78,8 @@ class Load:
 
         Return a failure if services could not be created. Raises LeftoversError.
         """
-        before, self._shape = self._shape, shape
-        if shape.replicas != before.replicas or (shape.nodes < before.nodes and self.per_node):
+        old_shape, self._shape = self._shape, shape
+        if shape.replicas != old_shape.replicas or (shape.nodes < old_shape.nodes and self.per_node):
             # Resizing a service would make replica placement depend on the load sizes that were tested earlier.
             # And a node cannot leave while a global service has a container on it.
             await self._clear(reporter)
@@ -89,15 +89,15 @@ class Load:
             # Start deleting the container records of earlier probe services, so that they do not accumulate.
             # Do not wait for the old container records to be deleted, because Warren finishes that in the background.
             await self._cleanup(reporter).step()
-        if shape < before and self.services:
+        if shape < old_shape and self.services:
             await self.resize_fleets(shape.nodes)  # first, because an overloaded manager may not list its containers
             if await self._was_disturbed():
                 await self._clear(reporter)
         if reporter.stopped():
             return None
         await self.resize_fleets(shape.nodes)
-        missing = shape.services - len(self.services)
-        return await self._create(missing, reporter) if missing else None
+        missing_count = shape.services - len(self.services)
+        return await self._create(missing_count, reporter) if missing_count else None
 
     async def _was_disturbed(self) -> bool:
         """Return whether Warren shut down containers of the load, or placed any on added nodes.
@@ -121,9 +121,9 @@ class Load:
             await self._delete_beyond(0, reporter)
         await self._remove_stopped_nodes()
 
-    async def _delete_beyond(self, kept: int, reporter: Reporter) -> None:
-        """Delete all but the oldest ``kept`` services, and wait until their container records are gone."""
-        self.services = dict(list(self.services.items())[:kept])
+    async def _delete_beyond(self, keep_count: int, reporter: Reporter) -> None:
+        """Delete all but the oldest ``keep_count`` services, and wait until their container records are gone."""
+        self.services = dict(list(self.services.items())[:keep_count])
         reporter.progress(0, 0, "", "deleting services and their container records", now=True)
         cleanup = self._cleanup(reporter)
         cleanup.leftovers.waiting = False  # only the cleanup phase needs to see what Warren removes by itself
@@ -138,9 +138,9 @@ class Load:
 
     async def resize_fleets(self, nodes: int) -> None:
         """Start or stop hollow workers to reach ``nodes`` in total, and remove the stopped workers' node records."""
-        before, wanted = self._fleets.added, max(0, nodes - self.nodes)
-        await self._fleets.resize(wanted, await self._leader_address() if wanted else "")
-        if wanted < before:
+        old_count, wanted_count = self._fleets.added, max(0, nodes - self.nodes)
+        await self._fleets.resize(wanted_count, await self._leader_address() if wanted_count else "")
+        if wanted_count < old_count:
             await self._remove_stopped_nodes()
 
     async def _remove_stopped_nodes(self) -> None:
@@ -155,20 +155,20 @@ class Load:
 
     async def _create(self, count: int, reporter: Reporter) -> Failure | None:
         options = self._options
-        work = workload(options.kinds, options.image, self._shape.replicas)
+        service_mix = workload(options.kinds, options.image, self._shape.replicas)
         # A service's number decides its kind. Skip numbers, so that a size has the same mix whenever it is tried.
-        period = sum(kind.weight for kind in work.kinds)
-        first = self._next_number + (len(self.services) + 1 - self._next_number) % period
-        self._next_number = first + count
-        for number in range(first, self._next_number):
-            self.services[work.name(options.run_id, number)] = work.of(number)
+        period = sum(kind.weight for kind in service_mix.kinds)
+        first_number = self._next_number + (len(self.services) + 1 - self._next_number) % period
+        self._next_number = first_number + count
+        for number in range(first_number, self._next_number):
+            self.services[service_mix.name(options.run_id, number)] = service_mix.of(number)
         create_options = create.Options(
             options.run_id,
             count,
             self._shape.replicas,
             options.image,
             CREATES_AT_ONCE,
-            first=first,
+            first=first_number,
             kinds=options.kinds,
         )
         result = await create.run(self._cluster, create_options, reporter)
@@ -182,5 +182,5 @@ class Load:
         def owns(name: str) -> bool:
             return owning_run(name) == options.run_id and name not in self.services
 
-        limited = reporter.part(reporter.step, seconds=REMOVAL_TIMEOUT)
-        return Cleanup(self._cluster, _CleanupOptions(owns, 0.5 / options.clock_factor), limited, silent=True)
+        timed_reporter = reporter.part(reporter.step, seconds=REMOVAL_TIMEOUT)
+        return Cleanup(self._cluster, _CleanupOptions(owns, 0.5 / options.clock_factor), timed_reporter, silent=True)

@@ -121,9 +121,11 @@ class TrialRunner:
         self.signs, self._failed_before_size = [], failed_calls(self._fleets.snapshot())
         try:
             async with self._vitals.sampling():
-                refused = await self._load.resize(shape, reporter)
-                began = began if refused else time.time()  # the row has the CPU wait of the creates that failed
-                failures = [refused] if refused else await self._wait_for_convergence(shape, reporter, recovery)
+                create_failure = await self._load.resize(shape, reporter)
+                began = began if create_failure else time.time()  # the row has the CPU wait of the creates that failed
+                failures = (
+                    [create_failure] if create_failure else await self._wait_for_convergence(shape, reporter, recovery)
+                )
             if failures or reporter.stopped():
                 return self._row(began, time.time(), failures)
             row, certain = await self._measure(shape, reporter, reporter.step)
@@ -138,8 +140,8 @@ class TrialRunner:
     def _row(self, started: float, ended: float, failures: list[Failure]) -> Data:
         if exited := self._vitals.exited_managers():
             failures = [_failure("crash", f"{all_of(exited)} exited"), *failures]
-        use = self._vitals.manager_usage(started, ended)
-        figures = {name: use and round(getattr(use, name), 2) for name in ("memory", "cpu", "cpu_wait")}
+        usage = self._vitals.manager_usage(started, ended)
+        figures = {name: usage and round(getattr(usage, name), 2) for name in ("memory", "cpu", "cpu_wait")}
         return {"started": started, "ended": ended, "failures": failures, **dict.fromkeys(FIGURES), **figures}
 
     async def _poll(self, shape: LoadSize) -> Census:
@@ -153,45 +155,45 @@ class TrialRunner:
         """Wait until all containers run and the workers' calls succeed. Return the failures if progress stalls."""
         factor = self._options.clock_factor
         timeout = self._wall_seconds(STALL_TIMEOUT) * (RECOVERY_FACTOR if recovery else 1)
-        before = last = self._fleets.snapshot()
-        fewest_left, progress_at, healthy_from = None, time.monotonic(), 0.0
+        before = previous_snapshot = self._fleets.snapshot()
+        least_work_left, progress_at, healthy_from = None, time.monotonic(), 0.0
         while not reporter.stopped():
-            state, snapshot, now = await self._poll(shape), self._fleets.snapshot(), time.monotonic()
-            if fewest_left is None or state.left < fewest_left:
-                fewest_left, progress_at, before = state.left, now, snapshot
-            if failed_calls(snapshot) > failed_calls(last):
+            census, snapshot, now = await self._poll(shape), self._fleets.snapshot(), time.monotonic()
+            if least_work_left is None or census.left < least_work_left:
+                least_work_left, progress_at, before = census.left, now, snapshot
+            if failed_calls(snapshot) > failed_calls(previous_snapshot):
                 # Wait long enough to see whether the next heartbeat fails too.
                 healthy_from = now + 1 + 2 * max(1.0, HEARTBEAT / factor)
-            last = snapshot
-            if not state.left and now >= healthy_from:
+            previous_snapshot = snapshot
+            if not census.left and now >= healthy_from:
                 break
             calls_failing = not recovery and now < healthy_from and describe_failed_calls(before, snapshot)
             if (
                 now - progress_at > (self._wall_seconds(FAILING_STALL_TIMEOUT) if calls_failing else timeout)
                 or self._vitals.exited_managers()
             ):
-                if state.doubled:  # this also breaks an invariant, and those are checked from the journal
-                    ours = [
+                if census.doubled:  # this also breaks an invariant, and those are checked from the journal
+                    load_records = [
                         record
                         for record in await self._observer.containers()
                         if record.service_name in self._load.services
                     ]
-                    Changes(reporter).take(ours, time.time())
-                waited = f" after {now - progress_at:.0f} s without progress"
-                return self._worker_failures(state, before, snapshot, waited)
-            ready = f"{shape.nodes - state.not_ready} of {shape.nodes} nodes ready"
-            text = f"{state.running} of {state.total} containers running, {ready}"
-            text += f", {pluralize(len(state.doubled), 'container')} too many" if state.doubled else ""
-            reporter.progress(state.running, state.total, "containers", text)
+                    Changes(reporter).take(load_records, time.time())
+                stall_text = f" after {now - progress_at:.0f} s without progress"
+                return self._worker_failures(census, before, snapshot, stall_text)
+            nodes_text = f"{shape.nodes - census.not_ready} of {shape.nodes} nodes ready"
+            text = f"{census.running} of {census.total} containers running, {nodes_text}"
+            text += f", {pluralize(len(census.doubled), 'container')} too many" if census.doubled else ""
+            reporter.progress(census.running, census.total, "containers", text)
             await reporter.pause(max(1 / factor, POLL_PAUSE_FACTOR * self._observer.last_time))
         return []
 
-    def _worker_failures(self, state: Census, before: Snapshot, after: Snapshot, when: str) -> list[Failure]:
+    def _worker_failures(self, census: Census, before: Snapshot, after: Snapshot, when: str) -> list[Failure]:
         """Return the heartbeat, node, container and scheduling failures at one load size.
 
-        ``state`` is the latest poll of the cluster. ``before`` and ``after`` are the hollow workers' statistics.
+        ``census`` is the latest poll of the cluster. ``before`` and ``after`` are the hollow workers' statistics.
         """
-        texts = {"heartbeats": describe_failed_calls(before, after), **state.problems(when)}
+        texts = {"heartbeats": describe_failed_calls(before, after), **census.problems(when)}
         failures = [_failure(cause, text) for cause, text in texts.items() if text]
         if hollow_problem := self._fleets.health_problem(before, after):
             return [
@@ -204,7 +206,7 @@ class TrialRunner:
         """Measure API latency at one load size. Return the result row and whether it shows a definite failure."""
         options = self._options
         seconds = min(options.seconds, MAX_OPEN_LOOP_CALLS / shape.rate)
-        calls = latency.Options(
+        latency_options = latency.Options(
             options.run_id,
             options.methods,
             window=seconds,
@@ -220,35 +222,37 @@ class TrialRunner:
         before = self._fleets.snapshot()
         part = reporter.part(step)
         async with self._vitals.sampling(), watch_records(self._cluster, options.run_id, part):
-            timed = await latency.run(self._cluster, calls, part)
-        self.replies = merge_summaries(self.replies, timed["replies"])
-        state, after = await self._poll(shape), self._fleets.snapshot()
-        workers = self._worker_failures(state, before, after, " after the timed calls")
-        row = self._row(timed["started"], timed["ended"], workers)
-        row |= {name: _value(timed, path) for name, path in FIGURES.items()}
+            timings = await latency.run(self._cluster, latency_options, part)
+        self.replies = merge_summaries(self.replies, timings["replies"])
+        census, after = await self._poll(shape), self._fleets.snapshot()
+        worker_failures = self._worker_failures(census, before, after, " after the timed calls")
+        row = self._row(timings["started"], timings["ended"], worker_failures)
+        row |= {name: _value(timings, path) for name, path in FIGURES.items()}
         any_failed = failed_calls(after) > self._failed_before_size
         self.signs = [
             cpu_sign(row["cpu"], os.cpu_count() or 1),
             *worker_signs(time_calls(before, after, shape.nodes), options.clock_factor, any_failed=any_failed),
             *([Sign("probes", None)] if row["scheduler_time"] is None else []),
         ]
-        missed, certain = self._check_objectives(timed, part.audit, row["memory"])
-        row["failures"] += missed
-        return row, certain and not workers and all(failure["of"] == WARREN for failure in rank_failures(row)[:1])
+        objective_failures, certain = self._check_objectives(timings, part.audit, row["memory"])
+        row["failures"] += objective_failures
+        return row, certain and not worker_failures and all(
+            failure["of"] == WARREN for failure in rank_failures(row)[:1]
+        )
 
-    def _check_objectives(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
+    def _check_objectives(self, timings: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
         """Check the objectives and add their signs. Return (failures, whether any failure is statistically certain)."""
-        options, probes = self._options, timed["probes"]
+        options, probes = self._options, timings["probes"]
         measured = {
-            "latency": timed,
+            "latency": timings,
             "await": {"scheduling_latency": probes["scheduling_latency"]},
             "resources": {"manager_rss_max": {"value": memory, "unit": "MB"}},
         }
-        generator = self._vitals.generator_usage(timed["started"], timed["ended"])
+        generator = self._vitals.generator_usage(timings["started"], timings["ended"])
         # Keep the first period that was measured, because a scheduler that falls behind seems to have a longer one.
         self._scheduler_period = self._scheduler_period or probes["scheduler_period"]["value"]
         period = self._scheduler_period or SCHEDULER_TICK / options.clock_factor
-        failures = _reply_failures(timed)
+        failures = _reply_failures(timings)
         certain = bool(failures)
         for row in self._rows:
             cause = next(cause for key, cause in CAUSE_BY_MEASUREMENT.items() if row.reads(key))
@@ -267,41 +271,43 @@ class TrialRunner:
                     )
                     self.signs.append(sign)
                 if judgement["failing"] or judgement["verdict"] == "invalid":
-                    failures.append(_objective_failure(cause, dict(judgement), generator, timed["errors"]))
+                    failures.append(_objective_failure(cause, dict(judgement), generator, timings["errors"]))
                     certain |= judgement["verdict"] == "fail"
         if probes["failed"]:
             failures.append(failed_creates(probes["failed"], probes["sent"], probes["errors"]))
         return failures, certain
 
 
-def _failure(cause: str, evidence: str, of: str = WARREN) -> Failure:
-    return Failure(cause=cause, of=of, evidence=evidence)
+def _failure(cause: str, evidence: str, culprit: str = WARREN) -> Failure:
+    return Failure(cause=cause, of=culprit, evidence=evidence)
 
 
-def _reply_failures(timed: Data) -> list[Failure]:
+def _reply_failures(timings: Data) -> list[Failure]:
     """Return the failures for incorrect replies and rejected calls.
 
     Timeouts are excluded, because a busy host can cause them.
     """
-    failures, replies = [], timed["replies"]
+    failures, replies = [], timings["replies"]
     if replies["wrong"]:
         text = f"{replies['wrong']} of {replies['checked']} replies were wrong: {replies['examples'][0]}"
         failures.append(_failure("replies", text))
-    if refused := other_than_timeouts(timed):
-        text = f"{sum(refused.values())} of {timed['calls']} calls failed: {next(iter(refused))}"
+    if refusals := other_than_timeouts(timings):
+        text = f"{sum(refusals.values())} of {timings['calls']} calls failed: {next(iter(refusals))}"
         failures.append(_failure("refusals", text))
     return failures
 
 
-def _objective_failure(cause: str, judged: Data, generator: ResourceUsage | None, errors: dict[str, int]) -> Failure:
+def _objective_failure(cause: str, judgement: Data, generator: ResourceUsage | None, errors: dict[str, int]) -> Failure:
     """Build the Failure for a failed objective, blaming the load generator if it may have caused the failure."""
-    value = ("at least " if judged["at_least"] else "") + quantity(judged["value"], judged["unit"])
-    limit = limit_text(judged["limit"], judged["unit"], judged["direction"], inclusive=judged["inclusive"])
-    text = f"{judged['label']} was {value} (limit {limit})"
+    value = ("at least " if judgement["at_least"] else "") + quantity(judgement["value"], judgement["unit"])
+    limit = limit_text(judgement["limit"], judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"])
+    text = f"{judgement['label']} was {value} (limit {limit})"
     saturated = generator is not None and generator.cpu + generator.cpu_wait >= BUSY
-    if judged["verdict"] != "invalid" and not (cause == "calls" and saturated):
-        return _failure(cause, f"{text}: {next(iter(errors))}" if errors and judged["id"] == "calls-answered" else text)
-    text = text if judged["failing"] else "fewer calls were sent than planned"
+    if judgement["verdict"] != "invalid" and not (cause == "calls" and saturated):
+        return _failure(
+            cause, f"{text}: {next(iter(errors))}" if errors and judgement["id"] == "calls-answered" else text
+        )
+    text = text if judgement["failing"] else "fewer calls were sent than planned"
     if generator is not None and is_starved(generator.cpu_wait / 100):
         return _failure(
             cause, f"{text}, while the generator waited {generator.cpu_wait:.0f} % of the time for a CPU", CPU

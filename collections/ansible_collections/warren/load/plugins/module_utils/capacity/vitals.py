@@ -111,23 +111,23 @@ class ResourceMonitor:
 
     def manager_usage(self, start: float, end: float) -> ResourceUsage | None:
         """Return the highest CPU and memory use of this host's managers between two Unix times, if it has any."""
-        uses = [use for name in self._pids if name != OWN and (use := self._use(name, start, end))]
-        return ResourceUsage(*map(max, zip(*uses, strict=True))) if uses else None
+        usages = [usage for name in self._pids if name != OWN and (usage := self._use(name, start, end))]
+        return ResourceUsage(*map(max, zip(*usages, strict=True))) if usages else None
 
     def _use(self, name: str, start: float, end: float) -> ResourceUsage | None:
         readings = self._readings.get(name, [])
-        inside = [reading for reading in readings if start <= reading.time <= end]
-        inside = inside if len(inside) > 1 else readings
-        if len(inside) < 2 or inside[-1].time <= inside[0].time:
+        window = [reading for reading in readings if start <= reading.time <= end]
+        window = window if len(window) > 1 else readings
+        if len(window) < 2 or window[-1].time <= window[0].time:
             return None
-        spent = _Reading(*(last - first for first, last in zip(inside[0], inside[-1], strict=True)))
+        delta = _Reading(*(last - first for first, last in zip(window[0], window[-1], strict=True)))
         # The CPU wait of a process includes the time that its threads wait for each other.
         # Cap the CPU wait at the CPU time used by other programs, which is the most delay they can have caused.
-        waited = max(0.0, min(spent.waited, spent.machine - spent.cpu)) + spent.stolen * min(
-            1.0, spent.cpu / spent.time
+        waited = max(0.0, min(delta.waited, delta.machine - delta.cpu)) + delta.stolen * min(
+            1.0, delta.cpu / delta.time
         )
         return ResourceUsage(
-            max(reading.memory for reading in inside),
-            100 * spent.cpu / spent.time,
-            min(100.0, 100 * waited / spent.time),
+            max(reading.memory for reading in window),
+            100 * delta.cpu / delta.time,
+            min(100.0, 100 * waited / delta.time),
         )

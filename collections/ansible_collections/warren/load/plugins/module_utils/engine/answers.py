@@ -33,15 +33,21 @@ def answers(recording: Recording) -> dict[str, t.Any] | None:
     seconds = max(recording.sent, default=0.0)
     if seconds <= 0:
         return None
-    done = sorted(moment for moment in recording.answered().done if moment <= seconds)
-    marks = [0, *(round(1e3 * done[rank - 1]) for rank in _evenly_spaced_ranks(len(done), min(MARKS, len(done))))]
-    gaps = " ".join(str(later - mark) for mark, later in itertools.pairwise(marks))
-    return {"start": recording.origin, "end": recording.origin + seconds, "count": len(done), "gaps": gaps}
+    reply_times = sorted(moment for moment in recording.answered().done if moment <= seconds)
+    marks_ms = [
+        0,
+        *(
+            round(1e3 * reply_times[rank - 1])
+            for rank in _evenly_spaced_ranks(len(reply_times), min(MARKS, len(reply_times)))
+        ),
+    ]
+    gaps = " ".join(str(later_ms - earlier_ms) for earlier_ms, later_ms in itertools.pairwise(marks_ms))
+    return {"start": recording.origin, "end": recording.origin + seconds, "count": len(reply_times), "gaps": gaps}
 
 
 def _evenly_spaced_ranks(count: int, sample_size: int) -> list[int]:
     """Return ``sample_size`` evenly spaced positions in the range from 1 to ``count``."""
-    return [math.ceil(count * mark / sample_size) for mark in range(1, sample_size + 1)]
+    return [math.ceil(count * number / sample_size) for number in range(1, sample_size + 1)]
 
 
 class Answers:
@@ -50,7 +56,7 @@ class Answers:
     def __init__(self, recorded: Mapping[str, t.Any]) -> None:
         self.start, self.end = float(recorded["start"]), float(recorded["end"])
         gaps = [int(word) for word in str(recorded["gaps"]).split()]
-        self._moments = [self.start + mark / 1e3 for mark in itertools.accumulate(gaps, initial=0)]
+        self._moments = [self.start + offset_ms / 1e3 for offset_ms in itertools.accumulate(gaps, initial=0)]
         self._totals = [0, *_evenly_spaced_ranks(int(recorded["count"]), len(gaps))]
 
     def between(self, first: float, last: float) -> float:
@@ -58,8 +64,11 @@ class Answers:
         return self._answered_by(last) - self._answered_by(first)
 
     def _answered_by(self, moment: float) -> float:
-        after = bisect.bisect(self._moments, moment)
-        if after in (0, len(self._moments)):
-            return self._totals[-1] if after else 0
-        (begin, end), (least, most) = self._moments[after - 1 : after + 1], self._totals[after - 1 : after + 1]
-        return least + (most - least) * (moment - begin) / (end - begin)
+        next_index = bisect.bisect(self._moments, moment)
+        if next_index in (0, len(self._moments)):
+            return self._totals[-1] if next_index else 0
+        (begin, end), (begin_count, end_count) = (
+            self._moments[next_index - 1 : next_index + 1],
+            self._totals[next_index - 1 : next_index + 1],
+        )
+        return begin_count + (end_count - begin_count) * (moment - begin) / (end - begin)

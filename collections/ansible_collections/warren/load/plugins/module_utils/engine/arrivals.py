@@ -48,9 +48,9 @@ def schedule(kind: str, rate: float, calls: int, seed: int) -> list[float]:
         raise ValueError(f"calls: {calls} is less than 1")
     if kind == "constant":
         return [index / rate for index in range(calls)]
-    seeded = random.Random(seed)
+    rng = random.Random(seed)
     seconds = schedule_duration(kind, rate, calls)
-    return sorted(seconds * _time_fraction(kind, seeded.random()) for _call in range(calls))
+    return sorted(seconds * _time_fraction(kind, rng.random()) for _call in range(calls))
 
 
 def mean_share(kind: str) -> float:
@@ -80,11 +80,11 @@ def _time_fraction(kind: str, share: float) -> float:
         return math.sqrt(share)
     if kind == "steps":
         # Step k has k times as many calls as step 1, so count the calls in multiples of step 1.
-        due = share * STEPS * (STEPS + 1) / 2
+        remaining_calls = share * STEPS * (STEPS + 1) / 2
         for step in range(1, STEPS + 1):
-            if due <= step:
-                return (step - 1 + due / step) / STEPS
-            due -= step
+            if remaining_calls <= step:
+                return (step - 1 + remaining_calls / step) / STEPS
+            remaining_calls -= step
         return 1.0
     return share
 

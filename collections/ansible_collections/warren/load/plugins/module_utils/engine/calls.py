@@ -95,14 +95,14 @@ class _Monitor:
 
     def __init__(
         self,
-        ended: Callable[[], object],
+        should_stop: Callable[[], object],
         progress: Callable[[int], None],
         keep: Callable[[Recording], None],
         hopeless: Callable[[Recording], object] | None = None,
     ) -> None:
         self.stop = False
         self._keep = keep
-        self._ended = ended
+        self._ended = should_stop
         self._hopeless = hopeless
         self._progress = progress
 
@@ -164,19 +164,19 @@ class _TimedCaller:
         reply: t.Any = None
         failure: str | None = None
 
-        def go_on() -> None:
+        def send_next() -> None:
             nonlocal index, ready, reply, failure
             if chain.done():  # the task was cancelled
                 return
-            if reply.error is None and reply.sent_at is None and (after := next(numbers, None)) is not None:
+            if reply.error is None and reply.sent_at is None and (next_index := next(numbers, None)) is not None:
                 now = clock() - start
                 queued.extend((index, ready, now))
                 keep_reply(index, reply)
-                index, ready = after, now
+                index, ready = next_index, now
                 try:
-                    then, reply = reply.then, call(index)
-                    # Pass on the existing callback: naming go_on() here would create a cycle that leaks replies.
-                    reply.then = then
+                    callback, reply = reply.then, call(index)
+                    # Pass on the existing callback: naming send_next() here would create a cycle that leaks replies.
+                    reply.then = callback
                     if not reply.over:
                         return
                 except Exception as error:
@@ -186,7 +186,7 @@ class _TimedCaller:
         try:
             reply = call(index)
             if following and hasattr(reply, "then") and not reply.over:
-                numbers, chain, reply.then = following, asyncio.get_running_loop().create_future(), go_on
+                numbers, chain, reply.then = following, asyncio.get_running_loop().create_future(), send_next
                 try:
                     await chain
                 finally:
@@ -239,22 +239,22 @@ async def open_loop(
     loop = asyncio.get_running_loop()
     clock = loop.time
     pending: dict[asyncio.Task[None], float] = {}  # task -> start time, oldest first
-    watch = _Monitor(ended, progress, keep, hopeless)
+    monitor = _Monitor(ended, progress, keep, hopeless)
 
     def forget(task: asyncio.Task[None]) -> None:
         pending.pop(task, None)
 
-    async with watch.over(recording):
+    async with monitor.over(recording):
         start = recording.began = clock() + LEAD if share.start is None else share.start
         recording.origin = time.time() + start - clock()
-        clocked = _TimedCaller(call, recording, start, describe)
+        caller = _TimedCaller(call, recording, start, describe)
         for index, offset in itertools.islice(enumerate(offsets), share.place, None, share.of):
-            due = start + offset
-            while (delay := due - clock()) > 0 and not watch.stop:  # noqa: ASYNC110 - waits for a time, not an event
+            due_at = start + offset
+            while (delay := due_at - clock()) > 0 and not monitor.stop:  # noqa: ASYNC110 - waits for a time, not an event
                 await asyncio.sleep(min(delay, WATCH_PERIOD))
-            while patient and len(pending) >= outstanding and not watch.stop:
+            while patient and len(pending) >= outstanding and not monitor.stop:
                 await asyncio.wait(pending, timeout=WATCH_PERIOD, return_when=asyncio.FIRST_COMPLETED)
-            if watch.stop:
+            if monitor.stop:
                 recording.left_out = len(range(index, len(offsets), share.of))
                 break
             if len(pending) >= outstanding:
@@ -264,13 +264,13 @@ async def open_loop(
                     recording.refused += 1
                 await asyncio.sleep(0)
                 continue
-            task = loop.create_task(clocked.make_call(index, offset))
+            task = loop.create_task(caller.make_call(index, offset))
             pending[task] = clock()
             task.add_done_callback(forget)
             await asyncio.sleep(0)  # yield so that the task can send, even when we are behind schedule
         recording.sending = clock() - start
-        until = clock() + drain
-        while pending and clock() < until:
+        drain_end = clock() + drain
+        while pending and clock() < drain_end:
             await asyncio.wait(pending, timeout=WATCH_PERIOD)
         await _cancel(pending)
         recording.duration = clock() - start
@@ -297,14 +297,14 @@ async def closed_loop(
     """
     recording = Recording()
     clock = asyncio.get_running_loop().time
-    watch = _Monitor(ended, progress, keep)
+    monitor = _Monitor(ended, progress, keep)
 
     def until_stop() -> Iterator[int]:
-        for first in range(0, calls, BATCH):
+        for batch_start in range(0, calls, BATCH):
             # Defer the flush to the next event loop iteration, so that it does not delay the call being timed.
             asyncio.get_running_loop().call_soon(recording.flush)
-            for index in range(first, min(first + BATCH, calls)):
-                if watch.stop:
+            for index in range(batch_start, min(batch_start + BATCH, calls)):
+                if monitor.stop:
                     return
                 yield index
 
@@ -312,21 +312,21 @@ async def closed_loop(
 
     async def worker() -> None:
         for index in indices:
-            await clocked.make_call(index, following=indices)
+            await caller.make_call(index, following=indices)
             if recording.outcome[-1]:
                 await asyncio.sleep(FAILURE_PAUSE)
 
-    async with watch.over(recording):
+    async with monitor.over(recording):
         start = recording.began = clock()
         recording.origin = time.time()
-        clocked = _TimedCaller(call, recording, start, describe)
+        caller = _TimedCaller(call, recording, start, describe)
         pending = {asyncio.ensure_future(worker()) for _worker in range(min(concurrency, calls))}
-        until = None
+        drain_end = None
         while pending:
             _done, pending = await asyncio.wait(pending, timeout=WATCH_PERIOD)
-            if watch.stop:
-                until = until or clock() + drain
-                if clock() >= until:
+            if monitor.stop:
+                drain_end = drain_end or clock() + drain
+                if clock() >= drain_end:
                     await _cancel(pending)
                     break
         recording.left_out = calls - len(recording)

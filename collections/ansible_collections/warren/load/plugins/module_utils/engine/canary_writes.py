@@ -51,15 +51,16 @@ def from_journal(events: Iterable[Mapping[str, t.Any]], step: str | None = None)
 
 def acknowledged(writes: Iterable[CanaryWrite]) -> Acknowledged:
     """Return the creates and deletes that Warren acknowledged."""
-    sent = [write for write in writes if write.outcome != REFUSED]
-    deleting = {write.name for write in sent if write.kind == DELETE}
+    unrefused = [write for write in writes if write.outcome != REFUSED]
+    deleted_names = {write.name for write in unrefused if write.kind == DELETE}
     creates, deletes = (
-        [write for write in sent if (write.kind, write.outcome) == (kind, ACKNOWLEDGED)] for kind in (CREATE, DELETE)
+        [write for write in unrefused if (write.kind, write.outcome) == (kind, ACKNOWLEDGED)]
+        for kind in (CREATE, DELETE)
     )
-    return Acknowledged(creates, deletes, [write for write in creates if write.name not in deleting])
+    return Acknowledged(creates, deletes, [write for write in creates if write.name not in deleted_names])
 
 
-def measurements(writes: Sequence[CanaryWrite], listed: Mapping[str, str] | None) -> dict[str, object]:
+def measurements(writes: Sequence[CanaryWrite], names_by_id: Mapping[str, str] | None) -> dict[str, object]:
     """Compare the writes with the names of the services that exist, by id. With None, only count the writes.
 
     The keys are those of the write check. ``undeleted`` counts the acknowledged deletes whose service exists.
@@ -68,14 +69,16 @@ def measurements(writes: Sequence[CanaryWrite], listed: Mapping[str, str] | None
     confirmed, outcomes = acknowledged(writes), Counter(write.outcome for write in writes if write.kind == CREATE)
     counts: dict[str, object] = {outcome: outcomes[outcome] for outcome in (ACKNOWLEDGED, REFUSED, AMBIGUOUS)}
     counts["deletes"] = len(confirmed.deletes)
-    if listed is None:
+    if names_by_id is None:
         return counts
-    copies = Counter(listed.values())
-    existing = [write for write in writes if write.kind == CREATE and copies[write.name]]
+    count_by_name = Counter(names_by_id.values())
+    existing = [write for write in writes if write.kind == CREATE and count_by_name[write.name]]
     defects = {
-        "lost": [write for write in confirmed.kept if write.id not in listed],
-        "undeleted": [write for write in confirmed.deletes if write.id in listed],
-        "doubled": [write for write in existing if copies[write.name] > 1 or (write.id and write.id not in listed)],
+        "lost": [write for write in confirmed.kept if write.id not in names_by_id],
+        "undeleted": [write for write in confirmed.deletes if write.id in names_by_id],
+        "doubled": [
+            write for write in existing if count_by_name[write.name] > 1 or (write.id and write.id not in names_by_id)
+        ],
         "resurrected": [write for write in existing if write.outcome == REFUSED],
     }
     defects["doubled"] = [write for write in defects["doubled"] if write not in defects["lost"]]

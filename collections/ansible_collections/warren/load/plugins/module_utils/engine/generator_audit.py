@@ -63,11 +63,11 @@ class Stalls:
         This is an upper bound on the delay that the generator added to a call in that period. The real delay may be
         smaller, because a server on the same host may have been stalled at the same time.
         """
-        first, last = bisect.bisect_right(self._ends, begin), bisect.bisect_left(self._begins, end)
-        if first >= last:
+        first_index, end_index = bisect.bisect_right(self._ends, begin), bisect.bisect_left(self._begins, end)
+        if first_index >= end_index:
             return 0.0
-        whole = self._before[last] - self._before[first]
-        return whole - max(0.0, begin - self._begins[first]) - max(0.0, self._ends[last - 1] - end)
+        total_seconds = self._before[end_index] - self._before[first_index]
+        return total_seconds - max(0.0, begin - self._begins[first_index]) - max(0.0, self._ends[end_index - 1] - end)
 
 
 class _Reading(t.NamedTuple):
@@ -82,14 +82,14 @@ class _Reading(t.NamedTuple):
 
 def run_delay(proc: Path) -> int | None:
     """Return the total time that this process's threads have waited for a CPU, in ns, or None if unavailable."""
-    total, seen = 0, False
+    total, any_readable = 0, False
     for path in proc.glob("self/task/*/schedstat"):
         try:
             total += int(path.read_text(encoding="ascii").split()[1])
-            seen = True
+            any_readable = True
         except (OSError, ValueError, IndexError):
             continue  # the thread has just ended
-    return total if seen else None
+    return total if any_readable else None
 
 
 def pressure(proc: Path) -> dict[str, float]:
@@ -107,8 +107,8 @@ def pressure(proc: Path) -> dict[str, float]:
 def cpu_ticks(proc: Path) -> tuple[int | None, int | None]:
     """Return the host's ``(stolen, total)`` CPU time in ticks, or ``(None, None)`` without /proc/stat."""
     try:
-        words = (proc / "stat").read_text(encoding="ascii").splitlines()[0].split()
-        ticks = [int(word) for word in words[1:9]]
+        fields = (proc / "stat").read_text(encoding="ascii").splitlines()[0].split()
+        ticks = [int(word) for word in fields[1:9]]
         return ticks[7], sum(ticks)
     except (OSError, ValueError, IndexError):
         return None, None
@@ -180,12 +180,12 @@ class Audit:
     async def _watch_loop(self) -> None:
         clock = asyncio.get_running_loop().time
         while True:
-            due = clock() + STALL_PERIOD
+            due_at = clock() + STALL_PERIOD
             await asyncio.sleep(STALL_PERIOD)
             now = clock()
-            if now - due >= SHORTEST_STALL:
-                self.stalls.add(due, now)
-                self.stall_max = max(self.stall_max, now - due)
+            if now - due_at >= SHORTEST_STALL:
+                self.stalls.add(due_at, now)
+                self.stall_max = max(self.stall_max, now - due_at)
 
     def report(
         self, send_lag_ms: Sequence[float], shares_host_with: Iterable[str] = (), shortfall: str = ""
@@ -201,13 +201,13 @@ class Audit:
             raise ValueError("the audit was never started")
         seconds = max(after.time - before.time, 1e-6)
         delay = _difference(after.run_delay_ns, before.run_delay_ns)
-        waited = _difference(after.pressure_us, before.pressure_us)
+        pressure_us = _difference(after.pressure_us, before.pressure_us)
         stolen = _difference(after.steal_ticks, before.steal_ticks)
         ticks = _difference(after.all_ticks, before.all_ticks)
         result: dict[str, t.Any] = {
             "send_lag_p99_ms": _round(quantile(sorted(send_lag_ms), 0.99)) if send_lag_ms else None,
             "run_delay_ms_per_s": None if delay is None else _round(delay / 1e6 / seconds),
-            "cpu_pressure_percent": None if waited is None else _round(min(100.0, waited / 1e4 / seconds)),
+            "cpu_pressure_percent": None if pressure_us is None else _round(min(100.0, pressure_us / 1e4 / seconds)),
             "cpu_pressure_avg10": pressure(self._proc).get("avg10"),
             "steal": None if stolen is None or not ticks else _round(100.0 * stolen / ticks),
             "gc_pause_max_ms": _round(self.gc_pause_max * 1e3),
@@ -215,8 +215,8 @@ class Audit:
             "shares_host_with": sorted(shares_host_with),
         }
         result["unavailable"] = [
-            f"{what} is not known: this host has no {source}"
-            for key, what, source in (
+            f"{description} is not known: this host has no {source}"
+            for key, description, source in (
                 ("run_delay_ms_per_s", "how long the generator waited for a CPU", "/proc/self/task/*/schedstat"),
                 ("cpu_pressure_percent", "CPU pressure", "/proc/pressure/cpu"),
                 ("steal", "stolen CPU time", "/proc/stat"),
@@ -238,13 +238,13 @@ def _exceeded_limits(audit: dict[str, t.Any]) -> list[str]:
     """Return a message for each limit that the generator exceeded."""
     reasons = []
     if (lag := audit["send_lag_p99_ms"]) is not None and lag > SEND_LAG_LIMIT_MS:
-        late = f"1 % of the calls were sent more than {lag:.1f} ms late"
-        reasons.append(f"{late} (limit {SEND_LAG_LIMIT_MS:g} ms)")
+        lag_text = f"1 % of the calls were sent more than {lag:.1f} ms late"
+        reasons.append(f"{lag_text} (limit {SEND_LAG_LIMIT_MS:g} ms)")
     if (delay := audit["run_delay_ms_per_s"]) is not None and delay > RUN_DELAY_LIMIT:
         reasons.append(f"it waited {delay:.0f} ms of each second for a CPU (limit {RUN_DELAY_LIMIT:g} ms)")
-    if (waited := audit["cpu_pressure_percent"]) is not None and waited > PRESSURE_LIMIT:
-        share = f"some process on its host was waiting for a CPU {waited:.0f} % of the time"
-        reasons.append(f"{share} (limit {PRESSURE_LIMIT:g} %)")
+    if (cpu_pressure := audit["cpu_pressure_percent"]) is not None and cpu_pressure > PRESSURE_LIMIT:
+        pressure_text = f"some process on its host was waiting for a CPU {cpu_pressure:.0f} % of the time"
+        reasons.append(f"{pressure_text} (limit {PRESSURE_LIMIT:g} %)")
     return reasons
 
 
@@ -253,8 +253,8 @@ def _explanations(audit: dict[str, t.Any]) -> list[str]:
     reasons = []
     if (delay := audit["run_delay_ms_per_s"]) is not None and RUN_DELAY_HIGH < delay <= RUN_DELAY_LIMIT:
         reasons.append(f"it waited {delay:.0f} ms of each second for a CPU")
-    if (waited := audit["cpu_pressure_percent"]) is not None and PRESSURE_HIGH < waited <= PRESSURE_LIMIT:
-        reasons.append(f"some process on its host was waiting for a CPU {waited:.0f} % of the time")
+    if (cpu_pressure := audit["cpu_pressure_percent"]) is not None and PRESSURE_HIGH < cpu_pressure <= PRESSURE_LIMIT:
+        reasons.append(f"some process on its host was waiting for a CPU {cpu_pressure:.0f} % of the time")
     if (stolen := audit["steal"]) is not None and stolen > STEAL_HIGH:
         reasons.append(f"the hypervisor took {stolen:.1f} % of the CPU time")
     if (pause := audit["gc_pause_max_ms"]) > SEND_LAG_LIMIT_MS:

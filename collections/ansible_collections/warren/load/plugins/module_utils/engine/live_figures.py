@@ -36,17 +36,17 @@ class LiveMetrics:
 
     def update_callback(self, keep: Callable[[Recording], None] | None = None) -> Callable[[Recording], None]:
         """Return a callback that updates the live metrics from a recording, then passes the recording to ``keep``."""
-        seen = failed = 0
+        counted_rows = counted_errors = 0
 
         def watch(recording: Recording) -> None:
-            nonlocal seen, failed
-            stride = max(1, math.ceil((len(recording) - seen) / MAX_SAMPLED_CALLS))
-            for row in range(seen, len(recording), stride):
+            nonlocal counted_rows, counted_errors
+            stride = max(1, math.ceil((len(recording) - counted_rows) / MAX_SAMPLED_CALLS))
+            for row in range(counted_rows, len(recording), stride):
                 if not recording.outcome[row]:
                     ms = max(1e-3, (recording.done[row] - recording.intended[row]) * 1e3)
                     self._buckets[round(math.log(ms) * LOG_RESOLUTION)] += stride
-            self.errors += recording.unserved - failed
-            seen, failed = len(recording), recording.unserved
+            self.errors += recording.unserved - counted_errors
+            counted_rows, counted_errors = len(recording), recording.unserved
             if keep is not None:
                 keep(recording)
 
@@ -65,12 +65,12 @@ class LiveMetrics:
         return f"{self.percentiles()}, {pluralize(self.errors, 'error')}"
 
     def _estimate(self, share: float) -> str:
-        left = share * self._buckets.total()
+        remaining_calls = share * self._buckets.total()
         buckets = iter(sorted(self._buckets))
         bucket = 0
-        while left > 0:
+        while remaining_calls > 0:
             bucket = next(buckets)
-            left -= self._buckets[bucket]
+            remaining_calls -= self._buckets[bucket]
         return number(float(f"{math.exp(bucket / LOG_RESOLUTION):.2g}"))
 
 
@@ -79,9 +79,9 @@ def final_text(recording: Recording) -> str:
     times = sorted(recording.answered().response_time())
     shares = _percentiles_to_show(len(times)).items()
     percentiles = "".join(f", {name} {number(quantile(times, share))} ms" for name, share in shares)
-    wrong = len(times) - (len(recording) - recording.failed)
-    text = f"{percentiles}, {pluralize(recording.unserved - wrong, 'error')}"
-    return f"{text}, {pluralize(wrong, 'wrong reply', 'wrong replies')}" if wrong else text
+    wrong_replies = len(times) - (len(recording) - recording.failed)
+    text = f"{percentiles}, {pluralize(recording.unserved - wrong_replies, 'error')}"
+    return f"{text}, {pluralize(wrong_replies, 'wrong reply', 'wrong replies')}" if wrong_replies else text
 
 
 def _percentiles_to_show(samples: int) -> dict[str, float]:

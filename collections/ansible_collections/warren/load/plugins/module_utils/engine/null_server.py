@@ -92,10 +92,10 @@ def running(source: str, reply_bytes: int) -> Iterator[str]:
     ``source`` is the source code of this module, which the server process executes.
     """
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        number = listener.fileno()
+        descriptor = listener.fileno()
         with subprocess.Popen(  # pylint: disable=ansible-bad-function
-            [sys.executable, "-I", "-S", "-c", source, str(number), str(reply_bytes)],
-            pass_fds=[number],
+            [sys.executable, "-I", "-S", "-c", source, str(descriptor), str(reply_bytes)],
+            pass_fds=[descriptor],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,

@@ -74,20 +74,20 @@ class Recording:
         """
         if self.queued:
             self.flush()
-        position = 0 if failure is None else self._count_failure(failure)
+        outcome = 0 if failure is None else self._count_failure(failure)
         self.index.append(index)
         self.intended.append(intended)
         self.ready.append(sent if ready is None else ready)
         self.sent.append(sent)
         self.done.append(done)
-        self.outcome.append(position)
+        self.outcome.append(outcome)
 
     def _count_failure(self, failure: str) -> int:
         self.failed += 1
-        position = self._text_indexes.setdefault(failure, len(self.texts))
-        if position == len(self.texts):
+        text_index = self._text_indexes.setdefault(failure, len(self.texts))
+        if text_index == len(self.texts):
             self.texts.append(failure)
-        return position
+        return text_index
 
     def reject(self, failures: Mapping[int, str]) -> None:
         """Mark answered calls as failed. ``failures`` maps row numbers (not call numbers) to error messages."""
@@ -97,7 +97,9 @@ class Recording:
     def flush(self) -> None:
         """Move the queued calls into the columns in bulk, which is much faster than calling add() for each."""
         count = len(self.queued) // 3
-        index, sent, done = (struct.pack(f"{count}{kind}", *self.queued[at::3]) for at, kind in enumerate("ldd"))
+        index, sent, done = (
+            struct.pack(f"{count}{kind}", *self.queued[column_index::3]) for column_index, kind in enumerate("ldd")
+        )
         self.queued.clear()
         self.index.frombytes(index)
         for column in (self.intended, self.ready, self.sent):
@@ -129,11 +131,11 @@ class Recording:
         part.origin, part.gave_up = self.origin, self.gave_up
         part.unanswered = [call for call in self.unanswered if wanted(call[0])]
         columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
-        for index, intended, sent, done, position, ready in columns:
+        for index, intended, sent, done, outcome, ready in columns:
             if wanted(index):
                 part.add(index, intended, sent, done, ready=ready)
-                part.outcome[-1] = position
-                part.failed += bool(position)
+                part.outcome[-1] = outcome
+                part.failed += bool(outcome)
         return part
 
     def answered(self) -> Recording:
@@ -142,25 +144,25 @@ class Recording:
             return self
         part = Recording()
         part.began, part.origin, part.sending, part.duration = self.began, self.origin, self.sending, self.duration
-        replied = {0, *(position for position, text in enumerate(self.texts) if WRONG_REPLY in facts_of(text))}
+        reply_outcomes = {0, *(outcome for outcome, text in enumerate(self.texts) if WRONG_REPLY in facts_of(text))}
         columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
-        for index, intended, sent, done, position, ready in columns:
-            if position in replied:
+        for index, intended, sent, done, outcome, ready in columns:
+            if outcome in reply_outcomes:
                 part.add(index, intended, sent, done, ready=ready)
         return part
 
     def errors(self) -> dict[str, int]:
         """Return the number of failed calls per error message, most frequent first. Wrong replies are included."""
-        counts = Counter(position for position in self.outcome if position)
-        return {self.texts[position]: times for position, times in counts.most_common()}
+        counts = Counter(outcome for outcome in self.outcome if outcome)
+        return {self.texts[outcome]: times for outcome, times in counts.most_common()}
 
     def call_errors(self) -> dict[str, int]:
         """Return the number of failed calls per error message, excluding calls that got a wrong reply."""
         return {text: times for text, times in self.errors().items() if WRONG_REPLY not in facts_of(text)}
 
-    def _latencies_from(self, starts: Sequence[float]) -> list[float]:
-        rows = zip(starts, self.done, self.outcome, strict=True)
-        return [(done - start) * 1e3 for start, done, position in rows if not position]
+    def _latencies_from(self, start_times: Sequence[float]) -> list[float]:
+        rows = zip(start_times, self.done, self.outcome, strict=True)
+        return [(done - start) * 1e3 for start, done, outcome in rows if not outcome]
 
     def service_time(self) -> list[float]:
         """Return the service time (done - sent) of every answered call, in ms."""
@@ -194,21 +196,21 @@ class Recording:
         """
         waits = [(intended, timeout) for _index, intended in self.unanswered]
         columns = zip(self.intended, self.ready, self.done, self.outcome, strict=True)
-        for intended, ready, done, position in columns:
-            paused = 0.0
+        for intended, ready, done, outcome in columns:
+            stall_time = 0.0
             waited = done - intended
             if stalled is not None:
-                paused = stalled(self.began + ready, self.began + done)
-                waited = max(0.0, done - ready - paused)
-                if paused and not position and waited > 2 * EDGE:
+                stall_time = stalled(self.began + ready, self.began + done)
+                waited = max(0.0, done - ready - stall_time)
+                if stall_time and not outcome and waited > 2 * EDGE:
                     waited += stalled_midway(stalled, self.began + ready, self.began + done)
-            waits.append((intended, max(waited, timeout) if position and paused < timeout / 2 else waited))
+            waits.append((intended, max(waited, timeout) if outcome and stall_time < timeout / 2 else waited))
         return [waited * 1e3 for _intended, waited in sorted(waits)]
 
     def rows(self) -> Iterator[tuple[float, float, float, str]]:
         """Yield ``(intended, sent, done, failure)`` for every call. ``failure`` is "" if the call was answered."""
-        for intended, sent, done, position in zip(self.intended, self.sent, self.done, self.outcome, strict=True):
-            yield intended, sent, done, self.texts[position]
+        for intended, sent, done, outcome in zip(self.intended, self.sent, self.done, self.outcome, strict=True):
+            yield intended, sent, done, self.texts[outcome]
 
 
 def stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
@@ -230,20 +232,22 @@ def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:
 
     ``each`` is the number of calls per caller. Calls are renumbered so that their numbers stay unique.
     """
-    whole = Recording()
-    whole.sending = whole.duration = duration
-    whole.origin = min((part.origin for part in parts), default=0.0)
+    combined = Recording()
+    combined.sending = combined.duration = duration
+    combined.origin = min((part.origin for part in parts), default=0.0)
     rows = [
-        (done, first + index, intended, sent, failure)
-        for first, part in zip(range(0, len(parts) * each, each), parts, strict=True)
+        (done, first_index + index, intended, sent, failure)
+        for first_index, part in zip(range(0, len(parts) * each, each), parts, strict=True)
         for index, (intended, sent, done, failure) in zip(part.index, part.rows(), strict=True)
     ]
     for done, index, intended, sent, failure in sorted(rows):
-        whole.add(index, intended, sent, done, failure or None)
-    for first, part in zip(range(0, len(parts) * each, each), parts, strict=True):
+        combined.add(index, intended, sent, done, failure or None)
+    for first_index, part in zip(range(0, len(parts) * each, each), parts, strict=True):
         for reply in part.replies.kept:
-            whole.replies.add(dataclasses.replace(reply, calls=array.array("l", (first + at for at in reply.calls))))
-    whole.unanswered = [call for part in parts for call in part.unanswered]
-    whole.refused = sum(part.refused for part in parts)
-    whole.left_out = sum(part.left_out for part in parts)
-    return whole
+            combined.replies.add(
+                dataclasses.replace(reply, calls=array.array("l", (first_index + index for index in reply.calls)))
+            )
+    combined.unanswered = [call for part in parts for call in part.unanswered]
+    combined.refused = sum(part.refused for part in parts)
+    combined.left_out = sum(part.left_out for part in parts)
+    return combined

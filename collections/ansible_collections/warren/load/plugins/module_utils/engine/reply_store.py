@@ -57,9 +57,9 @@ class Replies:
         data, request = call.reply, call.request
         key = (request.method, request.message, len(data))
         recent = self._recent.get(key, ())
-        for known in recent:
-            if known.data == data:
-                known.calls.append(index)
+        for stored_reply in recent:
+            if stored_reply.data == data:
+                stored_reply.calls.append(index)
                 return
         rank = self._random() * (1.0 if recent else NEW_LENGTH_RANK_FACTOR)
         if rank >= self._sample_rate:
@@ -78,8 +78,8 @@ class Replies:
             del self.kept[(len(self.kept) + 1) // 2 :]
             self._sample_rate /= 2
             self._bytes = sum(len(stored.data) for stored in self.kept)
-            left = set(map(id, self.kept))
+            kept_ids = set(map(id, self.kept))
             recent = {
-                key: [stored for stored in replies if id(stored) in left] for key, replies in self._recent.items()
+                key: [stored for stored in replies if id(stored) in kept_ids] for key, replies in self._recent.items()
             }
             self._recent = {key: replies for key, replies in recent.items() if replies}

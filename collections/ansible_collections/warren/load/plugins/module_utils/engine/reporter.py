@@ -101,8 +101,8 @@ class Reporter:
 
     def stopped(self) -> str | None:
         """Return the reason why the phase must stop now, or None if it may continue."""
-        over = "the time for this part has passed" if time.monotonic() >= self._part_ends else None
-        return self._stop.reason or self._lease.ended() or over
+        timeout_reason = "the time for this part has passed" if time.monotonic() >= self._part_ends else None
+        return self._stop.reason or self._lease.ended() or timeout_reason
 
     def stop(self, reason: str) -> None:
         """Make the phase stop."""
@@ -162,7 +162,7 @@ class Reporter:
         now = time.monotonic()
         self._requested.update(dict.fromkeys(families, now))
         # The controller reads only the latest request, so include recent requests that it may have missed.
-        recent = [family for family, asked in self._requested.items() if now - asked < CAPTURE_LEAD]
+        recent = [family for family, requested_at in self._requested.items() if now - requested_at < CAPTURE_LEAD]
         self._status.request_capture("+".join(recent), seconds)
 
     def event(self, event: str, **details: t.Any) -> None:
@@ -187,5 +187,5 @@ class Reporter:
             table.append(samples.lines(rows))
 
     def _record_write_error(self, problem: str) -> None:
-        whole = self._root
-        whole.ended_early = whole.ended_early or f"{problem}: free up space there, or set warren_load_state_dir"
+        root = self._root
+        root.ended_early = root.ended_early or f"{problem}: free up space there, or set warren_load_state_dir"

@@ -42,7 +42,7 @@ def resumed(
             f"run of {scenario}; start a new run."
         )
     modes = {**dict.fromkeys(LOADED, "if finished"), _LAST_PHASE[scenario]: "again"}
-    steps = [{"key": name, "phase": name, "beside": "", "resume": how, "asked": asked} for name, how in modes.items()]
+    steps = [{"key": name, "phase": name, "beside": "", "resume": mode, "asked": asked} for name, mode in modes.items()]
     return finished_steps(run_id, events, steps)
 
 
@@ -59,54 +59,60 @@ def finished_steps(
     """
     steps = [{"creates": step["phase"] == LOADED[0], "awaits": step["phase"] == LOADED[1], **step} for step in steps]
     results: dict[str, t.Any] = {}
-    begun: dict[str, Mapping[str, t.Any]] = {}
+    begin_events: dict[str, Mapping[str, t.Any]] = {}
     for event in events:
         key = str(event.get("step") or event.get("phase"))
         if event.get("event") == BEGINS:
-            begun[key] = event
+            begin_events[key] = event
         elif event.get("event") == ENDED and not event["result"].get("stopped"):
             results[key] = event["result"]
-    if not begun:
+    if not begin_events:
         raise ValueError(f"Run {run_id} left no journal on the generator, so it cannot be resumed: start a new run.")
-    if never := next((step["phase"] for step in steps if step["resume"] == "never"), None):
+    if blocking_phase := next((step["phase"] for step in steps if step["resume"] == "never"), None):
         raise ValueError(
-            f"Run {run_id} cannot be resumed: a scenario with the phase `{never}` must run without interruption; "
-            "start a new run."
+            f"Run {run_id} cannot be resumed: a scenario with the phase `{blocking_phase}` must run without "
+            "interruption; start a new run."
         )
-    if "cleanup" in begun:
+    if "cleanup" in begin_events:
         raise KilledInCleanup(run_id)
     phases = {step["key"]: step["phase"] for step in steps}
-    if other := next((key for key, event in begun.items() if phases.get(key) != event.get("phase")), None):
+    if unknown_step := next(
+        (key for key, event in begin_events.items() if phases.get(key) != event.get("phase")), None
+    ):
         raise ValueError(
-            f"Run {run_id} had a step `{other}`, which this scenario lacks: use the scenario that the run was started "
-            "with."
+            f"Run {run_id} had a step `{unknown_step}`, which this scenario lacks: use the scenario that the run "
+            "was started with."
         )
     for step in (step for step in steps if step["creates"] and step["key"] in results):
-        if differ := _changed_settings(begun[step["key"]].get("options") or {}, step["asked"]):
+        if changed_names := _changed_settings(begin_events[step["key"]].get("options") or {}, step["asked"]):
             raise ValueError(
                 f"Run {run_id} created different services from the ones you asked for; these settings differ: "
-                f"{', '.join(differ)}. Use the settings that it was started with."
+                f"{', '.join(changed_names)}. Use the settings that it was started with."
             )
-    if reason := _resume_blocker(steps, begun, results):
+    if reason := _resume_blocker(steps, begin_events, results):
         raise ValueError(f"Run {run_id} was killed {reason}: start a new run.")
     return {step["key"]: results[step["key"]] for step in steps if step["key"] in results}
 
 
-def _resume_blocker(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], ended: t.Container[str]) -> str:
+def _resume_blocker(
+    steps: Sequence[Mapping[str, t.Any]], begun_keys: t.Container[str], ended_keys: t.Container[str]
+) -> str:
     """Return the reason why the run cannot resume at its first unfinished step, or "" if it can."""
     groups = [list(group) for _key, group in itertools.groupby(steps, lambda step: step["beside"] or step["key"])]
-    waiting = False  # whether services were created but their `await` step has not finished
-    for place, group in enumerate(groups):
-        if all(step["key"] in ended for step in group):
+    await_pending = False  # whether services were created but their `await` step has not finished
+    for index, group in enumerate(groups):
+        if all(step["key"] in ended_keys for step in group):
             for step in group:
-                waiting = step["creates"] or (waiting and not step["awaits"])
+                await_pending = step["creates"] or (await_pending and not step["awaits"])
             continue
-        interrupted = [step for step in group if step["key"] in begun]
-        rest = [step for later in groups[place:] for step in later]
-        if any(step["creates"] for step in interrupted) or (waiting and any(step["awaits"] for step in rest)):
+        interrupted = [step for step in group if step["key"] in begun_keys]
+        remaining_steps = [step for later_group in groups[index:] for step in later_group]
+        if any(step["creates"] for step in interrupted) or (
+            await_pending and any(step["awaits"] for step in remaining_steps)
+        ):
             return "before all its containers ran, and their startup can be measured only once"
-        once = any(step["resume"] != "again" or step["key"] in ended for step in interrupted)
-        if once or any(step["key"] in begun for step in rest[len(group) :]):
+        unrepeatable = any(step["resume"] != "again" or step["key"] in ended_keys for step in interrupted)
+        if unrepeatable or any(step["key"] in begun_keys for step in remaining_steps[len(group) :]):
             return f"before step `{group[0]['key']}` had finished, and that step cannot be repeated"
         break
     return ""
@@ -114,9 +120,9 @@ def _resume_blocker(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str
 
 def _changed_settings(before: Mapping[str, t.Any], now: Mapping[str, t.Any]) -> list[str]:
     """Return the names of the settings that differ between the services created earlier and those requested now."""
-    differ = [] if before.get("services") == now["services"] else ["number"]
+    changed_names = [] if before.get("services") == now["services"] else ["number"]
     kinds = before.get("kinds") or []
     if len(kinds) != len(now["kinds"]):
-        return [*differ, "kinds"]
+        return [*changed_names, "kinds"]
     pairs = list(zip(kinds, now["kinds"], strict=True))
-    return differ + [name for name in now["kinds"][0] if any(old[name] != new[name] for old, new in pairs)]
+    return changed_names + [name for name in now["kinds"][0] if any(old[name] != new[name] for old, new in pairs)]

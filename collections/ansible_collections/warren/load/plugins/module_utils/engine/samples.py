@@ -126,21 +126,28 @@ def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Ca
 
     The callback runs while other calls are being timed, so it is optimised to take about 1 µs per row.
     """
-    kept = 0
+    written_rows = 0
 
     def keep(recording: Recording) -> None:
-        nonlocal kept
+        nonlocal written_rows
         failures = [_cell(text) for text in recording.texts]
-        front = f"{before}{',' if before else ''}{recording.origin:.6f}"
+        prefix = f"{before}{',' if before else ''}{recording.origin:.6f}"
         columns = (recording.intended, recording.sent, recording.done)
-        for begin in range(kept, len(recording), BATCH):
-            part = slice(begin, begin + BATCH)
-            intended, sent, done = (column[part] for column in columns)
+        for begin in range(written_rows, len(recording), BATCH):
+            batch = slice(begin, begin + BATCH)
+            intended, sent, done = (column[batch] for column in columns)
             sent_cells = _format_seconds(sent)
             times = (sent_cells if intended == sent else _format_seconds(intended), sent_cells, _format_seconds(done))
-            new = zip(*times, recording.outcome[part], recording.index[part], strict=True)
-            table.append("".join([f"{front},{a},{b},{c},{failures[how]},{what(at)}\n" for a, b, c, how, at in new]))
-        kept = len(recording)
+            new_rows = zip(*times, recording.outcome[batch], recording.index[batch], strict=True)
+            table.append(
+                "".join(
+                    [
+                        f"{prefix},{a},{b},{c},{failures[outcome]},{what(index)}\n"
+                        for a, b, c, outcome, index in new_rows
+                    ]
+                )
+            )
+        written_rows = len(recording)
 
     return keep
 

@@ -193,19 +193,19 @@ def merge_audits(audits: Mapping[str, Mapping[str, t.Any]], lost: Sequence[str] 
     error messages about generators whose results are missing.
     """
 
-    def named(key: str) -> list[str]:
+    def prefixed_messages(key: str) -> list[str]:
         return [f"{name}: {text}" for name, audit in audits.items() for text in audit[key]]
 
-    short = [*lost, *(f"{name}: {audit['shortfall']}" for name, audit in audits.items() if audit["shortfall"])]
+    shortfalls = [*lost, *(f"{name}: {audit['shortfall']}" for name, audit in audits.items() if audit["shortfall"])]
     return {
         **{
             key: max((float(audit[key]) for audit in audits.values() if audit[key] is not None), default=None)
             for key in _FIGURES
         },
         "shares_host_with": sorted({str(name) for audit in audits.values() for name in audit["shares_host_with"]}),
-        "unavailable": named("unavailable"),
-        "offered": not short,
-        "shortfall": "; ".join(short),
+        "unavailable": prefixed_messages("unavailable"),
+        "offered": not shortfalls,
+        "shortfall": "; ".join(shortfalls),
         "valid": all(audit["valid"] for audit in audits.values()),
-        "reasons": named("reasons"),
+        "reasons": prefixed_messages("reasons"),
     }

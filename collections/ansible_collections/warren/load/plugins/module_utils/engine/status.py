@@ -143,8 +143,8 @@ class Lease:
                 return f"nothing has changed for {self._deadline:g} s, so the deadline was reached"
             return f"the deadline of {self._deadline:g} s has passed"
         if self._deadline is not None and now - self._began >= MAX_DEADLINE_FACTOR * self._deadline + self.extra:
-            over = "over " if self.extra else ""
-            return f"it has taken {over}{MAX_DEADLINE_FACTOR} times its deadline of {self._deadline:g} s"
+            qualifier = "over " if self.extra else ""
+            return f"it has taken {qualifier}{MAX_DEADLINE_FACTOR} times its deadline of {self._deadline:g} s"
         if self._lost is None and now - self._checked_at >= LEASE_PERIOD:
             self._checked_at = now
             if self.veto and self.veto[0].exists():
@@ -157,17 +157,17 @@ class Lease:
 
     def _check_file(self, now: float) -> str | None:
         try:
-            stamp = self._path.stat().st_mtime_ns
+            mtime = self._path.stat().st_mtime_ns
             owner = self._path.read_text(encoding="utf-8").splitlines()
         except (OSError, ValueError):
             return "the lease is gone, so the controller is no longer waiting for the result"
-        named = len(owner) == 3 and owner[1].isdecimal()
-        if named and (alive := process_table.owner_alive(owner[0], int(owner[1]), owner[2])) is not None:
-            return None if alive else "ansible-playbook has ended"
-        if stamp != self._mtime:
-            self._mtime, self._renewed = stamp, now
-        silent = now - self._renewed
-        return f"the lease has not been renewed for {silent:.0f} s" if silent > LEASE_AGE else None
+        names_owner = len(owner) == 3 and owner[1].isdecimal()
+        if names_owner and (is_alive := process_table.owner_alive(owner[0], int(owner[1]), owner[2])) is not None:
+            return None if is_alive else "ansible-playbook has ended"
+        if mtime != self._mtime:
+            self._mtime, self._renewed = mtime, now
+        lease_age = now - self._renewed
+        return f"the lease has not been renewed for {lease_age:.0f} s" if lease_age > LEASE_AGE else None
 
 
 def lease_text(pid: int) -> str:

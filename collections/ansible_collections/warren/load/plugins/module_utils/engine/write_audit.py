@@ -87,14 +87,14 @@ def writes(events: Iterable[Mapping[str, t.Any]]) -> dict[str, Write]:
         if kind == "create":
             by_service.setdefault(name, Write(name, AMBIGUOUS, time=_time(event), seconds=math.inf))
         elif kind in _OUTCOMES:
-            ended, attempts = _time(event), event.get("attempts")
+            ended_at, attempts = _time(event), event.get("attempts")
             by_service[name] = Write(
                 name,
                 _OUTCOMES[kind],
                 str(event.get("id") or ""),
-                ended,
+                ended_at,
                 attempts if isinstance(attempts, int) else 1,
-                ended - by_service[name].time if name in by_service else math.inf,
+                ended_at - by_service[name].time if name in by_service else math.inf,
             )
     return by_service
 
@@ -109,24 +109,24 @@ def audit(said: Mapping[str, Write], there: Iterable[tuple[str, str]], settles: 
         there: The ``(name, id)`` of each existing service.
         settles: The minimum delay in seconds before a request with an unknown outcome is retried.
     """
-    listed: dict[str, list[str]] = {}
+    ids_by_name: dict[str, list[str]] = {}
     for name, service_id in there:
-        listed.setdefault(name, []).append(service_id)
+        ids_by_name.setdefault(name, []).append(service_id)
     by_outcome: dict[str, list[Write]] = {ACKNOWLEDGED: [], REFUSED: [], AMBIGUOUS: []}
     for write in said.values():
         by_outcome[write.said].append(write)
-    twice = sorted(name for name, ids in listed.items() if len(ids) > 1)
-    resent = [name for name in twice if name in said and said[name].may_be_resent(settles)]
-    present = [write for write in by_outcome[AMBIGUOUS] if write.service in listed]
+    duplicates = sorted(name for name, ids in ids_by_name.items() if len(ids) > 1)
+    resent = [name for name in duplicates if name in said and said[name].may_be_resent(settles)]
+    present = [write for write in by_outcome[AMBIGUOUS] if write.service in ids_by_name]
     return WriteAudit(
         acknowledged=len(by_outcome[ACKNOWLEDGED]),
         refused=len(by_outcome[REFUSED]),
         ambiguous=len(by_outcome[AMBIGUOUS]),
-        lost=sorted(write.service for write in by_outcome[ACKNOWLEDGED] if not _is_there(write, listed)),
-        doubled=[name for name in twice if name not in resent],
+        lost=sorted(write.service for write in by_outcome[ACKNOWLEDGED] if not _is_there(write, ids_by_name)),
+        doubled=[name for name in duplicates if name not in resent],
         resent_doubled=resent,
-        resurrected=sorted(write.service for write in by_outcome[REFUSED] if write.service in listed),
-        unasked=sorted(name for name in listed if name not in said),
+        resurrected=sorted(write.service for write in by_outcome[REFUSED] if write.service in ids_by_name),
+        unasked=sorted(name for name in ids_by_name if name not in said),
         ambiguous_present=len(present),
         ambiguous_absent=len(by_outcome[AMBIGUOUS]) - len(present),
     )
@@ -135,16 +135,16 @@ def audit(said: Mapping[str, Write], there: Iterable[tuple[str, str]], settles: 
 def measurements(found: WriteAudit) -> dict[str, t.Any]:
     """Summarise a write audit for the results file: counts, and example service names for each kind of defect."""
     defects = {name: getattr(found, name) for name in ("lost", "doubled", "resurrected", "unasked")}
-    named = {**defects, "resent_doubled": found.resent_doubled}
+    names_by_kind = {**defects, "resent_doubled": found.resent_doubled}
     return {
         "acknowledged": found.acknowledged,
         "refused": found.refused,
         "ambiguous": found.ambiguous,
         "ambiguous_present": found.ambiguous_present,
         "ambiguous_absent": found.ambiguous_absent,
-        **{name: len(names) for name, names in named.items()},
+        **{name: len(names) for name, names in names_by_kind.items()},
         "broken": sum(len(names) for names in defects.values()),
-        "examples": {name: names[:SHOWN] for name, names in named.items() if names},
+        "examples": {name: names[:SHOWN] for name, names in names_by_kind.items() if names},
     }
 
 
@@ -162,16 +162,16 @@ def sentences(found: WriteAudit) -> list[str]:
         (found.unasked, "{is_} present but {was} never requested", "writes that nobody sent"),
     )
     lines = []
-    for names, text, what in defects:
+    for names, text, label in defects:
         if names:
             singular = len(names) == 1
             clause = text.format(is_="is" if singular else "are", was="was" if singular else "were")
-            lines.append(f"{pluralize(len(names), 'service')} {clause} ({what}): {truncate_list(names, 3)}.")
+            lines.append(f"{pluralize(len(names), 'service')} {clause} ({label}): {truncate_list(names, 3)}.")
     return lines
 
 
-def _is_there(write: Write, listed: Mapping[str, list[str]]) -> bool:
-    ids = listed.get(write.service, [])
+def _is_there(write: Write, ids_by_name: Mapping[str, list[str]]) -> bool:
+    ids = ids_by_name.get(write.service, [])
     return write.id in ids if write.id else bool(ids)
 
 

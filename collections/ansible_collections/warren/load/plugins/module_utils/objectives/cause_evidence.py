@@ -132,8 +132,8 @@ def replacements_after_outage(case: Case) -> float:
 
 
 def on_rejecting_workers(case: Case) -> float:
-    placed = t.cast("Mapping[str, int]", as_dict(_at(case.measurements, "await.placement")))
-    return sum(sorted(placed.values(), reverse=True)[: int(times_seen(case))])
+    count_by_node = t.cast("Mapping[str, int]", as_dict(_at(case.measurements, "await.placement")))
+    return sum(sorted(count_by_node.values(), reverse=True)[: int(times_seen(case))])
 
 
 # Nodes
@@ -218,20 +218,20 @@ def same_rpc(case: Case) -> bool:
 def stuck_on_workers(measurements: Tree) -> bool:
     """Return whether most containers still missing at the end of a wait were placed early, but had not started."""
     keys = ("expected", "running", "duration", "scheduling_latency.max")
-    expected, running, waited, placed = (_number(measurements, f"await.{key}") for key in keys)
+    expected, running, wait_time, placing_time = (_number(measurements, f"await.{key}") for key in keys)
     started = _number(measurements, "containers.started")
-    if expected is None or running is None or waited is None or placed is None or started is None:
+    if expected is None or running is None or wait_time is None or placing_time is None or started is None:
         return False
     if not _number(measurements, "await.nodes_ready") or _number(measurements, "await.unscheduled"):
         return False
-    return placed < waited / 2 and 0 < expected - running < 2 * (expected - started)
+    return placing_time < wait_time / 2 and 0 < expected - running < 2 * (expected - started)
 
 
 def _workers_took_the_time(case: Case) -> bool:
     if case.miss.family != "containers" or case.miss.name in _SCHEDULING:
         return False
-    starting = case.number("containers.create_to_process.p99") - case.number("await.scheduling_latency.max")
-    started_late = case.miss.name == "start-p99" and 2 * starting > case.number("await.create_to_running.p99")
+    start_seconds = case.number("containers.create_to_process.p99") - case.number("await.scheduling_latency.max")
+    started_late = case.miss.name == "start-p99" and 2 * start_seconds > case.number("await.create_to_running.p99")
     return started_late or stuck_on_workers(case.measurements)
 
 

@@ -103,12 +103,12 @@ class Causes:
 
     def follows_from(self, cause: Judgement, miss: Miss | t.Mapping[str, object]) -> bool:
         """Return whether a miss belongs to the same problem as the missed objective ``cause``."""
-        lead, effect = self.miss(cause), miss if isinstance(miss, Miss) else self.miss(miss)
-        if cause_table.UNDECIDED in lead.traits:  # an uncertain cause explains no undecided miss or failed phase
+        cause_miss, effect = self.miss(cause), miss if isinstance(miss, Miss) else self.miss(miss)
+        if cause_table.UNDECIDED in cause_miss.traits:  # an uncertain cause explains no undecided miss or failed phase
             effect = effect._replace(traits=effect.traits - {cause_table.UNDECIDED, cause_table.PHASE})
-        seen = {**cause, "nodes": list(lead.nodes)}
-        return lead.family == effect.family or any(
-            self.explains(f"missed {name}", effect, seen) for name in (lead.name, lead.family)
+        cause_record = {**cause, "nodes": list(cause_miss.nodes)}
+        return cause_miss.family == effect.family or any(
+            self.explains(f"missed {name}", effect, cause_record) for name in (cause_miss.name, cause_miss.family)
         )
 
     def is_overloaded(self) -> bool:
@@ -120,8 +120,8 @@ def _applies(row: cause_table.Cause, case: Case) -> bool:
     if row.same_node and not (miss.nodes and miss.nodes <= cause_evidence.names(case.seen, "nodes")):
         return False
     terms = {miss.name, miss.family, *miss.traits}
-    listed = any(name in terms or ("." in name and name in miss.path) for name in row.explains)
-    return listed and all(need(case) for need in row.needs)
+    is_listed = any(name in terms or ("." in name and name in miss.path) for name in row.explains)
+    return is_listed and all(need(case) for need in row.needs)
 
 
 def defect_explains(defect: str, miss: t.Mapping[str, object], results: t.Mapping[str, object]) -> bool:
@@ -146,8 +146,8 @@ def defect_excuses(defect: str, miss: Judgement, results: t.Mapping[str, object]
 
 def shown_by(defects: t.Iterable[str]) -> tuple[str, ...]:
     """Return the id prefixes of the findings that show these defects best."""
-    wanted = {f"defect {name}" for name in defects}
-    return tuple(row.shown_by for row in cause_table.CAUSES if row.name in wanted and row.shown_by)
+    cause_names = {f"defect {name}" for name in defects}
+    return tuple(row.shown_by for row in cause_table.CAUSES if row.name in cause_names and row.shown_by)
 
 
 def blocks_later_steps(entry: Judgement) -> bool:
@@ -164,12 +164,12 @@ def group_by_cause(
     The objective with the id ``leading`` is known to be a cause, and follows only a crash or a lost write.
     """
     table = Causes(measurements or {}, missed)
-    before = ({"containers-running": "calls"} if table.is_overloaded() else {}) | {leading: "replies"}
+    ranked_before = ({"containers-running": "calls"} if table.is_overloaded() else {}) | {leading: "replies"}
 
     def rank(entry: Judgement) -> tuple[int, ...]:
         name, family_name = objective(entry), family(entry)
-        if name in before:
-            return (FAMILIES.index(before[name]),)
+        if name in ranked_before:
+            return (FAMILIES.index(ranked_before[name]),)
         return (
             (*FAMILIES, family_name).index(family_name),
             (*_DEEPEST, name).index(name),

@@ -49,14 +49,16 @@ def conclude_with_reason(
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
     verdict: RunVerdict = next((candidate for candidate in _WORST_FIRST if counts[candidate]), "not judged")
     reason = _reason(verdict, judgements, leading) if judgements else unjudged or "no objectives"
-    open_rows = [entry for entry in judgements if entry.get("required") and entry["verdict"] == "not judged"]
-    if open_rows and verdict in ("pass", "inconclusive"):
+    unjudged_required = [entry for entry in judgements if entry.get("required") and entry["verdict"] == "not judged"]
+    if unjudged_required and verdict in ("pass", "inconclusive"):
         verdict = "not judged"
-        reason = "no evidence for " + "; ".join(f"{entry['label']} ({entry['note']})" for entry in open_rows[:3])
-    bed = as_dict(as_dict(audit).get("test_bed"))
+        reason = "no evidence for " + "; ".join(
+            f"{entry['label']} ({entry['note']})" for entry in unjudged_required[:3]
+        )
+    bed_failure = as_dict(as_dict(audit).get("test_bed"))
     # An unproven fault cannot make a phase fail, so the phase's error is kept.
-    if bed and verdict != "fail" and not (broken and bed["kind"] == UNPROVEN):
-        verdict, reason = "error" if bed["kind"] == NOT_UNDONE else "invalid", str(bed["failure"])
+    if bed_failure and verdict != "fail" and not (broken and bed_failure["kind"] == UNPROVEN):
+        verdict, reason = "error" if bed_failure["kind"] == NOT_UNDONE else "invalid", str(bed_failure["failure"])
     elif broken and verdict != "fail":
         # A run with a failed phase cannot pass, because the part that was not measured might have been worse.
         verdict, reason = "error", f"the phase{'s' if len(broken) > 1 else ''} {all_of(broken)} failed"
@@ -78,21 +80,21 @@ def reservation(verdict: RunVerdict, audit: object) -> str:
 def _reason(verdict: RunVerdict, judgements: t.Sequence[Judgement], leading: str) -> str:
     worst = [entry for entry in judgements if entry["verdict"] == verdict]
     if verdict == "pass":
-        left = [entry["label"] for entry in judgements if entry.get("incomplete")]
-        rest = f"; too little data for {truncate_list(left, 2)}" if left else ""
-        return f"{len(worst)} of {len(worst) + len(left)} objectives passed{rest}"
+        incomplete_labels = [entry["label"] for entry in judgements if entry.get("incomplete")]
+        caveat = f"; too little data for {truncate_list(incomplete_labels, 2)}" if incomplete_labels else ""
+        return f"{len(worst)} of {len(worst) + len(incomplete_labels)} objectives passed{caveat}"
     if verdict == "not judged":
         return f"none of {len(worst)} objectives could be judged, so the run proves nothing"
     groups = causes.group_by_cause(worst, leading)
     if verdict == "fail":
         return truncate_list([miss_text(group[0]) for group in groups], 2, "; ")
     labels = [entry["label"] for group in groups for entry in group]
-    named = truncate_list(labels, 2) if labels[3:] else all_of(labels)
+    labels_text = truncate_list(labels, 2) if labels[3:] else all_of(labels)
     if verdict == "invalid":
-        return f"something other than Warren may have affected {named}"
+        return f"something other than Warren may have affected {labels_text}"
     if all(causes.family(entry) == "capacity" for entry in worst):
         return "the search did not find Warren's limit closely enough"
-    return f"more samples are needed to judge {named}"
+    return f"more samples are needed to judge {labels_text}"
 
 
 def is_failing(entry: Judgement) -> bool:
@@ -105,14 +107,14 @@ def miss_text(entry: Judgement) -> str:
     value, limit, unit = entry["value"], entry.get("limit"), entry["unit"]
     if value is None or limit is None:
         return f"{entry['label']} is unknown"
-    shown, wanted = quantity(value, unit), quantity(limit, unit)
+    value_text, limit_text = quantity(value, unit), quantity(limit, unit)
     if entry.get("at_least"):
-        shown = f"at least {shown}"
+        value_text = f"at least {value_text}"
     if wording := entry.get("if_missed"):
-        return wording.replace("{value}", shown).replace("{limit}", wanted)
+        return wording.replace("{value}", value_text).replace("{limit}", limit_text)
     if entry["verdict"] != "fail" and not is_failing(entry):
-        return f"{entry['label']} is {shown}, but may really miss its limit of {wanted}"
+        return f"{entry['label']} is {value_text}, but may really miss its limit of {limit_text}"
     if entry["direction"] == "equal":
-        return f"{entry['label']}: {shown} instead of {number(limit)}"
+        return f"{entry['label']}: {value_text} instead of {number(limit)}"
     side = {"below": "at most", "above": "at least"}[entry["direction"]] if entry["inclusive"] else entry["direction"]
-    return f"{entry['label']} is {shown}, but should be {side} {wanted}"
+    return f"{entry['label']} is {value_text}, but should be {side} {limit_text}"

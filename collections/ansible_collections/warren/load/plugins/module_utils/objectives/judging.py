@@ -137,10 +137,10 @@ def judge(
             judgement["step"] = case.step
         if row.advisory:
             _make_advisory(judgement)
-    others = [judgement for row, judgement in judged if not row.size]
+    other_judgements = [judgement for row, judgement in judged if not row.size]
     for row, judgement in judged:
         if row.size:
-            _judge_size(judgement, others)
+            _judge_size(judgement, other_judgements)
     judgements = [judgement for _row, judgement in judged]
     return {"judgements": judgements, **conclude(judgements, audit)}
 
@@ -217,14 +217,16 @@ def _judge_row(
             judgement["exempt"] = True
         judgement["note"] = measured if measured != "was not measured" else row.if_missing or f"{row.path} {measured}"
         return judgement
-    check, undecided = LimitCheck(row, limits, fail_at), ""
+    check, inconclusive_reason = LimitCheck(row, limits, fail_at), ""
     if measured.max is not None and row.direction == "below" and quantile_of(row.statistic):
         if measured.max <= measured.value or not check.fails(measured.max):
             row, measured = percentile_to_maximum(row, measured)
             judgement |= {"label": row.label, "statistic": row.statistic}
         elif not check.fails(measured.value):
-            undecided = too_few_samples_note(row, measured)
-    return _judge_value(judgement, row, measured, LimitCheck(row, limits, fail_at), measurements, audit, undecided)
+            inconclusive_reason = too_few_samples_note(row, measured)
+    return _judge_value(
+        judgement, row, measured, LimitCheck(row, limits, fail_at), measurements, audit, inconclusive_reason
+    )
 
 
 def _judge_value(
@@ -296,7 +298,7 @@ def _make_advisory(judgement: Judgement) -> None:
         judgement.update({"verdict": "not judged", "level": None, "failing": False, "note": note, "advice": []})
 
 
-def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
+def _judge_size(judgement: Judgement, other_judgements: list[Judgement]) -> None:
     """Mark a cluster-size objective as ``not judged`` if the run cannot confirm it.
 
     The run confirms the objective only if the tested cluster was at least the required size, and no other objective
@@ -305,13 +307,15 @@ def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
     if judgement["verdict"] not in ("pass", "fail") or judgement["value"] is None:
         return
     size = quantity(judgement["value"], judgement["unit"])
-    missed = [entry["label"] for entry in others if entry["verdict"] == "fail" or entry["level"] in LEVELS[2:]]
-    undecided = [entry["label"] for entry in others if entry["verdict"] in ("inconclusive", "invalid")]
+    missed = [
+        entry["label"] for entry in other_judgements if entry["verdict"] == "fail" or entry["level"] in LEVELS[2:]
+    ]
+    undecided = [entry["label"] for entry in other_judgements if entry["verdict"] in ("inconclusive", "invalid")]
     if missed:
         note = f"the run missed objectives at {size}: {truncate_list(missed, 1)}"
     elif undecided:
         note = f"the run is undecided at {size}: {truncate_list(undecided, 1)}"
-    elif not any(entry["verdict"] == "pass" for entry in others):
+    elif not any(entry["verdict"] == "pass" for entry in other_judgements):
         note = f"nothing else was judged at {size}"
     elif judgement["verdict"] == "fail":
         note = f"passed at {size}; larger sizes were not tested"

@@ -33,12 +33,12 @@ def level_of(value: float, limits: t.Mapping[str, float], direction: str, *, inc
         return "target" if value == limits["target"] else "missed"
     sign = 1.0 if direction == "below" else -1.0
 
-    def good(limit: float) -> bool:
+    def meets(limit: float) -> bool:
         return sign * value < sign * limit or (inclusive and value == limit)
 
-    if good(limits["target"]):
+    if meets(limits["target"]):
         return "target"
-    if good(limits["acceptable"]):
+    if meets(limits["acceptable"]):
         return "acceptable"
     if "critical" in limits and sign * value > sign * limits["critical"]:
         return "critical"
@@ -85,20 +85,20 @@ class LimitCheck:
         row = self._row
         best: float | None = measured.value
         worst: float | None = measured.value
-        by = "point"
+        basis = "point"
         if is_sampled(row, measured):
             best, worst = (measured.low, measured.high) if row.direction == "below" else (measured.high, measured.low)
-            by = "point" if best is None and self.fails(measured.value) else "interval"
+            basis = "point" if best is None and self.fails(measured.value) else "interval"
             best = measured.value if best is None else best
         if measured.at_least and row.direction == "below":
             worst = None
         if measured.at_least and row.direction == "above":
             best = math.inf
         if not self.fails(worst):
-            return "pass", by
+            return "pass", basis
         if worst is None and row.direction == "below" and not measured.at_least and not self.fails(measured.largest):
             return "pass", "point"
-        return ("fail" if self.fails(best) else "inconclusive"), by
+        return ("fail" if self.fails(best) else "inconclusive"), basis
 
 
 def deciding_limit_text(judgement: Judgement) -> str:

@@ -56,34 +56,34 @@ class Measured:
 
 def parse_measurement(figure: object, row: Row) -> Measured | str:
     """Convert a measurement to the objective's unit, or return a message that says why it cannot be judged."""
-    given = figure if isinstance(figure, dict) else {"value": figure}
-    value = given.get("value")
+    fields = figure if isinstance(figure, dict) else {"value": figure}
+    value = fields.get("value")
     if value is None:
-        return "no call was answered" if given.get("missing") else "was not measured"
-    if given.get("unjudged"):
-        return str(given["unjudged"])
+        return "no call was answered" if fields.get("missing") else "was not measured"
+    if fields.get("unjudged"):
+        return str(fields["unjudged"])
     # Reject booleans: a JMESPath expression such as "a == b && c" can yield false, which must not be judged as 0.
     if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
         return "is not a number"
-    factor = convert(1.0, str(given.get("unit") or row.measured_in or row.unit), row.unit)
+    factor = convert(1.0, str(fields.get("unit") or row.measured_in or row.unit), row.unit)
     if factor is None:
-        return f"was measured in {given.get('unit')}, not in {row.unit}"
+        return f"was measured in {fields.get('unit')}, not in {row.unit}"
     if value < 0 and not (row.signed or row.statistic in _SIGNED or dimension(row.unit) == "growth"):
-        what = (
+        explanation = (
             "a clock was adjusted, or two clocks differ"
             if dimension(row.unit) == "time"
             else "the measurement is faulty"
         )
-        return f"{quantity(float(value) * factor, row.unit)} is impossible: {what}"
+        return f"{quantity(float(value) * factor, row.unit)} is impossible: {explanation}"
 
     def scaled(name: str) -> float | None:
-        end = given.get(name)
-        if isinstance(end, bool) or not isinstance(end, (int, float)) or not math.isfinite(end):
+        entry = fields.get(name)
+        if isinstance(entry, bool) or not isinstance(entry, (int, float)) or not math.isfinite(entry):
             return None
-        return float(end) * factor
+        return float(entry) * factor
 
     def count(name: str) -> int | None:
-        entry = given.get(name)
+        entry = fields.get(name)
         return entry if isinstance(entry, int) and not isinstance(entry, bool) else None
 
     return Measured(
@@ -96,13 +96,13 @@ def parse_measurement(figure: object, row: Row) -> Measured | str:
         max=scaled("max"),
         missing=count("missing") or 0,
         worst=scaled("worst"),
-        at_least=given.get("at_least") is True,
-        coverage=str(given.get("coverage") or ""),
-        complete=given.get("complete") is not False,
-        capped=str(given.get("capped") or ""),
+        at_least=fields.get("at_least") is True,
+        coverage=str(fields.get("coverage") or ""),
+        complete=fields.get("complete") is not False,
+        capped=str(fields.get("capped") or ""),
         timers=scaled("timers") or 0.0,
-        starved=float(starved) if isinstance(starved := given.get("starved"), (int, float)) else None,
-        example=str(given.get("example") or ""),
+        starved=float(starved) if isinstance(starved := fields.get("starved"), (int, float)) else None,
+        example=str(fields.get("example") or ""),
     )
 
 
@@ -155,8 +155,8 @@ def basis_of(row: Row, measured: Measured) -> dict[str, str]:
 
 def _format_sample_count(count: int, row: Row) -> str:
     """Format a sample count: ``1 call``, ``102 calls``, ``300 seconds of steady load``."""
-    thing, space, more = row.samples.partition(" ")
-    return pluralize(count, singular(thing), thing) + space + more
+    noun, space, qualifier = row.samples.partition(" ")
+    return pluralize(count, singular(noun), noun) + space + qualifier
 
 
 def quantile_of(statistic: str) -> float | None:

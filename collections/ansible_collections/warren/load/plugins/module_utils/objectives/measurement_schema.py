@@ -972,25 +972,25 @@ def shape_of(node: dict[str, t.Any], within: Shape = MEASUREMENTS) -> Shape:
     return None
 
 
-def _field(within: Shape, name: str) -> Shape:
-    if within is None:
+def _field(parent: Shape, name: str) -> Shape:
+    if parent is None:
         return None
-    if isinstance(within, Fields):
-        if name in within.of:
-            return within.of[name]
-        near = correction(name, within.of)
-        hint = f"did you mean '{near}'?" if near else f"available: {', '.join(within.of)}"
+    if isinstance(parent, Fields):
+        if name in parent.of:
+            return parent.of[name]
+        suggestion = correction(name, parent.of)
+        hint = f"did you mean '{suggestion}'?" if suggestion else f"available: {', '.join(parent.of)}"
         raise UnknownPath(f"there is no '{name}' in the measurements ({hint})")
-    if isinstance(within, Each):
-        return within.of
-    if isinstance(within, Leaf) and within.unit and name in _NUMBER_KEYS:
-        return Leaf(within.unit) if name in ("value", "low", "high") else Leaf("" if name == "unit" else "1")
-    raise UnknownPath(f"'{name}' cannot be read from {'a list' if isinstance(within, Items) else 'a single value'}")
+    if isinstance(parent, Each):
+        return parent.of
+    if isinstance(parent, Leaf) and parent.unit and name in _NUMBER_KEYS:
+        return Leaf(parent.unit) if name in ("value", "low", "high") else Leaf("" if name == "unit" else "1")
+    raise UnknownPath(f"'{name}' cannot be read from {'a list' if isinstance(parent, Items) else 'a single value'}")
 
 
-def _element(within: Shape) -> Shape:
-    if within is None:
+def _element(parent: Shape) -> Shape:
+    if parent is None:
         return None
-    if isinstance(within, Items):
-        return within.of
+    if isinstance(parent, Items):
+        return parent.of
     raise UnknownPath("it uses a list operation on a value that is not a list")

@@ -36,7 +36,7 @@ def merge(rows: t.Sequence[object], changes: object) -> list[object]:
         raise ObjectiveError("The changes to the objectives are not a list: write one '- id: ...' entry for each.")
     merged = {row["id"] if isinstance(row, dict) and "id" in row else number: row for number, row in enumerate(rows)}
     built_in = [name for name in merged if isinstance(name, str)]
-    seen: dict[str, str] = {}
+    origin_notes: dict[str, str] = {}
     for position, change in enumerate(changes, 1):
         if not isinstance(change, dict) or not isinstance(change.get("id"), str):
             raise _error(
@@ -45,9 +45,11 @@ def merge(rows: t.Sequence[object], changes: object) -> list[object]:
                 "change.",
             )
         name = change["id"]
-        if name in seen:
-            raise _error(change, f"Objective '{name}' appears twice{seen[name]}: put both changes under one id.")
-        seen[name] = f", first in {change['origin']}" if "origin" in change else ""
+        if name in origin_notes:
+            raise _error(
+                change, f"Objective '{name}' appears twice{origin_notes[name]}: put both changes under one id."
+            )
+        origin_notes[name] = f", first in {change['origin']}" if "origin" in change else ""
         disabled = change.get("disabled", False)
         if not isinstance(disabled, bool):
             raise _error(change, f"Objective '{name}': 'disabled' must be true or false, not {disabled!r}.")
@@ -60,16 +62,16 @@ def merge(rows: t.Sequence[object], changes: object) -> list[object]:
 
 
 def _error(change: object, problem: str) -> ObjectiveError:
-    given = as_dict(change)
-    return ObjectiveError(f"{given['origin']}: {problem}" if "origin" in given else problem)
+    fields = as_dict(change)
+    return ObjectiveError(f"{fields['origin']}: {problem}" if "origin" in fields else problem)
 
 
 def _check_new(name: str, entry: Tree, built_in: list[str], *, disabled: bool) -> None:
     missing = [key for key in REQUIRED if key not in entry]
     if not missing and not disabled:
         return
-    near = correction(name, built_in)
-    hint = f"did you mean '{near}'?" if near else f"available: {', '.join(built_in)}"
+    suggestion = correction(name, built_in)
+    hint = f"did you mean '{suggestion}'?" if suggestion else f"available: {', '.join(built_in)}"
     remedy = (
         "correct its id" if disabled else f"correct its id, or add {', '.join(missing)} to define your own objective"
     )
@@ -109,30 +111,30 @@ def _scaled(value: object, factor: float) -> object:
 
 
 def _apply_change(row: Tree, change: Tree) -> Tree:
-    whole = {**row, **change}
+    merged = {**row, **change}
     if "advisory" not in change:
-        whole.pop("advisory", None)  # a report-only objective becomes enforced when the user changes it
+        merged.pop("advisory", None)  # a report-only objective becomes enforced when the user changes it
     if "folded" not in change:
-        whole.pop("folded", None)  # the summary lists what the user cares about
+        merged.pop("folded", None)  # the summary lists what the user cares about
     # An if_missed text that does not quote the value may be true only for the built-in limit.
     limits = () if "{value}" in str(row.get("if_missed")) else ("limits", "scales")
     if "if_missed" not in change and change.keys() & {"path", "direction", "unit", "label", *limits}:
-        whole.pop("if_missed", None)
+        merged.pop("if_missed", None)
     if "sentence" in change and "junit_name" not in change:
         # Drop the built-in JUnit name, so that the test case is named after the user's new description.
-        whole.pop("junit_name", None)
+        merged.pop("junit_name", None)
     for key in _MERGED_KEYS:
         if isinstance(row.get(key), dict) and isinstance(change.get(key), dict):
-            whole[key] = as_dict(row[key]) | as_dict(change[key])
-    known, given = row.get("scales"), change.get("scales") or {}
-    if isinstance(known, dict) and isinstance(given, dict):
-        everywhere = as_dict(change.get("limits"))
+            merged[key] = as_dict(row[key]) | as_dict(change[key])
+    old_scales, new_scales = row.get("scales"), change.get("scales") or {}
+    if isinstance(old_scales, dict) and isinstance(new_scales, dict):
+        general_limits = as_dict(change.get("limits"))
         scales = {
-            scale: {level: limit for level, limit in limits.items() if level not in everywhere}
-            for scale, limits in known.items()
+            scale: {level: limit for level, limit in limits.items() if level not in general_limits}
+            for scale, limits in old_scales.items()
             if isinstance(limits, dict)
         }
-        for scale, limits in given.items():
+        for scale, limits in new_scales.items():
             scales[scale] = {**scales.get(scale, {}), **limits} if isinstance(limits, dict) else limits
-        whole["scales"] = {scale: limits for scale, limits in scales.items() if limits}
-    return whole
+        merged["scales"] = {scale: limits for scale, limits in scales.items() if limits}
+    return merged

@@ -38,9 +38,9 @@ def explain(row: Row, judgement: Judgement, measured: Measured, verdict: Verdict
     if verdict == "fail" and measured.example:
         return f"for example, {measured.example}"
     if "largest" in judgement:
-        worth = f"{measured.n} {row.samples}, equivalent to {measured.effective} independent samples"
+        samples_text = f"{measured.n} {row.samples}, equivalent to {measured.effective} independent samples"
         largest = quantity(judgement["largest"], row.unit)
-        return f"{worth}, are too few to bound {row.statistic}, but the largest is {largest}"
+        return f"{samples_text}, are too few to bound {row.statistic}, but the largest is {largest}"
     return ""
 
 
@@ -59,7 +59,7 @@ def _inconclusive_note(row: Row, judgement: Judgement, measured: Measured, limit
     The interval's width shrinks with the square root of the sample count (on a log scale for means and rates).
     """
     count = measured.n or 0
-    shown = quantity(limit, row.unit)
+    limit_text = quantity(limit, row.unit)
     if measured.at_least and row.direction == "above" and judgement["failing"]:
         reason = f" ({measured.coverage})" if measured.coverage else ""
         return f"the value is only known to be at least {quantity(measured.value, row.unit)}{reason}"
@@ -70,28 +70,31 @@ def _inconclusive_note(row: Row, judgement: Judgement, measured: Measured, limit
         )
     if (measured.high if row.direction == "below" else measured.low) is None:
         needed = samples_needed(row.statistic, row.direction)
-        worth = ""
+        effective_text = ""
         if measured.effective is not None and 0 < measured.effective < count:
             needed = _round_up(math.ceil(needed * count / measured.effective))
-            worth = f", equivalent to {measured.effective} independent samples,"
+            effective_text = f", equivalent to {measured.effective} independent samples,"
         missing = needed - count
-        reason = f"{count} {row.samples}{worth} are too few to bound {row.statistic} against the limit of {shown}"
+        reason = (
+            f"{count} {row.samples}{effective_text} are too few to bound {row.statistic} "
+            f"against the limit of {limit_text}"
+        )
         return f"{reason}; needs about {missing} more {row.samples}" if missing > 0 else reason
     ends = [quantity(end, row.unit) if end is not None else "?" for end in (measured.low, measured.high)]
-    reason = f"the interval {ends[0]} to {ends[1]} spans the limit of {shown}"
+    reason = f"the interval {ends[0]} to {ends[1]} spans the limit of {limit_text}"
     if row.statistic == "slope" and row.samples == "services":  # a fit over rounds: no square-root rule applies
         return reason
-    towards = measured.high if limit > measured.value else measured.low
-    known = (measured.value, limit, measured.value if towards is None else towards)
-    if row.statistic in _LOG_SCALE and min(known) > 0:
-        known = (math.log(known[0]), math.log(known[1]), math.log(known[2]))
-    value, threshold, end = known
+    nearer_bound = measured.high if limit > measured.value else measured.low
+    points = (measured.value, limit, measured.value if nearer_bound is None else nearer_bound)
+    if row.statistic in _LOG_SCALE and min(points) > 0:
+        points = (math.log(points[0]), math.log(points[1]), math.log(points[2]))
+    value, threshold, end = points
     distance, width = abs(threshold - value), abs(end - value)
     if not count or not width or distance * 30 < width:
         return f"{reason}; even 900 times as many {row.samples} may not decide it" if count else reason
-    wanted = math.ceil(count * (width / distance) ** 2 * 1.1)
-    more = _round_up(max(wanted - count, 1))
-    return f"{reason}; needs about {more} more {row.samples}"
+    needed_count = math.ceil(count * (width / distance) ** 2 * 1.1)
+    extra_count = _round_up(max(needed_count - count, 1))
+    return f"{reason}; needs about {extra_count} more {row.samples}"
 
 
 def _round_up(count: int) -> int:

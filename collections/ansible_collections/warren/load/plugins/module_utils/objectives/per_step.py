@@ -40,17 +40,17 @@ def applicable_objectives(
     """
     applicable = []
     for row in (candidate for candidate in rows if not candidate.scenarios or scenario in candidate.scenarios):
-        missing = next((key for key in absent if row.reads(key)), None)
-        if missing and row.required:
+        missing_key = next((key for key in absent if row.reads(key)), None)
+        if missing_key and row.required:
             raise ObjectiveError(
-                f"Objective '{row.id}' reads {missing}, which no step of the scenario measures: add a step that "
+                f"Objective '{row.id}' reads {missing_key}, which no step of the scenario measures: add a step that "
                 "measures it, or remove the objective."
             )
         # A user's file may serve several scenarios, and a capacity search judges calls within its own phase.
-        meant_for_it = not missing or (row.scenarios and scenario != "capacity")
-        if row.id in added and meant_for_it:
+        fits_scenario = not missing_key or (row.scenarios and scenario != "capacity")
+        if row.id in added and fits_scenario:
             applicable.append(dataclasses.replace(row, required=True))
-        elif not (missing and row.scenarios):
+        elif not (missing_key and row.scenarios):
             applicable.append(row)
     return applicable
 
@@ -67,10 +67,10 @@ def cases(rows: Sequence[Row], measurements: Tree, audit: Tree, steps: Sequence[
     return _with_unique_ids(all_cases)
 
 
-def unused_id(wanted: str, taken: Collection[str]) -> str:
-    """Return ``wanted``, with a number appended if it is taken."""
-    numbered = (f"{wanted}-{number}" for number in itertools.count(2))
-    return next(name for name in itertools.chain([wanted], numbered) if name not in taken)
+def unused_id(preferred_id: str, taken_ids: Collection[str]) -> str:
+    """Return ``preferred_id``, with a number appended if it is taken."""
+    numbered = (f"{preferred_id}-{number}" for number in itertools.count(2))
+    return next(name for name in itertools.chain([preferred_id], numbered) if name not in taken_ids)
 
 
 def _with_unique_ids(all_cases: list[Case]) -> list[Case]:
@@ -93,13 +93,13 @@ def _split_by_method(case: Case) -> Iterator[Case]:
     row, latency = case.row, as_dict(case.measurements.get("latency"))
     methods = latency.get("methods")
     rpcs = [rpc for rpc in methods if isinstance(rpc, dict)] if isinstance(methods, list) else []
-    wanted = [rpc for rpc in rpcs if bool(rpc.get("write")) == (row.each == "write")]
-    if not row.each or (len(rpcs) < 2 and (wanted or (not rpcs and row.each == "read"))):
+    matching_rpcs = [rpc for rpc in rpcs if bool(rpc.get("write")) == (row.each == "write")]
+    if not row.each or (len(rpcs) < 2 and (matching_rpcs or (not rpcs and row.each == "read"))):
         yield case
         return
-    for rpc in wanted:
-        named = row.of_method(str(rpc.get("method"))) if len(wanted) > 1 else row
-        yield case._replace(row=named, measurements=case.measurements | {"latency": latency | rpc})
+    for rpc in matching_rpcs:
+        rpc_row = row.of_method(str(rpc.get("method"))) if len(matching_rpcs) > 1 else row
+        yield case._replace(row=rpc_row, measurements=case.measurements | {"latency": latency | rpc})
 
 
 def _split_by_step(row: Row, measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]) -> Iterator[Case]:
@@ -110,27 +110,27 @@ def _split_by_step(row: Row, measurements: Tree, audit: Tree, steps: Sequence[Ma
     writes.
     """
     outlines = t.cast("Sequence[_Step]", steps)
-    named = next((step["id"] for step in outlines if row.reads(f"steps.{step['id']}")), None)
-    if named:
-        matching_steps = [step for step in outlines if step["id"] == named]
+    named_step_id = next((step["id"] for step in outlines if row.reads(f"steps.{step['id']}")), None)
+    if named_step_id:
+        matching_steps = [step for step in outlines if step["id"] == named_step_id]
     else:
         matching_steps = [step for step in outlines if any(map(row.reads, step["stands_for"]))]
     if not matching_steps:
         yield Case(row, measurements, audit)
         return
-    measured, audits = as_dict(measurements.get("steps")), as_dict(audit.get("steps"))
+    step_results, audits = as_dict(measurements.get("steps")), as_dict(audit.get("steps"))
     for step in matching_steps:
-        step_result = measured.get(step["key"])
+        step_result = step_results.get(step["key"])
         # A throughput step stores its latency under the key "planned". A fault step stores its measurements by name.
         view = {
             key: as_dict(step_result).get("planned" if key == "latency" else key, step_result)
             for key in step["stands_for"]
         }
-        seen: Tree = {"steps": {**measured, named: step_result}} if named else view
-        shared = {name: part for name, part in audit.items() if name != "steps"}
+        overrides: Tree = {"steps": {**step_results, named_step_id: step_result}} if named_step_id else view
+        shared_audit = {name: part for name, part in audit.items() if name != "steps"}
         yield Case(
             row.of_step(step["key"]) if len(matching_steps) > 1 else row,
-            measurements | seen,
-            shared | as_dict(audits.get(step["key"])),
+            measurements | overrides,
+            shared_audit | as_dict(audits.get(step["key"])),
             step["key"],
         )

@@ -205,7 +205,9 @@ def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> li
         row = _parse_row(entry, position, shape)
         if any(row.id == other.id for other in rows):
             raise ObjectiveError(f"Objective '{row.id}' appears twice: give each a unique id.")
-        reads_user_step = any(row.reads(f"steps.{name}") for name, known in step_shapes.items() if known is None)
+        reads_user_step = any(
+            row.reads(f"steps.{name}") for name, step_shape in step_shapes.items() if step_shape is None
+        )
         rows.append(dataclasses.replace(row, signed=reads_user_step))
     if all(row.disabled for row in rows):
         raise ObjectiveError("Every objective is switched off: a run that judges nothing cannot pass.")
@@ -258,9 +260,9 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
         raise ObjectiveError(
             f"{name}: write the id in lower case letters, digits and single hyphens, such as manager-memory."
         )
-    for key, known in (("direction", DIRECTIONS), ("family", causes.FAMILIES)):
-        if key in entry and entry[key] not in known:
-            raise ObjectiveError(f"{name}: {key} '{entry[key]}' is unknown: use {', '.join(known)}.")
+    for key, choices in (("direction", DIRECTIONS), ("family", causes.FAMILIES)):
+        if key in entry and entry[key] not in choices:
+            raise ObjectiveError(f"{name}: {key} '{entry[key]}' is unknown: use {', '.join(choices)}.")
     for unit in (entry["unit"], entry.get("measured_in")):
         if unit and unit not in UNITS:
             raise ObjectiveError(f"{name}: unit '{unit}' is unknown: use one of {', '.join(UNITS)}.")
@@ -276,8 +278,8 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
         _path_shape(name, "promised", entry["promised"], shape)
     limits = _parse_limits(name, entry, "limits", entry["limits"], shape)
     scales = {
-        scale: _parse_limits(name, entry, f"scales.{scale}", changed, shape, limits)
-        for scale, changed in _parse_mapping(name, "scales", entry.get("scales"), SCALES).items()
+        scale: _parse_limits(name, entry, f"scales.{scale}", overrides, shape, limits)
+        for scale, overrides in _parse_mapping(name, "scales", entry.get("scales"), SCALES).items()
     }
     not_judged_with = _parse_mapping(name, "not_judged_with", entry.get("not_judged_with"), MARKS)
     advice = entry.get("advice") or []
@@ -319,19 +321,19 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
     )
 
 
-def _path_shape(name: str, key: str, path: str, within: Fields | None) -> object:
-    if within is None:
+def _path_shape(name: str, key: str, path: str, schema: Fields | None) -> object:
+    if schema is None:
         return None
     try:
-        return shape_of(compile_path(path).parsed, within)
+        return shape_of(compile_path(path).parsed, schema)
     except ValueError as error:
         raise ObjectiveError(f"{name}: '{key}' is not a JMESPath expression: {error}.") from error
     except UnknownPath as error:
         raise ObjectiveError(f"{name}: '{key}' is '{path}', but {error}.") from error
 
 
-def _check_path(name: str, key: str, path: str, unit: str, within: Fields | None) -> None:
-    shape = _path_shape(name, key, path, within)
+def _check_path(name: str, key: str, path: str, unit: str, schema: Fields | None) -> None:
+    shape = _path_shape(name, key, path, schema)
     if isinstance(shape, (Fields, Each, Items)):
         raise ObjectiveError(f"{name}: '{key}' is '{path}', which is a group of values: name one of them.")
     if isinstance(shape, Leaf) and shape.unit and dimension(shape.unit) != dimension(unit):
@@ -379,14 +381,14 @@ def _parse_limits(
         else:
             problem = f"must be a number or a JMESPath expression, not {reprlib.repr(limit)}"
             raise ObjectiveError(f"{name}: {key}.{level} {problem}.")
-    whole = _with_default_limits({**(base or {}), **limits})
-    if "target" not in whole:
+    effective_limits = _with_default_limits({**(base or {}), **limits})
+    if "target" not in effective_limits:
         raise ObjectiveError(f"{name}: {key} has no 'target': add it.")
     if entry["direction"] == "equal":
         if len({**(base or {}), **limits}) > 1:
             raise ObjectiveError(f"{name}: with direction 'equal' there is one limit: give only {key}.target.")
         return limits
-    numbers = [whole[level] for level in _LIMITS if isinstance(whole.get(level), float)]
+    numbers = [effective_limits[level] for level in _LIMITS if isinstance(effective_limits.get(level), float)]
     if numbers != sorted(numbers, reverse=entry["direction"] == "above"):
         order = "rise" if entry["direction"] == "below" else "fall"
         raise ObjectiveError(f"{name}: {key} must {order} from target to acceptable to critical.")

@@ -36,8 +36,11 @@ def _collect_reasons(audit: object, flag: str, reasons: str, default: str) -> li
     collected: list[str] = []
     if isinstance(audit, dict):
         if audit.get(flag) is False:
-            given = audit.get(reasons) or default
-            collected += [str(reason) for reason in (given if isinstance(given, list) else [given])]
+            recorded_reasons = audit.get(reasons) or default
+            collected += [
+                str(reason)
+                for reason in (recorded_reasons if isinstance(recorded_reasons, list) else [recorded_reasons])
+            ]
         for part in audit.values():
             collected += _collect_reasons(part, flag, reasons, default)
     elif isinstance(audit, list):
@@ -81,10 +84,10 @@ def why_invalid(
 
 def _bed_failure(row: Row, measurements: Tree, audit: object) -> str:
     """Return the failure of the test bed that explains the miss of an objective, or ""."""
-    bed = as_dict(as_dict(audit).get("test_bed"))
-    while bed and not Causes(measurements).explains(str(bed["kind"]), vars(row), bed):
-        bed = as_dict(bed.get("also"))
-    return str(bed.get("failure", ""))
+    failure = as_dict(as_dict(audit).get("test_bed"))
+    while failure and not Causes(measurements).explains(str(failure["kind"]), vars(row), failure):
+        failure = as_dict(failure.get("also"))
+    return str(failure.get("failure", ""))
 
 
 def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured) -> str:
@@ -95,29 +98,31 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
             return str(shortage)
     managers = as_dict(as_dict(audit).get("managers"))
     counts_answers = row.path == "latency.ok"
-    starved = search("latency.response_time.max.starved", measurements) if counts_answers else measured.starved
-    waited = managers.get("disturbed") if starved is None else starved
-    if not waited or not isinstance(waited, (int, float)):
+    measured_wait = search("latency.response_time.max.starved", measurements) if counts_answers else measured.starved
+    wait_fraction = managers.get("disturbed") if measured_wait is None else measured_wait
+    if not wait_fraction or not isinstance(wait_fraction, (int, float)):
         return ""
-    waited = min(waited, 1 - _sleeping_share(row, measurements))
+    wait_fraction = min(wait_fraction, 1 - _sleeping_share(row, measurements))
     if counts_answers:
         explained = not other_than_timeouts(as_dict(measurements.get("latency"))) and (
-            starved is None or is_starved(waited, unfinished=True)
+            measured_wait is None or is_starved(wait_fraction, unfinished=True)
         )
     else:
-        explained = _is_cpu_sensitive(row) and check.verdict(_without_cpu_wait(row, measured, waited))[0] != "fail"
+        explained = (
+            _is_cpu_sensitive(row) and check.verdict(_without_cpu_wait(row, measured, wait_fraction))[0] != "fail"
+        )
     if not explained:
         return ""
-    if starved is None:
+    if measured_wait is None:
         return str(managers["disturbance"])
-    who = OWN_PROCESSES if search("resources.small_host", measurements) else "other programs or the hypervisor"
-    return f"for {waited:.0%} of that time, a manager waited for a CPU that {who} took"
+    culprit = OWN_PROCESSES if search("resources.small_host", measurements) else "other programs or the hypervisor"
+    return f"for {wait_fraction:.0%} of that time, a manager waited for a CPU that {culprit} took"
 
 
 def _sleeping_share(row: Row, measurements: Tree) -> float:
     """Return the fraction of their time that the row's calls slept in Warren. Waiting for a CPU cannot explain that."""
     name, sites = family({"id": row.id, "family": row.family}), measurements.get("sites")
-    timed = {
+    rpcs_by_family = {
         "calls": as_dict(search("latency.mix", measurements)),
         "reads": ("ListServices",),
         "creates": ("CreateService",),
@@ -125,7 +130,7 @@ def _sleeping_share(row: Row, measurements: Tree) -> float:
     shares = (
         float(str(site["share"])) / 100
         for site in map(as_dict, sites if isinstance(sites, list) else ())
-        if site.get("state") == "sleeping" and site.get("rpc") in timed.get(name, ())
+        if site.get("state") == "sleeping" and site.get("rpc") in rpcs_by_family.get(name, ())
     )
     return max(shares, default=0.0)
 
@@ -141,10 +146,10 @@ def _without_cpu_wait(row: Row, measured: Measured, wait_fraction: float) -> Mea
 
     ``wait_fraction`` is the fraction of the time that they spent waiting.
     """
-    left = max(1e-6, 1 - wait_fraction)
-    factor = left if row.direction == "below" else 1 / left
+    running_fraction = max(1e-6, 1 - wait_fraction)
+    factor = running_fraction if row.direction == "below" else 1 / running_fraction
     names = ("value", "low", "high", "largest")
-    known = {name: value for name in names if (value := getattr(measured, name)) is not None}
+    figures = {name: value for name in names if (value := getattr(measured, name)) is not None}
     timers = max(row.timers, measured.timers)
-    scaled = {name: min(value, timers) + max(0.0, value - timers) * factor for name, value in known.items()}
+    scaled = {name: min(value, timers) + max(0.0, value - timers) * factor for name, value in figures.items()}
     return dataclasses.replace(measured, **scaled)

@@ -107,24 +107,24 @@ class _State:
 class _Search:
     """A compiled expression: an NFA whose DFA states are built lazily during searches."""
 
-    def __init__(self, whole: Part) -> None:
+    def __init__(self, expression: Part) -> None:
         self._steps: list[_Step] = []
         self._end = self.add(_always)
-        self._begin = whole(self, self._end)
+        self._begin = expression(self, self._end)
         self._states: dict[tuple[frozenset[int], str], _State] = {}
         self._start = _State(frozenset(), "")
         self._visits = 0
 
-    def add(self, test: Test, *then: int, takes: bool = False) -> int:
+    def add(self, test: Test, *next_steps: int, takes: bool = False) -> int:
         """Add an NFA step and return its index."""
         if len(self._steps) >= MAX_PROGRAM_SIZE:
             raise re.error("it is too large")
-        self._steps.append(_Step(test, takes, list(then)))
+        self._steps.append(_Step(test, takes, list(next_steps)))
         return len(self._steps) - 1
 
-    def loop(self, part: Part, then: int) -> int:
+    def loop(self, part: Part, next_step: int) -> int:
         """Add NFA steps that match ``part`` zero or more times, and return the index of the first step."""
-        begin = self.add(_always, then)
+        begin = self.add(_always, next_step)
         self._steps[begin].then.append(part(self, begin))
         return begin
 
@@ -134,30 +134,30 @@ class _Search:
         for character in (*text, ""):
             if character not in state.moves:
                 state.moves[character] = self._after(state, character)
-            after = state.moves[character]
-            if after is None:
+            next_state = state.moves[character]
+            if next_state is None:
                 return True
-            state = after
+            state = next_state
         return False
 
     def _after(self, state: _State, character: str) -> _State | None:
-        waiting, seen, taken = [self._begin, *state.steps], set(), set()
-        while waiting:
-            number = waiting.pop()
+        pending, visited, next_steps = [self._begin, *state.steps], set(), set()
+        while pending:
+            number = pending.pop()
             if number == self._end:
                 return None
-            if number not in seen:
-                seen.add(number)
+            if number not in visited:
+                visited.add(number)
                 step = self._steps[number]
                 if step.test(state.before, character):
                     if step.takes:
-                        taken.update(step.then)
+                        next_steps.update(step.then)
                     else:
-                        waiting += step.then
-        self._visits += len(seen)
+                        pending += step.then
+        self._visits += len(visited)
         if self._visits > MAX_STEP_VISITS:
             raise re.error("it takes too long")
-        key = (frozenset(taken), character if character == "\n" else "a" if _WORD(character) else " ")
+        key = (frozenset(next_steps), character if character == "\n" else "a" if _WORD(character) else " ")
         return self._states.setdefault(key, _State(*key))
 
 
@@ -171,42 +171,42 @@ def _always(_before: str, _after: str) -> bool:
 def _single_character(pattern: str, ignore_case: bool) -> Part:
     """Return a builder for the NFA step that matches one character or character set, given in Python's syntax."""
     match = _character(pattern, ignore_case)
-    return lambda search, then: search.add(lambda _before, after: match(after), then, takes=True)
+    return lambda search, next_step: search.add(lambda _before, after: match(after), next_step, takes=True)
 
 
 @functools.lru_cache(maxsize=256)
-def _character(written: str, ignore_case: bool) -> Callable[[str], object]:
+def _character(pattern: str, ignore_case: bool) -> Callable[[str], object]:
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", FutureWarning)  # Python warns that the meaning of sets like [a&&b] may change
-        return re.compile(written, re.DOTALL | (re.IGNORECASE if ignore_case else 0)).match
+        return re.compile(pattern, re.DOTALL | (re.IGNORECASE if ignore_case else 0)).match
 
 
 def _sequence(parts: list[Part]) -> Part:
-    def add(search: _Search, then: int) -> int:
+    def build(search: _Search, next_step: int) -> int:
         # Add a no-op step, so that repeating an empty group also counts towards the size limit.
-        then = search.add(_always, then)
+        next_step = search.add(_always, next_step)
         for part in reversed(parts):
-            then = part(search, then)
-        return then
+            next_step = part(search, next_step)
+        return next_step
 
-    return add
+    return build
 
 
 def _alternation(alternatives: list[list[Part]]) -> Part:
     parts = [_sequence(alternative) for alternative in alternatives]
-    return lambda search, then: search.add(_always, *[part(search, then) for part in parts])
+    return lambda search, next_step: search.add(_always, *[part(search, next_step) for part in parts])
 
 
-def _repeated(part: Part, least: int, most: int | None) -> Part:
-    def add(search: _Search, then: int) -> int:
-        begin = search.loop(part, then) if most is None else then
-        for _time in range((most or least) - least):
-            begin = search.add(_always, part(search, begin), then)
-        for _time in range(least):
+def _repeated(part: Part, min_count: int, max_count: int | None) -> Part:
+    def build(search: _Search, next_step: int) -> int:
+        begin = search.loop(part, next_step) if max_count is None else next_step
+        for _time in range((max_count or min_count) - min_count):
+            begin = search.add(_always, part(search, begin), next_step)
+        for _time in range(min_count):
             begin = part(search, begin)
         return begin
 
-    return add
+    return build
 
 
 # --- parsing
@@ -245,9 +245,9 @@ def _parsed(text: str) -> Part:
         elif lexeme == ")":
             if len(groups) == 1:
                 raise re.error("unmatched closing parenthesis", text, token.start())
-            ended = groups.pop()
-            flags = ended.flags
-            groups[-1].alternatives[-1].append(_alternation(ended.alternatives))
+            closed_group = groups.pop()
+            flags = closed_group.flags
+            groups[-1].alternatives[-1].append(_alternation(closed_group.alternatives))
         else:
             parts.append(_single_character(_python_syntax(token, "s" in flags), "i" in flags))
     if len(groups) > 1:
@@ -255,19 +255,19 @@ def _parsed(text: str) -> Part:
     return _alternation(groups[0].alternatives)
 
 
-def _assertion(test: Test, search: _Search, then: int) -> int:
-    return search.add(test, then)
+def _assertion(test: Test, search: _Search, next_step: int) -> int:
+    return search.add(test, next_step)
 
 
 def _repeat_bounds(token: re.Match[str]) -> tuple[int, int | None]:
     """Return the minimum and maximum count of a repetition operator. A maximum of None means unbounded."""
     if not token["least"]:
         return int(token["times"] == "+"), (1 if token["times"] == "?" else None)
-    least = int(token["least"][:9])
-    most = int(token["most"][:9]) if token["most"] else None if token["comma"] else least
-    if not least <= (least if most is None else most) <= MAX_REPEAT_COUNT:
+    min_count = int(token["least"][:9])
+    max_count = int(token["most"][:9]) if token["most"] else None if token["comma"] else min_count
+    if not min_count <= (min_count if max_count is None else max_count) <= MAX_REPEAT_COUNT:
         raise re.error(f"{token.group()} is not a valid repeat count", token.string, token.start())
-    return least, most
+    return min_count, max_count
 
 
 def _apply_flags(flags: frozenset[str], change: str) -> frozenset[str]:
@@ -309,25 +309,25 @@ def _set_item(match: re.Match[str]) -> str:
 @functools.lru_cache(maxsize=64)
 def _ranges(name: str) -> str:
     """Return the ranges of a character class or Unicode category, for use inside []. A leading ^ negates ``name``."""
-    wanted = name.lstrip("^")
+    class_name = name.lstrip("^")
     if name in _CLASSES:
         return _CLASSES[name]
     belongs: Callable[[str], object]
-    if wanted in _CLASSES:
-        belongs = re.compile(f"[{_CLASSES[wanted]}]").match
+    if class_name in _CLASSES:
+        belongs = re.compile(f"[{_CLASSES[class_name]}]").match
     else:
 
         def belongs(character: str) -> bool:
-            return wanted == "Any" or unicodedata.category(character).startswith(wanted)
+            return class_name == "Any" or unicodedata.category(character).startswith(class_name)
 
     parts = []
-    for inside, run in itertools.groupby(range(_LAST_SCANNED_CODE_POINT), lambda code: bool(belongs(chr(code)))):
-        if inside == (wanted == name):
+    for is_member, run in itertools.groupby(range(_LAST_SCANNED_CODE_POINT), lambda code: bool(belongs(chr(code)))):
+        if is_member == (class_name == name):
             codes = list(run)
-            last = codes[-1] if codes[-1] < _LAST_SCANNED_CODE_POINT - 1 else sys.maxunicode
-            parts.append(f"\\U{codes[0]:08x}-\\U{last:08x}")
+            last_code = codes[-1] if codes[-1] < _LAST_SCANNED_CODE_POINT - 1 else sys.maxunicode
+            parts.append(f"\\U{codes[0]:08x}-\\U{last_code:08x}")
     if not parts:
-        raise re.error(f"the class {wanted} is not supported")
+        raise re.error(f"the class {class_name} is not supported")
     return "".join(parts)
 
 

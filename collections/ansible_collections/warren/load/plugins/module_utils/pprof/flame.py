@@ -147,9 +147,9 @@ def runs_flame_graph(before: Sequence[Run], after: Sequence[Run], kind: ValueTyp
         means = [sum(side) / len(side) for side in sides]
         node.before, node.value = map(round, means)
         squares = sum((value - mean) ** 2 for side, mean in zip(sides, means) for value in side)
-        between = widening * squares / max(1, freedom) * sum(1 / len(side) for side in sides)
-        node.variance = max(between, period * sum(mean / len(side) for side, mean in zip(sides, means)))
-        node.width = max(node.before, node.value, sum(called.width for called in node.called.values()))
+        run_variance = widening * squares / max(1, freedom) * sum(1 / len(side) for side in sides)
+        node.variance = max(run_variance, period * sum(mean / len(side) for side, mean in zip(sides, means)))
+        node.width = max(node.before, node.value, sum(child.width for child in node.called.values()))
     return _page(root, kind, title, compared=True)
 
 
@@ -157,8 +157,8 @@ def _page(root: Node, kind: ValueType, title: str, *, compared: bool, ours: str 
     name = html.escape(title or f"Flame graph of {kind.type}")
     if not root.width:
         return _PAGE.format(title=name, style=_STYLE, summary="The profile holds no samples.", frames="", script="")
-    placed = list(_layout(root))
-    hidden = _count(root) - len(placed)
+    layout = list(_layout(root))
+    hidden_count = _count(root) - len(layout)
     summary = f"{kind.type}: {html.escape(kind.text(root.value))}"
     if compared:
         summary += f", before {html.escape(kind.text(root.before))}; <b class=more>more</b>, <b class=less>less</b>, "
@@ -170,38 +170,40 @@ def _page(root: Node, kind: ValueType, title: str, *, compared: bool, ours: str 
             f"; <b class=ours>{html.escape(ours.strip('/').rpartition('/')[2].capitalize())}</b>, " if ours else "; "
         )
         summary += "<b class=own>modules</b>, <b class=library>standard library</b>, <b class=runtime>Go's runtime</b>"
-    if hidden:
-        summary += f"; {hidden} frames are too narrow to be shown"
-    frames = "\n".join(_frame(node, root, kind, (depth, left), compared, ours) for node, depth, left in placed)
-    height = (max(depth for _node, depth, _left in placed) + 1) * ROW
+    if hidden_count:
+        summary += f"; {hidden_count} frames are too narrow to be shown"
+    frames = "\n".join(
+        _frame(node, root, kind, (depth, left_edge), compared, ours) for node, depth, left_edge in layout
+    )
+    height = (max(depth for _node, depth, _left in layout) + 1) * ROW
     graph = f'<div id="graph" style="height:{height}px">\n{frames}\n</div>'
     return _PAGE.format(title=name, style=_STYLE, summary=summary, frames=graph, script=_SCRIPT)
 
 
 def _layout(root: Node) -> Iterable[tuple[Node, int, float]]:
     """Yield each node that is wide enough to draw, with its depth and its left edge (0 to 1)."""
-    waiting = [(root, 0, 0.0)]
-    while waiting:
-        node, depth, left = waiting.pop()
-        yield node, depth, left
-        for called in sorted(node.called.values(), key=lambda callee: callee.name):
-            share = called.width / root.width
+    pending = [(root, 0, 0.0)]
+    while pending:
+        node, depth, left_edge = pending.pop()
+        yield node, depth, left_edge
+        for child in sorted(node.called.values(), key=lambda callee: callee.name):
+            share = child.width / root.width
             if share >= NARROWEST:
-                waiting.append((called, depth + 1, left))
-            left += share
+                pending.append((child, depth + 1, left_edge))
+            left_edge += share
 
 
 def _count(root: Node) -> int:
-    count, waiting = 0, [root]
-    while waiting:
-        node = waiting.pop()
+    count, pending = 0, [root]
+    while pending:
+        node = pending.pop()
         count += 1
-        waiting += [called for called in node.called.values() if called.width]
+        pending += [child for child in node.called.values() if child.width]
     return count
 
 
-def _frame(node: Node, root: Node, kind: ValueType, at: tuple[int, float], compared: bool, ours: str) -> str:
-    depth, left = at
+def _frame(node: Node, root: Node, kind: ValueType, position: tuple[int, float], compared: bool, ours: str) -> str:
+    depth, left_edge = position
     width = node.width / root.width
     text = f"{node.name}\n"
     if compared:
@@ -218,9 +220,9 @@ def _frame(node: Node, root: Node, kind: ValueType, at: tuple[int, float], compa
         colour, style = ("ours" if ours and node.name.startswith(ours) else origin(node.name)), ""
         text += f"{kind.text(node.value)}, {width:.2%}"
     classes = f"f {colour}" + (" n" if width < MIN_LABEL_WIDTH else "")
-    style += f"left:{left:.4%};width:{width:.4%};top:{depth * ROW}px"
-    shown = html.escape(strip_import_path(node.name))
-    return f'<div class="{classes}" style="{style}" title="{html.escape(text)}">{shown}</div>'
+    style += f"left:{left_edge:.4%};width:{width:.4%};top:{depth * ROW}px"
+    label = html.escape(strip_import_path(node.name))
+    return f'<div class="{classes}" style="{style}" title="{html.escape(text)}">{label}</div>'
 
 
 _PAGE = """<!DOCTYPE html>

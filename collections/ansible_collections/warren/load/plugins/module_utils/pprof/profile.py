@@ -43,9 +43,9 @@ class ValueType(t.NamedTuple):
     def text(self, value: float) -> str:
         """Format a value of this type for display: 3.2 MB, 41 ms, 17."""
         sign, size = ("-" if value < 0 else ""), abs(value)
-        for unit, least in _LARGER.get(self.unit, ()):
-            if size >= least:
-                return sign + quantity(size / least, unit)
+        for unit, unit_size in _LARGER.get(self.unit, ()):
+            if size >= unit_size:
+                return sign + quantity(size / unit_size, unit)
         return sign + quantity(size, {"bytes": "B", "nanoseconds": "ns"}.get(self.unit, ""))
 
 
@@ -112,9 +112,9 @@ class Profile(t.NamedTuple):
             return names.index(self.default) if self.default in names else len(names) - 1
         if name.isdecimal() and int(name) < len(self.types):
             return int(name)
-        wanted = (name, name.removeprefix("inuse_"))
+        accepted_names = (name, name.removeprefix("inuse_"))
         for index, kind in enumerate(self.types):
-            if kind.type in wanted:
+            if kind.type in accepted_names:
                 return index
         raise ProfileError(
             f"The profile holds no {name}: it has {', '.join(kind.type for kind in self.types) or 'no values at all'}."
@@ -125,10 +125,10 @@ def totals(samples: Iterable[Sample], types: int) -> tuple[int, ...]:
     """Sum the absolute sample values of each sample type. In a `-diff_base` profile, sum only the base's samples."""
     sums, base = [0] * types, [0] * types
     for sample in samples:
-        marked = DIFF_BASE in sample.labels
+        is_base = DIFF_BASE in sample.labels
         for index, value in enumerate(sample.values):
             sums[index] += abs(value)
-            if marked:
+            if is_base:
                 base[index] += abs(value)
     return tuple(of_base or of_all for of_base, of_all in zip(base, sums))
 
@@ -154,30 +154,30 @@ def prune_frames(profile: Profile) -> Profile:
         unwanted -= matching(f"^({profile.keep})$", unwanted) if profile.keep else set()
     except ProfileError:
         return profile
-    verdicts: dict[Location, tuple[Location | None, bool]] = {}
+    pruned_locations: dict[Location, tuple[Location | None, bool]] = {}
 
-    def verdict(location: Location) -> tuple[Location | None, bool]:
+    def prune_location(location: Location) -> tuple[Location | None, bool]:
         """Prune one location's frames. Return (remaining location or None, whether any frame was dropped)."""
         for index in range(len(location.frames) - 1, -1, -1):
             function = location.frames[index].function
             if function != placeholder_name(location.file) and names[function] in unwanted:
-                rest = location.frames[index + 1 :]
-                return (location._replace(frames=rest) if rest else None), True
+                outer_frames = location.frames[index + 1 :]
+                return (location._replace(frames=outer_frames) if outer_frames else None), True
         return location, False
 
     def shortened(stack: tuple[Location, ...]) -> tuple[Location, ...]:
-        kept: list[Location] = []
-        below_another = False
+        kept_locations: list[Location] = []
+        has_kept_caller = False
         for location in reversed(stack):
-            if location not in verdicts:
-                verdicts[location] = verdict(location)
-            rest, ends = verdicts[location]
-            if ends and below_another:
-                kept += [rest] if rest else []
+            if location not in pruned_locations:
+                pruned_locations[location] = prune_location(location)
+            pruned_location, was_pruned = pruned_locations[location]
+            if was_pruned and has_kept_caller:
+                kept_locations += [pruned_location] if pruned_location else []
                 break
-            kept.append(rest or location)
-            below_another = below_another or not ends
-        return tuple(reversed(kept))
+            kept_locations.append(pruned_location or location)
+            has_kept_caller = has_kept_caller or not was_pruned
+        return tuple(reversed(kept_locations))
 
     return profile._replace(samples=tuple(s._replace(stack=shortened(s.stack)) for s in profile.samples))
 
@@ -210,10 +210,10 @@ def difference(profile: Profile, base: Profile, of_base: bool = False) -> Profil
             "kind."
         )
     merged: dict[tuple[tuple[Location, ...], tuple[Label, ...]], list[int]] = {}
-    mark = (DIFF_BASE,) if of_base else ()
-    for source, sign, marks in ((profile, 1, ()), (base, -1, mark)):
+    base_labels = (DIFF_BASE,) if of_base else ()
+    for source, sign, extra_labels in ((profile, 1, ()), (base, -1, base_labels)):
         for sample in source.samples:
-            key = (sample.stack, tuple(sorted(sample.labels + marks, key=lambda label: label[0])))
+            key = (sample.stack, tuple(sorted(sample.labels + extra_labels, key=lambda label: label[0])))
             values = merged.setdefault(key, [0] * len(profile.types))
             for index, value in enumerate(sample.values):
                 values[index] += sign * value
@@ -232,7 +232,9 @@ def _select_types(profile: Profile, types: list[ValueType]) -> Profile:
     if not types or profile.types == tuple(types):
         return profile
     columns = [profile.types.index(kind) for kind in types]
-    samples = tuple(sample._replace(values=tuple(sample.values[at] for at in columns)) for sample in profile.samples)
+    samples = tuple(
+        sample._replace(values=tuple(sample.values[column] for column in columns)) for sample in profile.samples
+    )
     default = profile.default if profile.default in [kind.type for kind in types] else types[0].type
     return profile._replace(types=tuple(types), samples=samples, default=default)
 

@@ -104,14 +104,16 @@ def _reject_other_formats(data: bytes, name: str) -> None:
             raise ProfileError(f"{name} is {sentence}.")
     if TRACE.match(data):
         raise ProfileError(f"{name} is an execution trace, not a profile: open it with go tool trace.")
-    begin = data[:512].lstrip()
-    if TEXT_FORMAT_PREFIX.match(begin):
+    head = data[:512].lstrip()
+    if TEXT_FORMAT_PREFIX.match(head):
         raise ProfileError(f"{name} is a profile in text format, not binary: capture it without debug= in the URL.")
-    if begin.startswith(b"<"):
+    if head.startswith(b"<"):
         raise ProfileError(f"{name} is a web page, not a profile: the address is not a Go pprof endpoint.")
-    first = begin.split(b"\n", 1)[0].decode("utf-8", "replace").strip()
-    if first and first.isprintable() and "\ufffd" not in first:
-        raise ProfileError(f"{name} is text, not a profile ({first[:100]!r}): check the address it was captured from.")
+    first_line = head.split(b"\n", 1)[0].decode("utf-8", "replace").strip()
+    if first_line and first_line.isprintable() and "\ufffd" not in first_line:
+        raise ProfileError(
+            f"{name} is text, not a profile ({first_line[:100]!r}): check the address it was captured from."
+        )
 
 
 def _varints(data: bytes) -> list[int]:
@@ -119,19 +121,19 @@ def _varints(data: bytes) -> list[int]:
     if data.isascii():
         return list(data)
     numbers: list[int] = []
-    keep = numbers.append
-    following = iter(data)
-    for byte in following:
+    append = numbers.append
+    byte_stream = iter(data)
+    for byte in byte_stream:
         if byte < 128:
-            keep(byte)
+            append(byte)
             continue
         value = byte - 128
         shift = 7
-        for more in following:
-            if more < 128:
-                keep(value | more << shift)
+        for next_byte in byte_stream:
+            if next_byte < 128:
+                append(value | next_byte << shift)
                 break
-            value |= more - 128 << shift
+            value |= next_byte - 128 << shift
             shift += 7
             if shift > 63:
                 raise _Malformed("number of more than 64 bits")
@@ -140,50 +142,50 @@ def _varints(data: bytes) -> list[int]:
     return numbers
 
 
-def _fields(data: bytes, most: int = untrusted.MAX_PROFILE_FIELDS) -> list[tuple[int, int, t.Any]]:
+def _fields(data: bytes, max_fields: int = untrusted.MAX_PROFILE_FIELDS) -> list[tuple[int, int, t.Any]]:
     """Decode a protobuf message into ``(field number, wire type, integer or bytes)`` tuples."""
     fields: list[tuple[int, int, t.Any]] = []
-    at, end = 0, len(data)
+    position, end = 0, len(data)
     try:
-        while at < end:
-            if len(fields) > most:
-                raise _Malformed(f"more than {most} parts")
-            tag = data[at]
-            at += 1
+        while position < end:
+            if len(fields) > max_fields:
+                raise _Malformed(f"more than {max_fields} parts")
+            tag = data[position]
+            position += 1
             if tag > 127:
-                tag, at = untrusted.read_varint(data, at - 1)
+                tag, position = untrusted.read_varint(data, position - 1)
             kind = tag & 7
             if kind in (VARINT, BYTES):
-                value = data[at]
-                at += 1
+                value = data[position]
+                position += 1
                 if value > 127:
-                    value, at = untrusted.read_varint(data, at - 1)
+                    value, position = untrusted.read_varint(data, position - 1)
                 if kind == VARINT:
                     fields.append((tag >> 3, kind, value))
                 else:
-                    fields.append((tag >> 3, kind, data[at : at + value]))
-                    at += value
+                    fields.append((tag >> 3, kind, data[position : position + value]))
+                    position += value
             elif kind in (FIXED64, FIXED32):
-                at += 8 if kind == FIXED64 else 4
+                position += 8 if kind == FIXED64 else 4
             else:
                 raise _Malformed(f"field of kind {kind}")
     except IndexError as error:
         raise _Truncated from error
-    if at > end:
+    if position > end:
         raise _Truncated
     return fields
 
 
 def _decode_varint_fields(data: bytes) -> dict[int, int]:
     """Decode a protobuf message whose fields are all varints into ``{field number: value}``."""
-    plain = _varints(data)
-    tags = plain[::2]
+    varints = _varints(data)
+    tags = varints[::2]
     for tag in tags:
         if tag & 7:
             break
     else:
-        if len(plain) == 2 * len(tags):
-            return {tag >> 3: value for tag, value in zip(tags, plain[1::2])}
+        if len(varints) == 2 * len(tags):
+            return {tag >> 3: value for tag, value in zip(tags, varints[1::2])}
     return {number: value for number, kind, value in _fields(data) if kind == VARINT}
 
 
@@ -195,13 +197,13 @@ def _decode_profile(data: bytes) -> Profile:
     """Decode a Profile message. Raises _Malformed for a dangling reference or a wrong number of sample values."""
     texts: list[str] = []
     raw_types, raw_samples, raw_mappings, raw_locations, raw_functions = [], [], [], [], []
-    single: dict[int, int] = {}
+    scalars: dict[int, int] = {}
     period: dict[int, int] = {}
     for number, kind, value in _fields(data):
         if kind == VARINT:
-            if number == 9 and single.get(number):  # a second time_nanos field means that a second profile follows
+            if number == 9 and scalars.get(number):  # a second time_nanos field means that a second profile follows
                 raise _Concatenated
-            single[number] = value
+            scalars[number] = value
         elif number == 2:
             raw_samples.append(value)
         elif number == 4:
@@ -227,14 +229,14 @@ def _decode_profile(data: bytes) -> Profile:
         samples = tuple(_samples(raw_samples, locations, texts, len(types)))
         return Profile(
             types=types,
-            default=texts[single.get(14, 0)],
+            default=texts[scalars.get(14, 0)],
             samples=samples,
             period_type=ValueType(texts[period.get(1, 0)], texts[period.get(2, 0)]),
-            period=_signed(single.get(12, 0)),
-            time=_signed(single.get(9, 0)),
-            duration=_signed(single.get(10, 0)),
-            drop=texts[single.get(7, 0)],
-            keep=texts[single.get(8, 0)],
+            period=_signed(scalars.get(12, 0)),
+            time=_signed(scalars.get(9, 0)),
+            duration=_signed(scalars.get(10, 0)),
+            drop=texts[scalars.get(7, 0)],
+            keep=texts[scalars.get(8, 0)],
             totals=totals(samples, len(types)),
         )
     except (IndexError, KeyError) as error:
@@ -261,35 +263,35 @@ def _locations(
             name, source, start = functions[number] if number else ("", "", 0)
             frames.append(_tuple(Frame, (name or placeholder_name(file), source, _signed(line), start)))
         locations[identity] = _tuple(Location, (address - begin, key, file, tuple(frames)))
-    read = len(functions) + len(mappings) + len(locations)
-    if read < len(raw_functions) + len(raw_mappings) + len(raw_locations):
+    distinct_ids = len(functions) + len(mappings) + len(locations)
+    if distinct_ids < len(raw_functions) + len(raw_mappings) + len(raw_locations):
         raise _Malformed("two entries with the same id")
     return locations
 
 
 def _decode_location(raw: bytes) -> tuple[int, int, int, list[tuple[int, int]]]:
     """Decode a Location message into its id, mapping id, address, and a ``(function id, line)`` pair per frame."""
-    plain = _varints(raw)
+    varints = _varints(raw)
     # Fast path for Go's field order: 1 id, 2 mapping, 3 address, then for each line: 4 {1 function, 2 line}.
     lines = []
-    if plain[:6:2] == [8, 16, 24]:
-        at, begin = len(plain), len(raw)
-        while at > 6 and plain[at - 2] == 16 and plain[at - 4] == 8 and plain[at - 6] == 34:
-            lines.append((plain[at - 3], plain[at - 1]))
-            begin -= plain[at - 5] + 2
-            at -= 6
-        if at == 6 and raw[begin : begin + 1] == b"\x22":
+    if varints[:6:2] == [8, 16, 24]:
+        index, begin = len(varints), len(raw)
+        while index > 6 and varints[index - 2] == 16 and varints[index - 4] == 8 and varints[index - 6] == 34:
+            lines.append((varints[index - 3], varints[index - 1]))
+            begin -= varints[index - 5] + 2
+            index -= 6
+        if index == 6 and raw[begin : begin + 1] == b"\x22":
             lines.reverse()
-            return plain[1], plain[3], plain[5], lines
+            return varints[1], varints[3], varints[5], lines
         lines.clear()
-    single: dict[int, int] = {}
+    scalars: dict[int, int] = {}
     for number, kind, value in _fields(raw):
         if kind == VARINT:
-            single[number] = value
+            scalars[number] = value
         elif number == 4:
             line = _decode_varint_fields(value)
             lines.append((line[1], line.get(2, 0)))
-    return single[1], single.get(2, 0), single.get(3, 0), lines
+    return scalars[1], scalars.get(2, 0), scalars.get(3, 0), lines
 
 
 def _display_name(name: str, system_name: str) -> str:
@@ -307,19 +309,19 @@ def _display_name(name: str, system_name: str) -> str:
 
 
 def _strip_brackets(name: str, opening: str, closing: str) -> str:
-    at = begin = depth = 0
-    while at < len(name):
-        if name[at] == opening:
+    position = begin = depth = 0
+    while position < len(name):
+        if name[position] == opening:
             depth += 1
-            begin = at if depth == 1 else begin
-        elif name[at] == closing:
+            begin = position if depth == 1 else begin
+        elif name[position] == closing:
             depth -= 1
             if depth < 0:
                 return name
             if depth == 0:
-                name = name[:begin] + name[at + 1 :]
-                at = begin - 1
-        at += 1
+                name = name[:begin] + name[position + 1 :]
+                position = begin - 1
+        position += 1
     return name
 
 
@@ -336,25 +338,25 @@ def _decode_mapping(raw: dict[int, int], texts: list[str]) -> tuple[int, tuple[i
 def _samples(
     raw_samples: list[bytes], locations: dict[int, Location], texts: list[str], types: int
 ) -> t.Iterator[Sample]:
-    place = locations.__getitem__
+    location_of = locations.__getitem__
     label_sets: dict[bytes, tuple[Label, ...]] = {b"": ()}
     for raw in raw_samples:
         # Fast path for Go's layout with one-byte lengths: field 1 (locations), field 2 (values), then labels.
         size = len(raw)
-        middle = raw[1] + 2 if size > 1 and raw[0] == 10 else size
-        if middle < 130 and middle + 1 < size and raw[middle] == 18 and raw[middle + 1] < 128:
-            end = middle + 2 + raw[middle + 1]
-            stack, values, rest = _varints(raw[2:middle]), _varints(raw[middle + 2 : end]), raw[end:]
+        values_start = raw[1] + 2 if size > 1 and raw[0] == 10 else size
+        if values_start < 130 and values_start + 1 < size and raw[values_start] == 18 and raw[values_start + 1] < 128:
+            end = values_start + 2 + raw[values_start + 1]
+            stack, values, label_bytes = _varints(raw[2:values_start]), _varints(raw[values_start + 2 : end]), raw[end:]
         else:
-            stack, values, rest = _decode_repeated(raw, 1), _decode_repeated(raw, 2), raw
+            stack, values, label_bytes = _decode_repeated(raw, 1), _decode_repeated(raw, 2), raw
         if len(values) != types:
             raise _Malformed(f"{len(values)} values in a sample, {types} types")
         if max(values) >> 63:
             values = [_signed(value) for value in values]
-        labels = label_sets.get(rest)
+        labels = label_sets.get(label_bytes)
         if labels is None:
-            labels = label_sets[rest] = _labels(rest, texts)
-        yield _tuple(Sample, (tuple(map(place, stack)), tuple(values), labels))
+            labels = label_sets[label_bytes] = _labels(label_bytes, texts)
+        yield _tuple(Sample, (tuple(map(location_of, stack)), tuple(values), labels))
 
 
 def _decode_repeated(raw: bytes, field_number: int) -> list[int]:
@@ -366,9 +368,9 @@ def _decode_repeated(raw: bytes, field_number: int) -> list[int]:
     return values
 
 
-def _labels(rest: bytes, texts: list[str]) -> tuple[Label, ...]:
+def _labels(label_bytes: bytes, texts: list[str]) -> tuple[Label, ...]:
     labels: list[Label] = []
-    for field, kind, value in _fields(rest):
+    for field, kind, value in _fields(label_bytes):
         if field != 3 or kind != BYTES:
             continue
         numbers = _decode_varint_fields(value)

@@ -63,9 +63,9 @@ def attributed_function(stack: Sequence[Frame], ours: str = "") -> str:
     If none matches, use the innermost function outside Go's standard library and runtime. Failing that, use the
     outermost frame, such as Go's garbage collector.
     """
-    for wanted in (ours, ""):
+    for pattern in (ours, ""):
         for frame in stack:
-            if re.search(wanted, frame.function) if wanted else origin(frame.function) == "own":
+            if re.search(pattern, frame.function) if pattern else origin(frame.function) == "own":
                 return frame.function
     return stack[-1].function if stack else "<unknown>"
 
@@ -73,10 +73,10 @@ def attributed_function(stack: Sequence[Frame], ours: str = "") -> str:
 def places(ours: str = "") -> Callable[[Sample], Iterable[str]]:
     """Return a callback that names the function to which a profile sample is attributed."""
 
-    def of(sample: Sample) -> Iterable[str]:
+    def place_of(sample: Sample) -> Iterable[str]:
         return (attributed_function(frames(sample), ours),)
 
-    return of
+    return place_of
 
 
 class Part(t.NamedTuple):
@@ -95,31 +95,34 @@ def cpu_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Known
     """
     parts: dict[str, list[Part]] = {}
     counts: dict[str, int] = {}
-    helpers: dict[str, dict[str, int]] = {}
+    callees: dict[str, dict[str, int]] = {}
     for process, profile in profiles.items():
         if not _busy(profile):
             continue
-        by_function = _samples_by_function(profile, ours, helpers)
+        by_function = _samples_by_function(profile, ours, callees)
         total = sum(by_function.values())
-        for where, count in by_function.items():
+        for function, count in by_function.items():
             low, high = wilson_interval(count, total)
             if low >= MIN_SHARE:
-                parts.setdefault(where, []).append(Part(process, count / total, low, high))
-                counts[where] = counts.get(where, 0) + count
-    for where, shares in sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))[
+                parts.setdefault(function, []).append(Part(process, count / total, low, high))
+                counts[function] = counts.get(function, 0) + count
+    for function, shares in sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))[
         :MAX_REMARKS
     ]:
-        sentence = f"{strip_import_path(where)} holds {_format_shares(shares, 'CPU')}"
-        helper, part = max(helpers.get(where, {"": 0}).items(), key=lambda item: item[1])
+        sentence = f"{strip_import_path(function)} holds {_format_shares(shares, 'CPU')}"
+        callee, part = max(callees.get(function, {"": 0}).items(), key=lambda item: item[1])
         # Skip a callee with the same method name: it is only a delegate, so naming it adds nothing.
-        if part >= DOMINANT_CALLEE_SHARE * counts[where] and helper.rpartition(".")[2] != where.rpartition(".")[2]:
-            sentence += f", most of it in {strip_import_path(helper)}"
-        yield Remark("profile-cpu", sentence + ".", _reason(known, where, helper))
+        if (
+            part >= DOMINANT_CALLEE_SHARE * counts[function]
+            and callee.rpartition(".")[2] != function.rpartition(".")[2]
+        ):
+            sentence += f", most of it in {strip_import_path(callee)}"
+        yield Remark("profile-cpu", sentence + ".", _reason(known, function, callee))
 
 
 def _busy(profile: Profile) -> bool:
-    used = sum(sample.values[profile.column("cpu")] for sample in profile.samples)
-    return not profile.duration or used >= BUSY * profile.duration
+    cpu_time = sum(sample.values[profile.column("cpu")] for sample in profile.samples)
+    return not profile.duration or cpu_time >= BUSY * profile.duration
 
 
 def _samples_by_function(profile: Profile, ours: str, callees: dict[str, dict[str, int]]) -> dict[str, int]:
@@ -131,30 +134,30 @@ def _samples_by_function(profile: Profile, ours: str, callees: dict[str, dict[st
     counts: dict[str, int] = {}
     for sample in profile.samples:
         stack = frames(sample)
-        where = attributed_function(stack, ours)
-        counts[where] = counts.get(where, 0) + sample.values[column]
-        depth = next((number for number, frame in enumerate(stack) if frame.function == where), 0)
+        function = attributed_function(stack, ours)
+        counts[function] = counts.get(function, 0) + sample.values[column]
+        depth = next((number for number, frame in enumerate(stack) if frame.function == function), 0)
         if depth:
-            called = callees.setdefault(where, {})
-            helper = stack[depth - 1].function
-            called[helper] = called.get(helper, 0) + sample.values[column]
+            callee_counts = callees.setdefault(function, {})
+            callee = stack[depth - 1].function
+            callee_counts[callee] = callee_counts.get(callee, 0) + sample.values[column]
     return counts
 
 
-def _format_shares(parts: list[Part], what: str) -> str:
+def _format_shares(parts: list[Part], resource: str) -> str:
     """Format a function's share per process: ``26 % of the CPU of manager-2 (19 to 35 %) and 12 % of ...``.
 
     If there are many processes, give only the highest share.
     """
     ordered = sorted(parts, key=lambda part: -part.share)
     if len(ordered) > MAX_NAMED_PROCESSES:
-        most = ordered[0]
+        largest = ordered[0]
         return (
-            f"up to {_percent(most.share)} % of the {what} of {len(ordered)} processes, highest in {most.process} "
-            f"({_percent(most.low)} to {_percent(most.high)} %)"
+            f"up to {_percent(largest.share)} % of the {resource} of {len(ordered)} processes, "
+            f"highest in {largest.process} ({_percent(largest.low)} to {_percent(largest.high)} %)"
         )
     texts = [
-        f"{_percent(part.share)} %{'' if number else f' of the {what}'} of {part.process} "
+        f"{_percent(part.share)} %{'' if number else f' of the {resource}'} of {part.process} "
         f"({_percent(part.low)} to {_percent(part.high)} %)"
         for number, part in enumerate(ordered)
     ]
@@ -167,28 +170,30 @@ def heap_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Know
     for process, profile in profiles.items():
         estimates = estimate_heap_use(profile, places=places(ours))
         total = sum(estimate.value for estimate in estimates.values())
-        for where, estimate in estimates.items():
+        for function, estimate in estimates.items():
             if estimate.low >= max(MIN_HEAP_BYTES, MIN_SHARE * total):
-                parts.setdefault(where, []).append((process, estimate, total))
+                parts.setdefault(function, []).append((process, estimate, total))
 
-    def most(item: tuple[str, list[tuple[str, Estimate, float]]]) -> tuple[float, str]:
+    def largest_first(item: tuple[str, list[tuple[str, Estimate, float]]]) -> tuple[float, str]:
         return -max(estimate.value for _process, estimate, _total in item[1]), item[0]
 
     text = ValueType("inuse_space", "bytes").text
-    for where, holders in sorted(parts.items(), key=most)[:MAX_REMARKS]:
+    for function, holders in sorted(parts.items(), key=largest_first)[:MAX_REMARKS]:
         ordered = sorted(holders, key=lambda holder: -holder[1].value)
         texts = [
             f"{text(estimate.value)}{'' if number else ' of the heap'} of {process} "
             f"({text(estimate.low)} to {text(estimate.high)} of {text(total)})"
             for number, (process, estimate, total) in enumerate(ordered[:MAX_NAMED_PROCESSES])
         ]
-        more = (
+        others_text = (
             f", and some in {pluralize(len(ordered) - MAX_NAMED_PROCESSES, 'process', 'processes')} more"
             if len(ordered) > MAX_NAMED_PROCESSES
             else ""
         )
         yield Remark(
-            "profile-heap", f"{strip_import_path(where)} holds {join_with_and(texts)}{more}.", _reason(known, where)
+            "profile-heap",
+            f"{strip_import_path(function)} holds {join_with_and(texts)}{others_text}.",
+            _reason(known, function),
         )
 
 
@@ -215,9 +220,9 @@ def growth_remarks(
         )
         sentence += f"than before ({_range(leak, kind.text)})"
         if services or hours:
-            share_of = leak.per(services or hours)
-            of = f"for each of {pluralize(services, 'service')}" if services else "an hour"
-            sentence += f", {kind.text(share_of.value)} ({_range(share_of, kind.text)}) {of}"
+            rate = leak.per(services or hours)
+            per_text = f"for each of {pluralize(services, 'service')}" if services else "an hour"
+            sentence += f", {kind.text(rate.value)} ({_range(rate, kind.text)}) {per_text}"
         sentence += ", and was still growing at the end" if len(captures) > 2 else ""
         sentence += _moved_caveat(captures, leak, ours, kind) + "."
         yield Remark("profile-growth", sentence, _reason(known, leak.place))
@@ -230,11 +235,11 @@ def _moved_caveat(captures: Sequence[Profile], grown: Growth, ours: str, kind: V
 
     Return "" unless another function's memory shrank enough to explain it.
     """
-    least = min(growth(captures[0], captures[-1], places=places(ours), alarm=0), key=lambda change: change.value)
-    if least.high >= 0 or -least.value < MOVED_FRACTION * grown.value:
+    most_shrunk = min(growth(captures[0], captures[-1], places=places(ours), alarm=0), key=lambda change: change.value)
+    if most_shrunk.high >= 0 or -most_shrunk.value < MOVED_FRACTION * grown.value:
         return ""
     return (
-        f", while {strip_import_path(least.place)} holds {kind.text(-least.value)} less: "
+        f", while {strip_import_path(most_shrunk.place)} holds {kind.text(-most_shrunk.value)} less: "
         "the memory may only have moved "
         "between functions"
     )
@@ -245,16 +250,16 @@ def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", 
 
     ``finer`` names the setting that the remark should recommend for sampling the heap more often.
     """
-    least, period = 0.0, 0
+    smallest_leak, period = 0.0, 0
     for captures in processes.values():
         changed = [
             change for change in growth(captures[0], captures[-1], places=places(ours)) if change.born + change.died
         ]
-        least = max(least, smallest_detectable_leak(captures[-1].period, max(1, len(changed))))
+        smallest_leak = max(smallest_leak, smallest_detectable_leak(captures[-1].period, max(1, len(changed))))
         period = max(period, captures[-1].period)
         kind = captures[-1].types[captures[-1].column("inuse_space")]
     names = sorted(filter(None, processes))
-    whose = (
+    owner_text = (
         f" of {join_with_and(names)}"
         if 0 < len(names) <= MAX_NAMED_PROCESSES
         else f" of {len(names)} processes"
@@ -263,8 +268,8 @@ def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", 
     )
     return Remark(
         "profile-no-growth",
-        f"Nothing in the heap{whose} grew by more than sampling noise. A leak of {kind.text(least)} in one function "
-        "would be detected in 95 of 100 runs, unless a decrease elsewhere offsets it.",
+        f"Nothing in the heap{owner_text} grew by more than sampling noise. A leak of {kind.text(smallest_leak)} "
+        "in one function would be detected in 95 of 100 runs, unless a decrease elsewhere offsets it.",
         f"Go samples one allocation per {kind.text(period)}; "
         f"{finer or f'GODEBUG=memprofilerate={FINE_SAMPLING_RATE}'} samples more, but uses more CPU."
         if period > FINE_SAMPLING_RATE
@@ -293,8 +298,8 @@ class Stack(t.NamedTuple):
         Assumes that the same number of services was created and deleted between each profile and the next. The
         confidence bounds are None with fewer than three profiles.
         """
-        places = [services * at / (len(self.counts) - 1) for at in range(len(self.counts))]
-        return slope(places, self.counts)
+        services_so_far = [services * index / (len(self.counts) - 1) for index in range(len(self.counts))]
+        return slope(services_so_far, self.counts)
 
     def leaks(self, services: int) -> bool:
         """Return whether this goroutine count indicates a leak, given the number of services created and deleted.
@@ -309,11 +314,11 @@ class Stack(t.NamedTuple):
 def stacks(captures: Sequence[Profile], ours: str = "") -> list[Stack]:
     """Return the stacks whose goroutine count grew, largest increase first. The counts are exact, not sampled."""
     counts: dict[tuple[str, str], list[int]] = {}
-    for at, profile in enumerate(captures):
+    for index, profile in enumerate(captures):
         for group in by_stack(profile):
             if group.stack:
                 key = (attributed_function(group.stack, ours), group.stack[-1].function)
-                counts.setdefault(key, [0] * len(captures))[at] += group.value
+                counts.setdefault(key, [0] * len(captures))[index] += group.value
     groups = [Stack(*key, tuple(series)) for key, series in counts.items()]
     return sorted(
         (stack for stack in groups if stack.more > 0), key=lambda stack: (-stack.more, stack.place, stack.begun)
@@ -334,13 +339,16 @@ def goroutine_remarks(
     A stack is reported if its growth indicates a leak, or if it gained ``least`` goroutines or more. ``services`` is
     the number of services created and deleted in that time.
     """
-    whose = f" of {process}" if process else ""
+    owner_text = f" of {process}" if process else ""
     reported = (stack for stack in stacks(captures, ours) if stack.more >= least or stack.leaks(services))
     for stack in itertools.islice(reported, MAX_REMARKS):
-        begun = f"; started as {strip_import_path(stack.begun)}" if stack.begun != stack.place else ""
-        more = f"{pluralize(stack.more, 'goroutine')}{whose} more than before {'is' if stack.more == 1 else 'are'}"
+        entry_text = f"; started as {strip_import_path(stack.begun)}" if stack.begun != stack.place else ""
+        subject = (
+            f"{pluralize(stack.more, 'goroutine')}{owner_text} more than before {'is' if stack.more == 1 else 'are'}"
+        )
         sentence = (
-            f"{more} in {strip_import_path(stack.place)} ({stack.counts[-1]} now, {stack.counts[0]} before{begun})"
+            f"{subject} in {strip_import_path(stack.place)} "
+            f"({stack.counts[-1]} now, {stack.counts[0]} before{entry_text})"
         )
         if services:
             value, low, high = stack.per(services)
@@ -354,10 +362,10 @@ def wilson_interval(count: float, total: float, confidence: float = 0.95) -> tup
     if total <= 0:
         return 0.0, 1.0
     z = statistics.NormalDist().inv_cdf((1 + confidence) / 2)
-    part, weight = count / total, z * z / total
-    middle = (part + weight / 2) / (1 + weight)
-    reach = z * math.sqrt(part * (1 - part) / total + weight / total / 4) / (1 + weight)
-    return max(0.0, middle - reach), min(1.0, middle + reach)
+    proportion, weight = count / total, z * z / total
+    middle = (proportion + weight / 2) / (1 + weight)
+    margin = z * math.sqrt(proportion * (1 - proportion) / total + weight / total / 4) / (1 + weight)
+    return max(0.0, middle - margin), min(1.0, middle + margin)
 
 
 def join_with_and(texts: Sequence[str]) -> str:
@@ -365,16 +373,18 @@ def join_with_and(texts: Sequence[str]) -> str:
     return " and ".join([", ".join(texts[:-1]), texts[-1]]) if len(texts) > 1 else "".join(texts)
 
 
-def _percent(part: float) -> str:
-    return number(round(100 * part))
+def _percent(fraction: float) -> str:
+    return number(round(100 * fraction))
 
 
 def _range(estimate: Estimate | Growth, text: t.Callable[[float], str]) -> str:
     return f"{text(estimate.low)} to {text(estimate.high)}"
 
 
-def _reason(known: Known, *functions: str) -> str:
-    return next((because for wanted, because in known if any(re.search(wanted, name) for name in functions)), "")
+def _reason(known_causes: Known, *functions: str) -> str:
+    return next(
+        (because for pattern, because in known_causes if any(re.search(pattern, name) for name in functions)), ""
+    )
 
 
 # Deprecated aliases

@@ -133,22 +133,22 @@ def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -
     column = after.column(sample_type)
     allocated, in_use = (1, 3) if sample_type.endswith("_space") else (0, 2)
     # Go hides the runtime's innermost frames, so several samples may have the same stack. Add them up.
-    both: dict[tuple[t.Any, ...], tuple[Sample, tuple[list[int], list[int]]]] = {}
+    totals_by_stack: dict[tuple[t.Any, ...], tuple[Sample, tuple[list[int], list[int]]]] = {}
     for side, profile in enumerate((before, after)):
         for sample in profile.samples:
-            _first, sides = both.setdefault((sample.stack, sample.labels), (sample, ([0] * 4, [0] * 4)))
+            _first, sides = totals_by_stack.setdefault((sample.stack, sample.labels), (sample, ([0] * 4, [0] * 4)))
             for index, value in enumerate(sample.values):
                 sides[side][index] += value
-    for sample, (old, new) in both.values():
+    for sample, (old, new) in totals_by_stack.values():
         size_class = _size_class(sample, period, sample_type)
         born = _sampled_count(new[allocated], size_class) - _sampled_count(old[allocated], size_class)
         if column == allocated:
             size_class = size_class._replace(born=max(born, 0.0), died=max(-born, 0.0))
         else:
-            lived, lives = _sampled_count(old[in_use], size_class), _sampled_count(new[in_use], size_class)
-            freed = born - (lives - lived)
-            died = max(0.0, lived - lives, min(lived, freed) if freed >= 0 else lived)
-            size_class = size_class._replace(born=died + lives - lived, died=died)
+            live_before, live_after = _sampled_count(old[in_use], size_class), _sampled_count(new[in_use], size_class)
+            freed = born - (live_after - live_before)
+            died = max(0.0, live_before - live_after, min(live_before, freed) if freed >= 0 else live_before)
+            size_class = size_class._replace(born=died + live_after - live_before, died=died)
         variance = size_class.weight**2 * (size_class.born + size_class.died) * (1 - size_class.probability)
         yield Change(sample, old[column], new[column], variance, size_class)
 
@@ -166,9 +166,13 @@ def estimate(value: float, count: float, confidence: float = 0.95, step: float =
     variance = value * value / count if count else 0.0
     if not step and not variance:
         return Estimate(value, low, value, count)
-    above, spread = value + step, variance + step * step
+    upper_mean, upper_variance = value + step, variance + step * step
     return Estimate(
-        value, min(low, value), above and spread / above * _gamma_quantile(1 - tail, above * above / spread), count
+        value,
+        min(low, value),
+        upper_mean
+        and upper_variance / upper_mean * _gamma_quantile(1 - tail, upper_mean * upper_mean / upper_variance),
+        count,
     )
 
 
@@ -252,9 +256,11 @@ def leaks(
     ]
     if len(captures) == 2 or not grown:
         return grown
-    late = growth(captures[(len(captures) - 1) // 2], captures[-1], sample_type, places, alarm)
-    still = {candidate.place for candidate in late if candidate.value > 0 and candidate.chance <= LATE_GROWTH_ALPHA}
-    return [candidate for candidate in grown if candidate.place in still]
+    late_growths = growth(captures[(len(captures) - 1) // 2], captures[-1], sample_type, places, alarm)
+    still_growing = {
+        candidate.place for candidate in late_growths if candidate.value > 0 and candidate.chance <= LATE_GROWTH_ALPHA
+    }
+    return [candidate for candidate in grown if candidate.place in still_growing]
 
 
 def smallest_detectable_leak(period: float, places: int = 20, alarm: float = ALARM, power: float = 0.95) -> float:
@@ -269,11 +275,11 @@ def smallest_detectable_leak(period: float, places: int = 20, alarm: float = ALA
 
 def _samples_needed(places: int, alarm: float, power: float) -> float:
     """Return how many of a leak's objects must be sampled, on average, to detect it with probability ``power``."""
-    first = math.ceil(math.log2(places / alarm))
-    half = math.ceil(-math.log2(LATE_GROWTH_ALPHA))
+    whole_run_count = math.ceil(math.log2(places / alarm))
+    second_half_count = math.ceil(-math.log2(LATE_GROWTH_ALPHA))
     # A leak must be detected by two tests (whole run and second half), so split the allowed miss rate between them.
-    enough = (1 + power) / 2
-    return max(_gamma_quantile(enough, first), 2 * _gamma_quantile(enough, half))
+    power_per_test = (1 + power) / 2
+    return max(_gamma_quantile(power_per_test, whole_run_count), 2 * _gamma_quantile(power_per_test, second_half_count))
 
 
 class DeltaError(ProfileError):
@@ -316,9 +322,9 @@ def _growth(place: t.Any, value: int, classes: list[_SizeClass], period: int, sa
     born = _estimate_sum(
         sum(size_class.weight * size_class.born for size_class in classes), classes, period, sample_type
     )
-    reverse = [size_class._replace(born=size_class.died) for size_class in classes]
+    freed_classes = [size_class._replace(born=size_class.died) for size_class in classes]
     died = _estimate_sum(
-        sum(size_class.weight * size_class.died for size_class in classes), reverse, period, sample_type
+        sum(size_class.weight * size_class.died for size_class in classes), freed_classes, period, sample_type
     )
     low = value - math.hypot(born.value - born.low, died.high - died.value)
     high = value + math.hypot(born.high - born.value, died.value - died.low)
@@ -330,21 +336,21 @@ def _estimate_sum(value: float, classes: list[_SizeClass], period: int, sample_t
     """Return ``value``, a total over the allocations in several size classes, with its confidence interval."""
     counts = sum(size_class.born for size_class in classes)
     variance = sum(size_class.weight**2 * size_class.born * (1 - size_class.probability) for size_class in classes)
-    seen = min(value, sum(size_class.seen * size_class.born for size_class in classes))
+    unscaled_total = min(value, sum(size_class.seen * size_class.born for size_class in classes))
     if period == 1:
         return Estimate(value, value, value, counts)
     step = float(period)
     if not sample_type.endswith("_space"):
         step = max((size_class.weight for size_class in classes if size_class.born), default=period / SMALLEST_OBJECT)
     effective = value * value / variance if variance else 0.0
-    return estimate(value, effective, step=step, seen=value if not variance else seen)._replace(noted=counts)
+    return estimate(value, effective, step=step, seen=value if not variance else unscaled_total)._replace(noted=counts)
 
 
 def _growth_p_value(classes: list[_SizeClass]) -> float:
     """Return an upper bound on the probability that constant memory use appears to grow at least this much."""
     changed = [size_class for size_class in classes if size_class.born + size_class.died]
-    grown = sum(size_class.weight * (size_class.born - size_class.died) for size_class in changed)
-    if grown <= 0:
+    net_growth = sum(size_class.weight * (size_class.born - size_class.died) for size_class in changed)
+    if net_growth <= 0:
         return 1.0
     if all(size_class.probability == 1.0 for size_class in changed):
         return 0.0
@@ -352,20 +358,22 @@ def _growth_p_value(classes: list[_SizeClass]) -> float:
 
     def exponent(scale: float) -> float:
         """Return the exponent of the Chernoff bound. Every ``scale`` gives a valid bound."""
-        total = -scale * grown
+        total = -scale * net_growth
         for size_class in changed:
-            reach = scale * size_class.weight
+            scaled_weight = scale * size_class.weight
             if size_class in pairs:
-                missed = size_class.probability * (1 - size_class.probability)
-                total += pairs[size_class] * math.log1p(4 * missed * math.sinh(reach / 2) ** 2)
+                half_seen_chance = size_class.probability * (1 - size_class.probability)
+                total += pairs[size_class] * math.log1p(4 * half_seen_chance * math.sinh(scaled_weight / 2) ** 2)
             else:
-                total += (size_class.born + size_class.died) * (reach + math.log1p(math.exp(-2 * reach)) - math.log(2))
+                total += (size_class.born + size_class.died) * (
+                    scaled_weight + math.log1p(math.exp(-2 * scaled_weight)) - math.log(2)
+                )
         return total
 
     heaviest = max(size_class.weight for size_class in changed)
-    best = _argmin(exponent, [1.3**power / heaviest for power in range(-40, 25)])
-    nearest = _argmin(exponent, [best * 1.3 ** (step / 8) for step in range(-8, 9)])
-    return min(1.0, math.exp(min(0.0, exponent(nearest))) + (RARE if pairs else 0.0))
+    coarse_scale = _argmin(exponent, [1.3**power / heaviest for power in range(-40, 25)])
+    fine_scale = _argmin(exponent, [coarse_scale * 1.3 ** (step / 8) for step in range(-8, 9)])
+    return min(1.0, math.exp(min(0.0, exponent(fine_scale))) + (RARE if pairs else 0.0))
 
 
 def _argmin(function: Callable[[float], float], points: list[float]) -> float:
@@ -385,16 +393,16 @@ def _max_pairs(size_class: _SizeClass) -> float:
 
     The true number exceeds the bound with a probability of one in a million.
     """
-    noted = size_class.born + size_class.died
-    mean = noted * (1 - size_class.probability) / size_class.probability**2
-    missed = math.ceil(mean + 5 * math.sqrt(mean) + 5)
+    sampled_count = size_class.born + size_class.died
+    mean = sampled_count * (1 - size_class.probability) / size_class.probability**2
+    unsampled_count = math.ceil(mean + 5 * math.sqrt(mean) + 5)
     if mean < 100:
-        missed, term, rest = 0, math.exp(-mean), 1 - math.exp(-mean)
-        while rest > RARE:
-            missed += 1
-            term *= mean / missed
-            rest -= term
-    return max(size_class.born, size_class.died, (noted + missed) / 2)
+        unsampled_count, term, tail_probability = 0, math.exp(-mean), 1 - math.exp(-mean)
+        while tail_probability > RARE:
+            unsampled_count += 1
+            term *= mean / unsampled_count
+            tail_probability -= term
+    return max(size_class.born, size_class.died, (sampled_count + unsampled_count) / 2)
 
 
 def _tarone_level(min_p_values: list[float], alarm: float) -> float:

@@ -98,23 +98,23 @@ class _Graph(t.Generic[Key]):
         self.calls: dict[tuple[Key, Key], int] = {}
         self.called_as: dict[tuple[Key, Key], bool] = {}  # whether each (caller, callee) call was always inlined
         # Cache of each location's (key, inlined) pairs, outermost first.
-        known: dict[int, list[tuple[Key, bool]]] = {}
+        steps_by_location: dict[int, list[tuple[Key, bool]]] = {}
         for sample in profile.samples:
             value = sample.values[index]
             if not value:
                 continue
-            seen: set[Key] = set()
+            counted_keys: set[Key] = set()
             calls: set[tuple[Key, Key]] = set()
             parent: Key | None = None
             for location in reversed(sample.stack):
-                steps = known.get(id(location))
+                steps = steps_by_location.get(id(location))
                 if steps is None:
                     frame_keys = keys(location)
                     steps = [(key, number > 0) for number, key in enumerate(reversed(frame_keys))]
-                    known[id(location)] = steps
+                    steps_by_location[id(location)] = steps
                 for key, inlined in steps:
-                    if key not in seen:
-                        seen.add(key)
+                    if key not in counted_keys:
+                        counted_keys.add(key)
                         self.cum[key] = self.cum.get(key, 0) + value
                     if parent is not None and parent != key:
                         call = (parent, key)
@@ -170,13 +170,18 @@ def stack_key(sample: Sample) -> Iterable[tuple[tuple[Frame, ...], tuple[Label, 
 def top(profile: Profile, sample_type: str = "", by_cum: bool = False) -> list[Row]:
     """Return a row for every function, like pprof's `-top` or `-top -cum`, but without omitting small ones."""
     graph = _Graph(profile, profile.column(sample_type), functions)
-    ways: dict[str, set[bool]] = {}
+    inlined_flags: dict[str, set[bool]] = {}
     for (_caller, callee), inlined in graph.called_as.items():
-        ways.setdefault(callee, set()).add(inlined)
-    names = {frozenset([True]): "inline", frozenset([True, False]): "partial-inline"}
+        inlined_flags.setdefault(callee, set()).add(inlined)
+    inline_labels = {frozenset([True]): "inline", frozenset([True, False]): "partial-inline"}
     return _sorted(
         (
-            Row(key, graph.flat.get(key, 0), graph.cum[key], names.get(frozenset(ways.get(key, ())), ""))
+            Row(
+                key,
+                graph.flat.get(key, 0),
+                graph.cum[key],
+                inline_labels.get(frozenset(inlined_flags.get(key, ())), ""),
+            )
             for key in graph.nonzero_nodes()
         ),
         by_cum,
@@ -199,10 +204,10 @@ def package(function: str) -> str:
 
 def origin(function: str) -> str:
     """Classify a Go function as "runtime", "library" (standard library) or "own" (the program and its dependencies)."""
-    home = package(function)
-    if "." not in function or home == "runtime" or home.startswith(("runtime/", "internal/")):
+    package_name = package(function)
+    if "." not in function or package_name == "runtime" or package_name.startswith(("runtime/", "internal/")):
         return "runtime"
-    return "own" if home == "main" or "." in home.partition("/")[0] else "library"
+    return "own" if package_name == "main" or "." in package_name.partition("/")[0] else "library"
 
 
 def strip_import_path(function: str) -> str:
@@ -214,10 +219,10 @@ def peek(profile: Profile, function: str, sample_type: str = "") -> list[Neighbo
     """Return the functions that match the regular expression ``function``, with callers and callees (`-peek`)."""
     graph = _Graph(profile, profile.column(sample_type), functions)
     rows = top(profile, sample_type)
-    wanted = matching(function, [row.name for row in rows])
+    matching_names = matching(function, [row.name for row in rows])
     neighbours = []
     for row in rows:
-        if row.name in wanted:
+        if row.name in matching_names:
             callers, callees = [], []
             for (caller, callee), value in graph.calls.items():
                 if callee == row.name:
@@ -231,11 +236,11 @@ def peek(profile: Profile, function: str, sample_type: str = "") -> list[Neighbo
 def by_line(profile: Profile, function: str, sample_type: str = "") -> list[Routine]:
     """Return the per-line costs of the functions that match a regular expression (`-list`), sorted by name and file."""
     graph = _Graph(profile, profile.column(sample_type), lines)
-    wanted = matching(function, {name for name, _file, _line in graph.nonzero_nodes()})
+    matching_names = matching(function, {name for name, _file, _line in graph.nonzero_nodes()})
     routines: dict[tuple[str, str], dict[int, tuple[int, int]]] = {}
     for key in graph.nonzero_nodes():
         name, file, line = key
-        if name in wanted:
+        if name in matching_names:
             line_costs = routines.setdefault((name, file), {})
             flat, cum = line_costs.get(line, (0, 0))
             line_costs[line] = (flat + graph.flat.get(key, 0), cum + graph.cum[key])

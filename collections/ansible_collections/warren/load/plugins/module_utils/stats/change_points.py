@@ -57,25 +57,28 @@ def change_points(
     """
     if len(values) < min_series_length(alpha):
         return []
-    raw = [math.log(value) for value in values]
+    raw_logs = [math.log(value) for value in values]
     # Prewhiten the series: remove the part of each value that the previous value predicts, keeping the mean levels.
-    fresh = [raw[0], *((now - correlation * last) / (1 - correlation) for last, now in itertools.pairwise(raw))]
-    logs = _clip_outliers(fresh)
-    edges, parts = [0, len(logs)], [(0, len(logs))]
-    while parts:
-        start, end = parts.pop()
-        if (split := _strongest_split(logs[start:end], fresh[start:end], alpha)) is not None:
+    whitened = [
+        raw_logs[0],
+        *((now - correlation * previous) / (1 - correlation) for previous, now in itertools.pairwise(raw_logs)),
+    ]
+    logs = _clip_outliers(whitened)
+    edges, segments = [0, len(logs)], [(0, len(logs))]
+    while segments:
+        start, end = segments.pop()
+        if (split := _strongest_split(logs[start:end], whitened[start:end], alpha)) is not None:
             edges.append(start + split)
-            parts += [(start, start + split), (start + split, end)]
+            segments += [(start, start + split), (start + split, end)]
     edges = _retest_change_points(logs, sorted(edges), alpha)
-    ranges, logs = [], _clip_outliers(raw)
+    ranges, logs = [], _clip_outliers(raw_logs)
     for index in range(1, len(edges) - 1):
         start, end = edges[index - 1], edges[index + 1]
-        places = [start + place for place in _plausible_splits(logs[start:end])]
-        edges[index] = next((place for place in places if place in suspects), places[0])
-        ranges.append((edges[index], min(places), max(places)))
+        positions = [start + position for position in _plausible_splits(logs[start:end])]
+        edges[index] = next((position for position in positions if position in suspects), positions[0])
+        ranges.append((edges[index], min(positions), max(positions)))
     levels = [statistics.median(values[start:end]) for start, end in itertools.pairwise(edges)]
-    return [Change(*where, *pair) for where, pair in zip(ranges, itertools.pairwise(levels), strict=True)]
+    return [Change(*location, *pair) for location, pair in zip(ranges, itertools.pairwise(levels), strict=True)]
 
 
 def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> float | None:
@@ -85,14 +88,17 @@ def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> fl
     """
     if len(values) < MIN_SEGMENT_LENGTH:
         return None
-    logs, rests = [math.log(value) for value in values], []
+    logs, residuals = [math.log(value) for value in values], []
     for start, end in itertools.pairwise([0, *(change.at for change in changes), len(logs)]):
         level = statistics.median(logs[start:end])
-        rests += [value - level for value in logs[start:end]]
-    if max(rests) - min(rests) < 1e-9:
+        residuals += [value - level for value in logs[start:end]]
+    if max(residuals) - min(residuals) < 1e-9:
         return None
-    ordered = sorted(rests)  # correlate ranks instead of values, so that outliers do not weaken the estimate
-    ranks = [bisect.bisect_left(ordered, rest) + bisect.bisect_right(ordered, rest) - len(rests) for rest in rests]
+    ordered = sorted(residuals)  # correlate ranks instead of values, so that outliers do not weaken the estimate
+    ranks = [
+        bisect.bisect_left(ordered, residual) + bisect.bisect_right(ordered, residual) - len(residuals)
+        for residual in residuals
+    ]
     estimate = sum(a * b for a, b in itertools.pairwise(ranks)) / sum(rank * rank for rank in ranks)
     # Correct the downward bias of the estimate r. Fitting a mean causes (1 + 4r) / n, and each change point adds more.
     return estimate + (1 + 4 * max(estimate, 0) + _BIAS_PER_CHANGE * len(changes)) / len(logs)
@@ -178,8 +184,8 @@ def _clip_outliers(values: Sequence[float]) -> list[float]:
     medians = [medians[0]] * (size // 2) + medians + [medians[-1]] * (size // 2)
     clipped = list(values)
     for _round in range(3):  # iterate, because outliers inflate the first noise estimates
-        reach = CLIP * _noise(clipped)
-        clipped = [min(max(value, mid - reach), mid + reach) for value, mid in zip(values, medians, strict=True)]
+        margin = CLIP * _noise(clipped)
+        clipped = [min(max(value, mid - margin), mid + margin) for value, mid in zip(values, medians, strict=True)]
     return clipped
 
 
@@ -224,11 +230,11 @@ def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
     ordered = sorted(values)
     ranks = (bisect.bisect_left(ordered, value) + bisect.bisect_right(ordered, value) - n for value in values)
     sums = list(itertools.accumulate(ranks, initial=0))
-    other = max(
+    other_edge = max(
         (edge for edge in range(n + 1) if abs(edge - split) >= MIN_SIDE_LENGTH),
         key=lambda edge: (sums[edge] - sums[split]) ** 2 / (abs(edge - split) * (n - abs(edge - split))),
     )
-    start, end = sorted((split, other))
+    start, end = sorted((split, other_edge))
     return rank_p_value(values[start:end], [*values[:start], *values[end:]]) * n * _effective_tests(n) <= alpha
 
 
@@ -242,8 +248,8 @@ def _test_best_split(values: Sequence[float], noise: float) -> tuple[float, int]
     before, after = values[:split], values[split:]
     if abs(statistics.median(after) - statistics.median(before)) < math.log1p(MIN_RELATIVE_CHANGE):
         return 1.0, split
-    between = (statistics.fmean(after) - statistics.fmean(before)) ** 2 * split * (n - split) / n
-    share = min(shares[split], between / (between + (n - 2) * noise**2))
+    between_squares = (statistics.fmean(after) - statistics.fmean(before)) ** 2 * split * (n - split) / n
+    share = min(shares[split], between_squares / (between_squares + (n - 2) * noise**2))
     return (
         split_p_value(share, n) if share * (n - 2) > 4 * (1 - share) else 1.0
     ), split  # skip the costly integrals if t < 2
@@ -267,8 +273,10 @@ def _retest_change_points(values: Sequence[float], edges: list[int], alpha: floa
 def _plausible_splits(values: Sequence[float]) -> list[int]:
     """Return the plausible positions of the single level shift in ``values``, most likely first."""
     shares = variance_explained(values)
-    most = (1 - max(shares.values())) * math.exp(_LIKELIHOOD_RATIO_LIMIT / (len(values) - 2))
-    return sorted((split for split in shares if 1 - shares[split] <= most), key=shares.__getitem__, reverse=True)
+    max_unexplained = (1 - max(shares.values())) * math.exp(_LIKELIHOOD_RATIO_LIMIT / (len(values) - 2))
+    return sorted(
+        (split for split in shares if 1 - shares[split] <= max_unexplained), key=shares.__getitem__, reverse=True
+    )
 
 
 # Deprecated aliases

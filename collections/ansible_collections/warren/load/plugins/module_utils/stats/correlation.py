@@ -32,13 +32,13 @@ def _autocorrelation_time(correlation: Callable[[int], float], n: int) -> float:
     each pair at the previous one. Long lags are subsampled. A short series underestimates its autocorrelation, so the
     sum is scaled up by a correction found by simulating autoregressive series.
     """
-    total, lag, before = 0.0, 1, math.inf
+    total, lag, pair_sum = 0.0, 1, math.inf
     while lag < n // 2:
         step = max(2, lag // 8)
-        before = min(before, correlation(lag) + correlation(lag + 1))
-        if before <= 0.0:
+        pair_sum = min(pair_sum, correlation(lag) + correlation(lag + 1))
+        if pair_sum <= 0.0:
             break
-        total += before * step / 2
+        total += pair_sum * step / 2
         lag += step
     return 1.0 + 2.0 * total * (1.0 + BIAS_FACTOR * 2.0 * total / n)
 
@@ -94,11 +94,11 @@ def effective_size_beyond(
 
     def correlation(lag: int) -> float:
         shifted = bits >> lag
-        both, ends = _popcount(bits & shifted), _popcount(shifted) + set_bits - _popcount(bits >> (n - lag))
-        return (both - mean * ends + (n - lag) * mean * mean) / variance
+        both_set, ends = _popcount(bits & shifted), _popcount(shifted) + set_bits - _popcount(bits >> (n - lag))
+        return (both_set - mean * ends + (n - lag) * mean * mean) / variance
 
-    time = max(_autocorrelation_time(correlation, n), n / most)
-    return max(1.0, n / (1.0 + (time - 1.0) * set_bits / total))
+    correlation_time = max(_autocorrelation_time(correlation, n), n / most)
+    return max(1.0, n / (1.0 + (correlation_time - 1.0) * set_bits / total))
 
 
 # Deprecated aliases

@@ -24,11 +24,15 @@ def chance_of_crowding(counts: Collection[int], workers: int) -> float:
     k workers hold the share of the k fullest. Moving a container to a fuller worker never raises the result.
     """
     total = sum(counts)
-    sample = min(total, max(MIN_SAMPLE, SAMPLE_PER_WORKER * workers))
+    sample_size = min(total, max(MIN_SAMPLE, SAMPLE_PER_WORKER * workers))
     log_chance = log_subsets = 0.0
-    for fullest, held in enumerate(itertools.accumulate(sorted(counts, reverse=True)[: workers - 1]), 1):
+    for fullest, containers in enumerate(itertools.accumulate(sorted(counts, reverse=True)[: workers - 1]), 1):
         log_subsets += math.log((workers - fullest + 1) / fullest)
-        share, fair = held / total, fullest / workers
-        divergence = sum(got * math.log(got / due) for got, due in ((share, fair), (1 - share, 1 - fair)) if got)
-        log_chance = min(log_chance, log_subsets - sample * divergence)
+        share, fair_share = containers / total, fullest / workers
+        divergence = sum(
+            observed * math.log(observed / expected)
+            for observed, expected in ((share, fair_share), (1 - share, 1 - fair_share))
+            if observed
+        )
+        log_chance = min(log_chance, log_subsets - sample_size * divergence)
     return math.exp(log_chance)

@@ -59,7 +59,9 @@ def _basis(size: float, exponent: float, quadratic: float) -> float:
 
 
 def _fit_curve(sizes: Sequence[float], values: Sequence[float], exponent: float, quadratic: float = 0.0) -> _Curve:
-    points = [(_basis(size, exponent, quadratic), values[at], values[at] ** -2) for at, size in enumerate(sizes)]
+    points = [
+        (_basis(size, exponent, quadratic), values[index], values[index] ** -2) for index, size in enumerate(sizes)
+    ]
     weight = sum(w for _x, _y, w in points)
     center, level = sum(w * x for x, _y, w in points) / weight, sum(w * y for _x, y, w in points) / weight
     spread = sum(w * (x - center) ** 2 for x, _y, w in points)
@@ -91,8 +93,8 @@ class Growth:
     @property
     def superlinear(self) -> bool:
         """Whether growth is faster than linear with statistical significance, and the total rise reaches MIN_RISE."""
-        first, last = (self._best.at(size) for size in self._ends)
-        return self.exponent[1] > MAX_LINEAR_EXPONENT and last >= MIN_RISE * first
+        at_smallest, at_largest = (self._best.at(size) for size in self._ends)
+        return self.exponent[1] > MAX_LINEAR_EXPONENT and at_largest >= MIN_RISE * at_smallest
 
     def at(self, size: float) -> tuple[float, float, float]:
         """Predict the measurement at ``size``, with its interval: ``(value, low, high)``."""

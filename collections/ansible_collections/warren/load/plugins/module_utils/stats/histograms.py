@@ -59,10 +59,10 @@ class Histogram:
     def quantile(self, q: float) -> int:
         """Return the upper bound of the bucket that holds quantile ``q`` (nearest rank). Raises ValueError if empty."""
         rank = nearest_rank(self.n, q)
-        seen = 0
+        cumulative_count = 0
         for index in sorted(self.counts):
-            seen += self.counts[index]
-            if seen >= rank:
+            cumulative_count += self.counts[index]
+            if cumulative_count >= rank:
                 return bounds(index)[1]
         raise ValueError("the counts add up to less than their sum")
 

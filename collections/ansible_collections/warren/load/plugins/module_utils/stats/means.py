@@ -39,18 +39,18 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
     mean = math.fsum(values) / n
     # Outliers can hide autocorrelation, so compute a second effective sample size that outliers cannot affect.
     # This effective size depends only on whether each sample is above or below the median.
-    usual = effective_size_beyond(values, statistics.median(values))
-    effective = min(effective_size(values), usual)
-    if effective < MIN_EFFECTIVE_SIZE or usual < min(MIN_RELIABLE_SIZE, n / 2):
+    median_effective = effective_size_beyond(values, statistics.median(values))
+    effective = min(effective_size(values), median_effective)
+    if effective < MIN_EFFECTIVE_SIZE or median_effective < min(MIN_RELIABLE_SIZE, n / 2):
         return mean, None, None
-    spread, reach = statistics.stdev(values, mean), student_quantile((1 + confidence) / 2, effective - 1)
-    half = reach * spread / math.sqrt(effective)
-    if min(values) < 0 or not spread:
-        return mean, mean - half, mean + half
-    factor = math.exp(half / mean)
+    stdev, critical_t = statistics.stdev(values, mean), student_quantile((1 + confidence) / 2, effective - 1)
+    margin = critical_t * stdev / math.sqrt(effective)
+    if min(values) < 0 or not stdev:
+        return mean, mean - margin, mean + margin
+    factor = math.exp(margin / mean)
     # Raise the upper bound for skew: the sample may have missed rare large values (Johnson 1978).
-    skew = math.fsum((value - mean) ** 3 for value in values) / n / spread**2
-    return mean, mean / factor, mean * factor + max(0.0, skew) / (6 * effective) * (1 + 2 * reach**2)
+    skew = math.fsum((value - mean) ** 3 for value in values) / n / stdev**2
+    return mean, mean / factor, mean * factor + max(0.0, skew) / (6 * effective) * (1 + 2 * critical_t**2)
 
 
 # Deprecated aliases

@@ -41,10 +41,10 @@ def outages(answers: Iterable[float], begin: float, until: float, least: float) 
 
     ``answers`` are the times of the replies. A gap between replies is an outage if it exceeds ``least`` seconds.
     """
-    known = [begin, *sorted(answers)]
-    gaps = [Outage(before, after) for before, after in pairwise(known) if after - before > least]
-    if until - known[-1] > least:
-        gaps.append(Outage(known[-1], None))
+    reply_times = [begin, *sorted(answers)]
+    gaps = [Outage(before, after) for before, after in pairwise(reply_times) if after - before > least]
+    if until - reply_times[-1] > least:
+        gaps.append(Outage(reply_times[-1], None))
     return gaps
 
 
@@ -64,11 +64,11 @@ def resolution(sent: Sequence[float]) -> float | None:
 def terms(answers: Iterable[tuple[float, str]]) -> list[Term]:
     """Group ``(time, manager)`` replies into the periods in which one manager answered. These are not Raft terms."""
     periods: list[Term] = []
-    for moment, who in sorted(answers):
-        if periods and periods[-1].who == who:
+    for moment, manager in sorted(answers):
+        if periods and periods[-1].who == manager:
             periods[-1] = periods[-1]._replace(end=moment)
         else:
-            periods.append(Term(who, moment, moment))
+            periods.append(Term(manager, moment, moment))
     return periods
 
 
@@ -78,12 +78,12 @@ def first_new_leader(views: Iterable[tuple[float, str, str]], was: str, since: f
     ``views`` holds the reports as ``(time, reporting manager, leader)``. ``was`` is the name of the old leader. Reports
     from the old leader, and reports before the time ``since``, are ignored.
     """
-    later = (
+    new_leader_reports = (
         (moment, leader)
         for moment, speaker, leader in views
         if moment >= since and speaker != was and leader not in ("", was)
     )
-    return min(later, default=None)
+    return min(new_leader_reports, default=None)
 
 
 # Deprecated aliases

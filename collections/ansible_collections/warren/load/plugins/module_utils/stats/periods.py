@@ -39,8 +39,8 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
     unknown = number(None, "s", count)
     if count < MIN_EVENTS:
         return unknown
-    first = min(moments)
-    times = [moment - first for moment in moments]
+    origin = min(moments)
+    times = [moment - origin for moment in moments]
     span, long_wait = max(times), quantile(sorted(waits), 0.9)
     if not 0 < span <= MAX_TICKS * long_wait:
         return unknown
@@ -56,13 +56,13 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
     if coherence < MIN_COHERENCE or count * coherence**2 < math.log1p(cycles) + FALSE_ALARM_EXPONENT:
         return unknown
     ticks = [round(time * frequency - phase / math.tau) for time in times]
-    distinct = len(set(ticks))
-    if distinct < MIN_TICKS:
+    distinct_ticks = len(set(ticks))
+    if distinct_ticks < MIN_TICKS:
         return unknown
     period, offset = statistics.linear_regression(ticks, times)
     residuals = math.fsum((time - offset - period * tick) ** 2 for tick, time in zip(ticks, times, strict=True))
     # Events in the same tick share that tick's delay, so only distinct ticks count as independent samples.
-    reach = student_quantile(0.975, distinct - 2) * math.sqrt(
-        residuals / (distinct - 2) / count / statistics.pvariance(ticks)
+    margin = student_quantile(0.975, distinct_ticks - 2) * math.sqrt(
+        residuals / (distinct_ticks - 2) / count / statistics.pvariance(ticks)
     )
-    return number(period, "s", count, max(0.0, period - reach), period + reach)
+    return number(period, "s", count, max(0.0, period - margin), period + margin)

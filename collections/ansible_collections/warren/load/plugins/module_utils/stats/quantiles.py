@@ -50,8 +50,8 @@ def quantile(ordered: Sequence[float], q: float) -> float:
 
 
 def _log_pmf(n: int, k: int, q: float) -> float:
-    ways = math.lgamma(n + 1) - math.lgamma(k + 1) - math.lgamma(n - k + 1)
-    return ways + k * math.log(q) + (n - k) * math.log1p(-q)
+    log_ways = math.lgamma(n + 1) - math.lgamma(k + 1) - math.lgamma(n - k + 1)
+    return log_ways + k * math.log(q) + (n - k) * math.log1p(-q)
 
 
 def _binomial_cutoff(n: int, q: float, tail: float) -> int:
@@ -101,9 +101,9 @@ def quantile_interval(
     n = len(values)
     if not n:
         return Interval(None, None, 0)
-    usual = effective_size_beyond(values, quantile(ordered, 0.5), regular)
-    effective = int(effective_size_beyond(values, quantile(ordered, q), regular, TAIL * usual))
-    if usual < min(MIN_RELIABLE_SIZE, n / 2):
+    median_effective = effective_size_beyond(values, quantile(ordered, 0.5), regular)
+    effective = int(effective_size_beyond(values, quantile(ordered, q), regular, TAIL * median_effective))
+    if median_effective < min(MIN_RELIABLE_SIZE, n / 2):
         return Interval(None, None, effective)
     low, high = interval_ranks(effective, q)
     stretch = (n + 1) / (effective + 1)

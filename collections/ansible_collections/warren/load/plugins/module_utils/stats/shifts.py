@@ -34,8 +34,8 @@ class Shift(t.NamedTuple):
 
     def interval(self, alpha: float) -> tuple[float, float]:
         """Return the confidence interval at level 1 - ``alpha``."""
-        reach = student_critical_value(alpha, self.freedom) * self.error
-        return self.estimate - reach, self.estimate + reach
+        margin = student_critical_value(alpha, self.freedom) * self.error
+        return self.estimate - margin, self.estimate + margin
 
 
 def welch(base: Sequence[float], new: Sequence[float], min_stdev: float = 0.0) -> Shift:
@@ -44,16 +44,16 @@ def welch(base: Sequence[float], new: Sequence[float], min_stdev: float = 0.0) -
     ``min_stdev`` is a floor for the standard deviations, because rounded values may be equal by chance.
     """
     sides = (base, new)
-    parts = [max(statistics.variance(side), min_stdev**2) / len(side) for side in sides]
-    spread = sum(part**2 / (len(side) - 1) for part, side in zip(parts, sides, strict=True))
-    freedom = sum(parts) ** 2 / spread if spread else len(base) + len(new) - 2
-    return Shift(statistics.fmean(new) - statistics.fmean(base), math.sqrt(sum(parts)), freedom)
+    variances = [max(statistics.variance(side), min_stdev**2) / len(side) for side in sides]
+    spread = sum(variance**2 / (len(side) - 1) for variance, side in zip(variances, sides, strict=True))
+    freedom = sum(variances) ** 2 / spread if spread else len(base) + len(new) - 2
+    return Shift(statistics.fmean(new) - statistics.fmean(base), math.sqrt(sum(variances)), freedom)
 
 
 def mean(values: Sequence[float], min_stdev: float = 0.0) -> Shift:
     """Return the mean of two or more values, with its standard error."""
-    spread = max(statistics.stdev(values), min_stdev)
-    return Shift(statistics.fmean(values), spread / math.sqrt(len(values)), len(values) - 1)
+    stdev = max(statistics.stdev(values), min_stdev)
+    return Shift(statistics.fmean(values), stdev / math.sqrt(len(values)), len(values) - 1)
 
 
 def fisher(base_hits: int, base_trials: int, new_hits: int, new_trials: int) -> float:

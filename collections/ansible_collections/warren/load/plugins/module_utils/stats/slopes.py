@@ -28,18 +28,18 @@ def slope(
     distinct x values.
     """
     n = len(xs)
-    middle, level = math.fsum(xs) / n, math.fsum(ys) / n
-    width = math.fsum((x - middle) ** 2 for x in xs)
-    if not width:
+    mean_x, mean_y = math.fsum(xs) / n, math.fsum(ys) / n
+    x_squares = math.fsum((x - mean_x) ** 2 for x in xs)
+    if not x_squares:
         raise ValueError("a slope needs two different x values")
-    rise = math.fsum((x - middle) * (ys[at] - level) for at, x in enumerate(xs)) / width
+    gradient = math.fsum((x - mean_x) * (ys[index] - mean_y) for index, x in enumerate(xs)) / x_squares
     freedom = n - 2
     if freedom < 1:
-        return rise, None, None
-    variance = math.fsum((ys[at] - level - rise * (x - middle)) ** 2 for at, x in enumerate(xs)) / freedom
+        return gradient, None, None
+    variance = math.fsum((ys[index] - mean_y - gradient * (x - mean_x)) ** 2 for index, x in enumerate(xs)) / freedom
     variance = max(variance, grain**2 / 12)  # at least the variance of the rounding error
-    reach = quantile((1 + confidence) / 2, freedom) * math.sqrt(variance / width)
-    return rise, rise - reach, rise + reach
+    margin = quantile((1 + confidence) / 2, freedom) * math.sqrt(variance / x_squares)
+    return gradient, gradient - margin, gradient + margin
 
 
 @functools.lru_cache(maxsize=1024)

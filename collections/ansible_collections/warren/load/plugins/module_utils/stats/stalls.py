@@ -76,15 +76,15 @@ def stalls(starts: Sequence[float], ends: Sequence[float]) -> list[Stall]:
     if not starts:
         return []
     waits = [end - start for start, end in zip(starts, ends, strict=True)]
-    least = max(MIN_STALL_LATENCY, TIMES_MEDIAN * statistics.median(waits))
-    slow = sorted((starts[index], ends[index], index) for index, wait in enumerate(waits) if wait > least)
+    threshold = max(MIN_STALL_LATENCY, TIMES_MEDIAN * statistics.median(waits))
+    slow_calls = sorted((starts[index], ends[index], index) for index, wait in enumerate(waits) if wait > threshold)
     groups: list[list[int]] = []
-    until = -math.inf
-    for start, end, index in slow:
-        if start > until + MAX_CALL_GAP:
+    group_end = -math.inf
+    for start, end, index in slow_calls:
+        if start > group_end + MAX_CALL_GAP:
             groups.append([])
         groups[-1].append(index)
-        until = max(until, end)
+        group_end = max(group_end, end)
     return [Stall(starts[group[0]], max(ends[index] for index in group), tuple(group)) for group in groups]
 
 
@@ -93,26 +93,26 @@ def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) 
 
     ``timers`` are the periods of the server's known timers, in seconds.
     """
-    longest = sorted(found, key=lambda stall: stall.start - stall.end)
+    longest_first = sorted(found, key=lambda stall: stall.start - stall.end)
     best = _Fit(ALPHA, 0.0, [])
-    for most in LONGEST:
-        ordered = sorted(longest[:most], key=lambda stall: stall.end)
+    for stall_count in LONGEST:
+        ordered = sorted(longest_first[:stall_count], key=lambda stall: stall.end)
         fits = [
             _fit_known_period(ordered, seconds, timer, width) for timer in timers for width in KNOWN_PERIOD_TOLERANCES
         ]
         fits.append(_fit_unknown_period(ordered, seconds))
         best = min(best, *fits, key=lambda fit: fit.chance)
-        if most >= len(longest):
+        if stall_count >= len(longest_first):
             break
     if not best.members:
         return None
     period, members = _fundamental_period(best.period, best.members)
-    first = members[0].start
+    first_start = members[0].start
     return Cycle(
         period=period,
         length=statistics.median(stall.end - stall.start for stall in members),
         # A stall is only seen once it delays a call, which can be late, so take the earliest phase of all the stalls.
-        first=first + min((stall.start - first + period / 2) % period - period / 2 for stall in members),
+        first=first_start + min((stall.start - first_start + period / 2) % period - period / 2 for stall in members),
         seen=len(members),
         cycles=max(len(members), round(seconds / period)),
         calls=frozenset(index for stall in members for index in stall.calls),
@@ -140,17 +140,17 @@ def _fit_known_period(ordered: Sequence[Stall], seconds: float, period: float, w
     if len(members) < max(2, cycles / 2):
         return NO_FIT
     # Any of the stalls could have defined the cycle's phase, so correct the p-value for multiple comparisons.
-    usual = 1 - math.exp(-(len(ordered) - 1) * width / seconds)
-    chance = len(ordered) / len(members) * _binomial_tail(len(members) - 1, cycles - 1, usual)
+    hit_probability = 1 - math.exp(-(len(ordered) - 1) * width / seconds)
+    chance = len(ordered) / len(members) * _binomial_tail(len(members) - 1, cycles - 1, hit_probability)
     return _Fit(chance, period, members) if chance < KNOWN_PERIOD_ALPHA else NO_FIT
 
 
 def _fit_unknown_period(ordered: Sequence[Stall], seconds: float) -> _Fit:
     """Return the best-fitting period, trying the intervals between nearby stalls as candidates."""
     periods = {
-        round(ordered[after].end - stall.end, 3)
+        round(ordered[later_index].end - stall.end, 3)
         for index, stall in enumerate(ordered)
-        for after in range(index + 1, min(index + 4, len(ordered)))
+        for later_index in range(index + 1, min(index + 4, len(ordered)))
     }
     periods = {period for period in periods if MIN_PERIOD < period <= seconds / (CYCLES - 0.5)}
     best = NO_FIT
@@ -160,9 +160,9 @@ def _fit_unknown_period(ordered: Sequence[Stall], seconds: float) -> _Fit:
         cycles = max(round(seconds / period), len(members))
         if len(members) < CYCLES - 1:
             continue
-        usual = 1 - math.exp(-len(ordered) * width / seconds)
+        hit_probability = 1 - math.exp(-len(ordered) * width / seconds)
         # The first two stalls define the period, so only the others count as evidence for it.
-        chance = _binomial_tail(len(members) - 2, cycles - 2, usual) * len(periods)
+        chance = _binomial_tail(len(members) - 2, cycles - 2, hit_probability) * len(periods)
         if chance < best.chance:
             span = members[-1].end - members[0].end
             best = _Fit(chance, span / round(span / period), members)
@@ -177,20 +177,20 @@ def _fundamental_period(period: float, members: list[Stall]) -> tuple[float, lis
     numbers = [round((stall.end - members[0].end) / period) for stall in members]
     for multiple in range(numbers[-1] // 2, 1, -1):
         phase = statistics.mode(number % multiple for number in numbers)
-        kept = [stall for stall, number in zip(members, numbers, strict=True) if number % multiple == phase]
-        if len(kept) >= max(CYCLES - 1, MULTIPLE_FIT_FRACTION * len(members)):
-            return period * multiple, kept
+        fitting_stalls = [stall for stall, number in zip(members, numbers, strict=True) if number % multiple == phase]
+        if len(fitting_stalls) >= max(CYCLES - 1, MULTIPLE_FIT_FRACTION * len(members)):
+            return period * multiple, fitting_stalls
     return period, members
 
 
 def _in_phase(ordered: Sequence[Stall], period: float, width: float) -> list[Stall]:
     """Return the largest set of stalls that end at the same point in their cycles, within a ``width``-second window."""
     best: list[Stall] = []
-    for first in ordered:
+    for anchor in ordered:
         members: dict[int, Stall] = {}
         for stall in ordered:
-            number = round((stall.end - first.end) / period)
-            if abs(stall.end - first.end - number * period) <= width / 2:
+            number = round((stall.end - anchor.end) / period)
+            if abs(stall.end - anchor.end - number * period) <= width / 2:
                 members.setdefault(number, stall)
         if len(members) > len(best):
             best = list(members.values())

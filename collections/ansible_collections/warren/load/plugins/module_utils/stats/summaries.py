@@ -143,14 +143,14 @@ def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Coll
     ``missing`` is the number of calls that got no reply. If there are any, each statistic also gets a worst-case value,
     which treats those calls as the slowest.
     """
-    spread = summary(times, "ms", regular=periodic_indexes)
+    distribution = summary(times, "ms", regular=periodic_indexes)
     if missing:
         ordered = sorted(times)
-        for name, statistic in spread.items():
+        for name, statistic in distribution.items():
             rank = 1 if name == "min" else nearest_rank(len(ordered) + missing, PERCENTILES.get(name, 1.0))
             statistic["missing"] = missing
             statistic["worst"] = _rounded(ordered[rank - 1]) if rank <= len(ordered) else None
-    return spread
+    return distribution
 
 
 def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number]:

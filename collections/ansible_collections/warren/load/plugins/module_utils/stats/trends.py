@@ -68,10 +68,10 @@ def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0
         return Trend(slope, None, None, tau, None, n, effective)
     spread = math.sqrt(_variance([value for _time, value in points]) * n / effective)
     z = statistics.NormalDist().inv_cdf((1 + confidence) / 2)
-    reach = z * spread
-    last = len(slopes) - 1
-    low = slopes[max(0, math.floor((last - reach) / 2))]
-    high = slopes[min(last, math.ceil((last + reach) / 2))]
+    rank_margin = z * spread
+    last_index = len(slopes) - 1
+    low = slopes[max(0, math.floor((last_index - rank_margin) / 2))]
+    high = slopes[min(last_index, math.ceil((last_index + rank_margin) / 2))]
     p = 1.0 if score == 0 or not spread else 2 * statistics.NormalDist().cdf(-(abs(score) - 1) / spread)
     return Trend(slope, low, high, tau, min(1.0, p), n, effective)
 
@@ -93,9 +93,9 @@ def sustained_trend(times: Sequence[float], values: Sequence[float], confidence:
     ]
     lows = [half.low for half in halves if half.low is not None]
     highs = [half.high for half in halves if half.high is not None]
-    known = [half for half in halves if half.high is not None]
-    slower = min(known or halves, key=lambda half: half.slope)
-    if len(known) < 2:
+    bounded_halves = [half for half in halves if half.high is not None]
+    slower = min(bounded_halves or halves, key=lambda half: half.slope)
+    if len(bounded_halves) < 2:
         rises = steps(times, values)
         if rises:
             lows.append(min(rises))
