@@ -116,15 +116,15 @@ class _Check:
 
     def account_problems(self) -> list[Problem]:
         """Return the problems caused by an earlier run with sudo if this one has none, or the other way round."""
-        other = other_account.other_uid()
+        other_uid = other_account.other_uid()
         # An interrupted run must always be able to clean up after itself.
-        if other is None or self.playbook in READ_ONLY_PLAYBOOKS or "load_only_run" in self.variables:
+        if other_uid is None or self.playbook in READ_ONLY_PLAYBOOKS or "load_only_run" in self.variables:
             return []
         problems = list(other_account.host_problems(self.public))
         if problems or not self.has_cluster:
             return problems
         cluster = cluster_lookup.derive(*self.context)
-        return list(other_account.cluster_problems(self.playbook, self.public, cluster, other))
+        return list(other_account.cluster_problems(self.playbook, self.public, cluster, other_uid))
 
     def _mistyped(self) -> Iterator[Problem]:
         scopes = [self.variables, *(raw for raw, _template in self.raw.values())]
@@ -134,16 +134,16 @@ class _Check:
         referenced = {word for template in templates for word in re.findall(r"\w+", template)}
         names = {name for scope in scopes for name in scope if name not in referenced}
         typed = {name: value for name, value in self.typed.items() if name in names}
-        given = {name: self.public.given(name) for name in SETTINGS}
+        given_values = {name: self.public.given(name) for name in SETTINGS}
         critical = {"objectives_file", "fail_at", "all_targets"}
-        if self.playbook in ("run", "repeat", "qualify", "cluster-up") and not given["endpoint"]:
+        if self.playbook in ("run", "repeat", "qualify", "cluster-up") and not given_values["endpoint"]:
             critical |= {"binary", "endpoint"} if self.public.get("sandbox") else {"binary"}
         yield from mistyped.dropped_words(context.CLIARGS.get("extra_vars") or ())
         yield from mistyped.wrong_prefixes(names, self.used)
-        yield from mistyped.missing_prefixes(typed, given, self.used, critical)
+        yield from mistyped.missing_prefixes(typed, given_values, self.used, critical)
         yield from mistyped.misspelt_arguments(self.playbook, typed, names)
         for name in sorted(self.used):
-            if (variable := f"{PREFIX}{name}".upper()) in os.environ and given[name] is None:
+            if (variable := f"{PREFIX}{name}".upper()) in os.environ and given_values[name] is None:
                 yield Problem(f"{variable} in the environment has no effect: use -e {PREFIX}{name}=VALUE.")
 
     def _invalid_host_settings(self) -> Iterator[Problem]:
@@ -171,7 +171,7 @@ class _Check:
         """Report settings in the group_vars and host_vars of the user's playbook, which an imported play lacks."""
         hostvars = magic_variables(self.variables)["hostvars"]
         localhost_vars = self.raw["localhost"][0]
-        of_play = {
+        set_by_play = {
             name
             for name in self.variables
             if name.startswith(PREFIX) and self.variables[name] != localhost_vars.get(name)
@@ -182,10 +182,10 @@ class _Check:
             unread: set[str] = set()
             for host, (raw, _template) in self.raw.items():
                 with contextlib.suppress(AnsibleError):  # such as a vault that only the user's other plays open
-                    beside = ansible_compat.variables_beside(hostvars, host, str(playbook.parent.absolute()))
-                    names = (PREFIX + name for name in self.used if PREFIX + name in beside)
-                    unread.update(name for name in names if beside[name] != raw.get(name))
-            if dropped := sorted(unread - of_play):
+                    playbook_dir_vars = ansible_compat.variables_beside(hostvars, host, str(playbook.parent.absolute()))
+                    names = (PREFIX + name for name in self.used if PREFIX + name in playbook_dir_vars)
+                    unread.update(name for name in names if playbook_dir_vars[name] != raw.get(name))
+            if dropped := sorted(unread - set_by_play):
                 yield Problem(
                     f"Ansible does not give the variables beside {display_path(playbook)} to a playbook that it "
                     f"imports: set {all_of(dropped)} in the import's `vars`, in the inventory, or with -e.",
@@ -198,50 +198,52 @@ class _Check:
             return
         total = str(self.hosts[self.reader].get("workers"))
         fleets = magic_variables(self.variables)["groups"].get(HOLLOW_GROUP, [])
-        if others := [host for host in fleets if str(self.hosts[host].get("workers")) != total]:
+        if differing_hosts := [host for host in fleets if str(self.hosts[host].get("workers")) != total]:
             yield Problem(
                 f"{PREFIX}workers is the total for the group {HOLLOW_GROUP}, but its value on {self.reader} differs "
-                f"from its value on {abbreviate_names(others)}: set it for the group `all`, or with -e.",
+                f"from its value on {abbreviate_names(differing_hosts)}: set it for the group `all`, or with -e.",
                 True,
             )
 
     def _unfit_machine(self) -> Iterator[Problem]:
         """Report what this machine lacks for namespace hosts, or for a sandbox with real workers."""
-        netns = self.playbook == "hosts-up" and self.public.get("provider") == "netns"
-        if netns and sys.platform == "linux" and os.geteuid():
+        uses_netns = self.playbook == "hosts-up" and self.public.get("provider") == "netns"
+        if uses_netns and sys.platform == "linux" and os.geteuid():
             yield Problem(f"Hosts in network namespaces need root, so use sudo:\n{with_sudo()}", True)
-        sandbox = self.public.get("sandbox") and not self.public.get("endpoint")
-        real = sandbox and self.public.given("worker_kind") == "real"
-        binary = self.playbook == "ab" or self.public.given("binary") not in (None, "simulator")
-        if real and binary and self.playbook in WORKER_STARTING_PLAYBOOKS:
+        uses_sandbox = self.public.get("sandbox") and not self.public.get("endpoint")
+        has_real_workers = uses_sandbox and self.public.given("worker_kind") == "real"
+        has_binary = self.playbook == "ab" or self.public.given("binary") not in (None, "simulator")
+        if has_real_workers and has_binary and self.playbook in WORKER_STARTING_PLAYBOOKS:
             yield from (Problem(error, True) for error in sandbox_network.machine_errors())
 
     def _unused(self) -> Iterator[str]:
-        typed = {
+        typed_names = {
             setting_of(name): name for name, value in self.typed.items() if setting_of(name) and value not in EMPTY
         }
         reasons = [*unused.unused_by_playbook(self.playbook, self.public.get("provider"))]
         if self.has_cluster:
             settings = self.hosts[self.reader].items()
             cluster = cluster_lookup.derive(
-                *self.context, {name: value for name, value in settings if name not in typed}
+                *self.context, {name: value for name, value in settings if name not in typed_names}
             )
             steps = cluster_lookup.scenario(*self.context).each_step() if self.playbook == "run" else ()
-            holds = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
-            churns = [step.given.get("churn", cluster["churn"]) for step in holds]
+            churning_steps = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
+            churns = [step.given.get("churn", cluster["churn"]) for step in churning_steps]
             reasons += unused.unused_by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
             # Show warnings about the cluster only for the cluster-up playbook; a load test prints them in its plan.
             if self.playbook == "cluster-up":
                 yield from cluster["_notes"]
         if "load_only_run" not in self.variables:  # the cleanup of an interrupted run gets all of that run's settings
             from_parent = t.cast("list[str]", self.typed.get(FROM_PARENT, ()))
-            yield from unused.warnings({key: name for key, name in typed.items() if name not in from_parent}, reasons)
+            yield from unused.warnings(
+                {key: name for key, name in typed_names.items() if name not in from_parent}, reasons
+            )
         for name, value in self.hosts["localhost"].items():
-            if name in SETTINGS and name not in typed and value != self.public.given(name):
+            if name in SETTINGS and name not in typed_names and value != self.public.given(name):
                 yield (
                     f"{PREFIX}{name} in the inventory has no effect, because the playbook sets it. To change it, use "
                     "-e."
                 )
         if self.playbook not in READ_ONLY_PLAYBOOKS:
             managers = magic_variables(self.variables)["groups"].get("managers", [])
-            yield from unused.misplaced_warnings(self.hosts, self.reader, managers, set(self.used) - set(typed))
+            yield from unused.misplaced_warnings(self.hosts, self.reader, managers, set(self.used) - set(typed_names))

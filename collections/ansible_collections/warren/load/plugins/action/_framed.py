@@ -30,8 +30,8 @@ class ActionModule(FramedAction, normal.ActionModule):
         task = self._task.copy()
         task.action, task.args = self._task.args["module"], dict(self._task.args["arguments"])
         plugin = action_loader.get(task.action, class_only=True) or normal.ActionModule
-        framed = type("ActionModule", (FramedAction, plugin), {})
-        action = framed(**ansible_compat.action_arguments(self, task))
+        framed_class = type("ActionModule", (FramedAction, plugin), {})
+        action = framed_class(**ansible_compat.action_arguments(self, task))
         try:
             return dict(action.run(task_vars=task_vars))
         except AnsibleConnectionFailure as error:

@@ -33,10 +33,10 @@ class ActionModule(ControllerAction):
 def init(project: Path, *, check: bool = False) -> dict[str, object]:
     """Copy the missing starter files into the ``project`` folder, and return the task's result."""
     names = sorted(path.relative_to(STARTER) for path in STARTER.rglob("*") if path.is_file())
-    theirs = _user_inventory_folders(project, names)
-    names = [name for name in names if theirs.isdisjoint(name.parents)]
+    user_folders = _user_inventory_folders(project, names)
+    names = [name for name in names if user_folders.isdisjoint(name.parents)]
     missing = [name for name in names if not os.path.lexists(project / name)]
-    kept = sorted({*names, *theirs} - {*missing})
+    existing = sorted({*names, *user_folders} - {*missing})
     for name in missing:
         folder = next(parent for parent in (project / name).parents if os.path.lexists(parent))
         if not (folder.is_dir() and os.access(folder, os.W_OK | os.X_OK)):
@@ -53,8 +53,8 @@ def init(project: Path, *, check: bool = False) -> dict[str, object]:
             )
             return {"failed": True, "msg": message}
     lines = _format_file_list(f"{'Would write' if check else 'Wrote'} in {project}:", missing)
-    lines += _format_file_list("Kept, because they exist:", kept)
-    if Path("ansible.cfg") in kept:
+    lines += _format_file_list("Kept, because they exist:", existing)
+    if Path("ansible.cfg") in existing:
         lines.append(f"The recommended settings are in {STARTER / 'ansible.cfg'}.")
     lines.append(f"The manual, which summaries cite as docs/, is in {Path(COLLECTION) / 'docs'}.")
     if not check:
@@ -62,7 +62,7 @@ def init(project: Path, *, check: bool = False) -> dict[str, object]:
     return {
         "changed": bool(missing),
         "written": [str(name) for name in missing],
-        "kept": [str(name) for name in kept],
+        "kept": [str(name) for name in existing],
         "summary": "\n".join(lines),
     }
 

@@ -12,5 +12,5 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.recordings imp
 
 class ActionModule(RecordingAction):
     def replies(self, result: dict[str, t.Any]) -> list[Reply]:
-        answered = zip(self._task.args["calls"], result.get("replies", ()), strict=False)
-        return [Reply(call["module"], call["arguments"], reply) for call, reply in answered]
+        calls_and_replies = zip(self._task.args["calls"], result.get("replies", ()), strict=False)
+        return [Reply(call["module"], call["arguments"], reply) for call, reply in calls_and_replies]

@@ -65,10 +65,10 @@ class ActionModule(ProgressAction):
         return {"changed": False, **result, **self._for_ansible}
 
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
-        given = self._with_defaults(module, arguments)
-        action = nested.load(self, module, given, check_mode=check_mode)
+        full_arguments = self._with_defaults(module, arguments)
+        action = nested.load(self, module, full_arguments, check_mode=check_mode)
         if isinstance(action, ProgressAction):
-            action.relays_captures = "limits" in given
+            action.relays_captures = "limits" in full_arguments
         task_vars = self._with_python() if module in MODULES_NEEDING_LIBRARIES else self._task_vars
         return self._strip_ansible_keys(nested.run(action, task_vars))
 
@@ -97,8 +97,8 @@ class ActionModule(ProgressAction):
     def append(self, path: str, text: str) -> bool:
         folder, file, content = (shlex.quote(str(word)) for word in (PurePosixPath(path).parent, path, text))
         with contextlib.suppress(AnsibleError):
-            done = self._low_level_execute_command(f"umask 077; mkdir -p {folder} && printf %s {content} >>{file}")
-            return not done.get("rc")
+            result = self._low_level_execute_command(f"umask 077; mkdir -p {folder} && printf %s {content} >>{file}")
+            return not result.get("rc")
         return False
 
     def files(self) -> TaskHost:
@@ -118,9 +118,9 @@ class ActionModule(ProgressAction):
 
     def sleep(self, seconds: float) -> None:
         end = time.monotonic() + seconds
-        while (left := end - time.monotonic()) > 0:
+        while (seconds_left := end - time.monotonic()) > 0:
             playbook_pid()  # raises if the playbook has been killed
-            time.sleep(min(left, POLL_INTERVAL))
+            time.sleep(min(seconds_left, POLL_INTERVAL))
 
     def _with_python(self) -> Result:
         python = self._run.variables.get("generator_python") or self._run.settings["python"]

@@ -85,13 +85,13 @@ class ActionModule(ControllerAction):
     sentences = (ResultsError, ScenarioError)
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        kind, typed = str(options["kind"]), dict(load_extra_vars(self._loader))
+        kind, extra_vars = str(options["kind"]), dict(load_extra_vars(self._loader))
         if kind == "ab" and (
-            wrong := min(typed.keys() & {"warren_load_binary", "warren_load_binary_sha256"}, default="")
+            ignored_name := min(extra_vars.keys() & {"warren_load_binary", "warren_load_binary_sha256"}, default="")
         ):
-            options_instead = all_of([wrong.replace("warren_load", side) for side in SIDES[kind]])
-            raise ResultsError(f"{wrong} has no effect here: give {options_instead} instead.")
-        only = parts.parse_name(options["part"]) if kind == "qualify" else ""
+            options_instead = all_of([ignored_name.replace("warren_load", side) for side in SIDES[kind]])
+            raise ResultsError(f"{ignored_name} has no effect here: give {options_instead} instead.")
+        only_part = parts.parse_name(options["part"]) if kind == "qualify" else ""
         runs, threshold = request.parse_runs(options["runs"]), gate.parse_threshold(options["threshold"])
         programs = {
             side: request.Program(f"{side}_binary", text_at(options, f"{side}_binary"), options[f"{side}_sha256"])
@@ -106,9 +106,9 @@ class ActionModule(ControllerAction):
         if cluster["_network"]["kept"]:
             running.append({"node": "sandbox", "name": "sandbox", "pid": 0, "labels": {}})
         request.check_cluster(kind, cluster, running)
-        left_behind = {node.get("labels", {}).get("run") for node in running} == {"yes"}
+        has_leftovers = {node.get("labels", {}).get("run") for node in running} == {"yes"}
         if kind == "qualify":
-            return self._qualify(cluster, only, left_behind=left_behind, task_vars=task_vars)
+            return self._qualify(cluster, only_part, left_behind=has_leftovers, task_vars=task_vars)
         playbook, variables = request.resolve_playbook(text_at(options, "playbook"), cluster)
         identity |= inputs(kind, playbook, task_vars, self._templar, self._loader)
         series = _series(kind, cluster, runs, identity)
@@ -119,57 +119,62 @@ class ActionModule(ControllerAction):
         display = SeriesDisplay(kind)
         scenario = text_at(variables, "warren_load_scenario_file")
         public = public_variables(self._templar, self._loader, task_vars)
-        limit = request.manager_count_override(
+        manager_limit = request.manager_count_override(
             programs.values(), public.given("managers"), Path(cluster["programs_dir"]), cluster["fixed"]
         )
-        variables |= limit
-        seen = (task_vars | limit, self._templar, self._loader)
-        limited = cluster_lookup.derive(*seen)
-        host = RoundHost(functools.partial(self._call, task_vars), limited, programs, seen)
+        variables |= manager_limit
+        lookup_context = (task_vars | manager_limit, self._templar, self._loader)
+        limited_cluster = cluster_lookup.derive(*lookup_context)
+        host = RoundHost(functools.partial(self._call, task_vars), limited_cluster, programs, lookup_context)
         obstacles: list[method.Obstacle] = []
         with reporting_damaged_results(series.folder):
             needs_host = series.method == SIDE_BY_SIDE and has_pending_rounds(series, threshold)
         if kind == "ab" and (needs_host or not cluster["resume"]):
-            obstacles = [*method.load_obstacles(text_at(options, "playbook"), limited, public), *host.obstacles()]
+            obstacles = [
+                *method.load_obstacles(text_at(options, "playbook"), limited_cluster, public),
+                *host.obstacles(),
+            ]
             _set_comparison_method(series, obstacles, "this machine" if cluster["local"] else cluster["generator"])
-            if not (obstacles or left_behind):
+            if not (obstacles or has_leftovers):
                 host.refuse_running_nodes()
             if not (obstacles or cluster["resume"] or runs or method.given_sizes(public)):
                 series.sizes = list(SIZES)
         # Side-by-side rounds reuse this playbook's connection, so they also work if it prompted for a password.
-        children = self._children(cluster, task_vars) if series.method != SIDE_BY_SIDE or left_behind else None
+        children = self._children(cluster, task_vars) if series.method != SIDE_BY_SIDE or has_leftovers else None
         for line in _plan(series, scenario or cluster["scenario_file"] or playbook, obstacles):
             display.say(line)
-        if limit:
+        if manager_limit:
             display.say("both programs get 1 manager, because one of them is assumed not to run with more")
         if self._task.check_mode:
             return {"changed": False, "green": True}
 
         with _launcher(playbook, series, cluster, display, children, variables) as launcher:
-            if left_behind:
+            if has_leftovers:
                 launcher.remove_left_nodes(programs["base"].variables() if programs else {})
             if series.method == SIDE_BY_SIDE:
                 with raise_on_signals(), contextlib.closing(host):
-                    stopped = SideBySide(series, programs, Rounds(host, programs, seen), display, threshold).run()
+                    stop_reason = SideBySide(
+                        series, programs, Rounds(host, programs, lookup_context), display, threshold
+                    ).run()
             else:
                 verify = _verifier(t.cast(Children, children), playbook, lambda _side: variables)
-                stopped = Driver(series, programs, launcher, display.say, verify=verify).run()
+                stop_reason = Driver(series, programs, launcher, display.say, verify=verify).run()
         with reporting_damaged_results(series.folder):
-            report = _build_report(series, threshold, stopped, programs.get("new"))
+            report = _build_report(series, threshold, stop_reason, programs.get("new"))
             show(printed_lines(report, display_path(series.folder / PAGE)))
             write_all(report, series.folder)
             return _publish(series, report)
 
     def _qualify(
-        self, cluster: Settings, only: str, *, left_behind: bool, task_vars: dict[str, object]
+        self, cluster: Settings, only_part: str, *, left_behind: bool, task_vars: dict[str, object]
     ) -> dict[str, object]:
-        seen = (task_vars, self._templar, self._loader)
+        lookup_context = (task_vars, self._templar, self._loader)
         if cluster["binary"] and not self._task.check_mode:  # the parts depend on the program's API, so download it
             program = request.Program("warren_load_binary", cluster["binary"], cluster["binary_sha256"])
             program.files(Path(cluster["programs_dir"]))
-        plan = parts.Planner(*seen).plan(only)
+        plan = parts.Planner(*lookup_context).plan(only_part)
         part_vars = {part.name: part.variables for part in plan.parts}
-        identity = inputs("qualify", "warren.load.qualify", *seen) | {PARTS: list(part_vars)}
+        identity = inputs("qualify", "warren.load.qualify", *lookup_context) | {PARTS: list(part_vars)}
         series, children = _series("qualify", cluster, None, identity), self._children(cluster, task_vars)
         if cluster["resume"]:
             self._check_unchanged(
@@ -261,21 +266,21 @@ def _set_comparison_method(series: Series, obstacles: list[method.Obstacle], hos
 
 
 def _method_text(series: Series) -> str:
-    how = "side by side" if series.method == SIDE_BY_SIDE else "one after the other"
-    return f"{how}, because {series.reason}" if series.method else ""
+    manner = "side by side" if series.method == SIDE_BY_SIDE else "one after the other"
+    return f"{manner}, because {series.reason}" if series.method else ""
 
 
 def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterator[str]:
     runs = pluralize(series.runs, "run")
     if series.method == SIDE_BY_SIDE:
-        fitting = f"{series.min_rounds} rounds, or up to {MAX_ROUNDS} if they fit in 5 minutes"
-        runs = f"both programs side by side, {pluralize(series.runs, 'round') if series.given_runs else fitting}"
+        default_rounds = f"{series.min_rounds} rounds, or up to {MAX_ROUNDS} if they fit in 5 minutes"
+        runs = f"both programs side by side, {pluralize(series.runs, 'round') if series.given_runs else default_rounds}"
     elif series.kind == "ab":
         runs = runs if series.given_runs else f"as many runs as fit in 20 minutes ({DEFAULT_RUNS} to {MAX_RUNS})"
         runs += " of each program, in random order"
-    made = len(series.counted()) // series.at_once
-    done = f", {made} done" if made else ""
-    yield f"{load.removeprefix('warren.load.')}: {runs}{done}"
+    runs_done = len(series.counted()) // series.at_once
+    done_text = f", {runs_done} done" if runs_done else ""
+    yield f"{load.removeprefix('warren.load.')}: {runs}{done_text}"
     if series.sizes:
         labels = all_of([size.label for size in LargeRounds.of(series)])
         yield f"if those pass, {ROUNDS} rounds each with {labels}: about 6 more minutes"
@@ -334,15 +339,15 @@ def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
         os.close(lock)
 
 
-def _build_report(series: Series, threshold: float, stopped: str, new: request.Program | None = None) -> SetReport:
+def _build_report(series: Series, threshold: float, stop_reason: str, new: request.Program | None = None) -> SetReport:
     sides = [series.results(side) for side in SIDES[series.kind]]
     if series.kind == "repeat":
-        return one_set.report(sides[0], error=stopped)
+        return one_set.report(sides[0], error=stop_reason)
     return two_sets.report(
         sides[0],
         sides[1],
         threshold,
-        error=stopped,
+        error=stop_reason,
         same_settings=True,
         series=series.folder.name,
         method=_method_text(series),

@@ -20,25 +20,25 @@ class ActionModule(ControllerAction):
     _requires_connection = True
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        least, most = float("-inf"), float("inf")  # how far the host's clock is behind
+        min_lag, max_lag = float("-inf"), float("inf")  # how far the host's clock is behind
         for _reading in range(READINGS):
-            sent = time.time()
+            sent_at = time.time()
             answer = self._low_level_execute_command(f"test -e {MARK} && date +now=%s.%N")
             if not (match := re.search(r"now=(\d+\.\d+)", str(answer.get("stdout")))):
                 return {"changed": False}
-            least, most = max(least, sent - float(match[1])), min(most, time.time() - float(match[1]))
-            if least >= -TOLERANCE and most <= TOLERANCE:
+            min_lag, max_lag = max(min_lag, sent_at - float(match[1])), min(max_lag, time.time() - float(match[1]))
+            if min_lag >= -TOLERANCE and max_lag <= TOLERANCE:
                 break
         # The bounds cross if a time service has stepped the clock between two readings.
-        if least > most or (least <= TOLERANCE and most >= -TOLERANCE):
+        if min_lag > max_lag or (min_lag <= TOLERANCE and max_lag >= -TOLERANCE):
             return {"changed": False}
-        step = round((least + most) / 2, 3)
+        step = round((min_lag + max_lag) / 2, 3)
         if not self._task.check_mode:
             # The host adds the step itself, so the time that this command takes to arrive does not matter.
             target = f"$(date +%s.%N | LC_ALL=C awk '{{printf \"%.3f\", $1 + {step}}}')"
-            done = self._low_level_execute_command(f'date -s "@{target}"')
-            if done.get("rc"):
-                reason = untrusted.sanitise_line(f"{done.get('stderr') or done.get('stdout')}").strip()
+            result = self._low_level_execute_command(f'date -s "@{target}"')
+            if result.get("rc"):
+                reason = untrusted.sanitise_line(f"{result.get('stderr') or result.get('stdout')}").strip()
                 host = task_vars["inventory_hostname"]
                 warning = f"The clock of {host} is off by {abs(step):.0f} s, and could not be set ({reason})."
                 return {"changed": False, "warnings": [warning]}

@@ -30,14 +30,14 @@ class ActionModule(ProgressAction):
         The task succeeds even if this generator fails or is unreachable, because the primary generator reports the
         failure.
         """
-        key = self.validate_argument_spec({"step": {"type": "str", "required": True}})[1]["step"]
+        step_key = self.validate_argument_spec({"step": {"type": "str", "required": True}})[1]["step"]
         run, name = Run(Variables(task_vars, self._templar, self._loader)), task_vars["inventory_hostname"]
         self._run = run
-        lane = run.schedule.step(key)["host"] or MAIN
-        self.phase, self._work_dir = name, f"{run.settings['shares_dir']}/{run.id}-{key}"
-        host, place = TaskHost(self, run.variables.get("generator_python")), run.generators.index(name)
+        lane = run.schedule.step(step_key)["host"] or MAIN
+        self.phase, self._work_dir = name, f"{run.settings['shares_dir']}/{run.id}-{step_key}"
+        host, position = TaskHost(self, run.variables.get("generator_python")), run.generators.index(name)
         self._relay = relay.OtherGeneratorRelay(
-            host, lanes_of(run, _sleep), key, self._work_dir, run.samples_dir, place
+            host, lanes_of(run, _sleep), step_key, self._work_dir, run.samples_dir, position
         )
         if not (plan := self._relay.wait_for_plan(lane)):
             return {"changed": False}

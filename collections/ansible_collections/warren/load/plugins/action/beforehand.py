@@ -37,31 +37,31 @@ def check_disk_space(option: str, path: str, needed_mb: int, hold_seconds: float
         # Write a temporary file, because permissions alone do not prove that a folder is writable.
         with tempfile.TemporaryFile(dir=folder):
             pass
-        free = shutil.disk_usage(folder).free // MEGABYTE
-        left = os.statvfs(folder)
+        free_mb = shutil.disk_usage(folder).free // MEGABYTE
+        disk = os.statvfs(folder)
     except OSError as error:
         reason = error.strerror or str(error)
         return 0, (
             f"{option} is {path}, but nothing can be written to {folder} ({reason}): choose another folder, or make "
             "that one writable."
         )
-    if left.f_files and left.f_favail < MAX_RUN_FILES:  # f_files is 0 if the file system has no inode limit
-        return free, (
-            f"{option} is {path}, whose disk has inodes for only {left.f_favail} more files (df -i), and a run may "
+    if disk.f_files and disk.f_favail < MAX_RUN_FILES:  # f_files is 0 if the file system has no inode limit
+        return free_mb, (
+            f"{option} is {path}, whose disk has inodes for only {disk.f_favail} more files (df -i), and a run may "
             f"write {MAX_RUN_FILES} files: delete some files, or choose a folder on another disk."
         )
-    if free < needed_mb and hold_seconds:
-        return free, (
-            f"{option} is {path}, whose disk has {free} MB left, and a load that is held for {clock(hold_seconds)} "
+    if free_mb < needed_mb and hold_seconds:
+        return free_mb, (
+            f"{option} is {path}, whose disk has {free_mb} MB left, and a load that is held for {clock(hold_seconds)} "
             f"may need {needed_mb} MB there: shorten warren_load_hold, free some space, or choose a folder on another "
             "disk."
         )
-    if free < needed_mb:
-        return free, (
-            f"{option} is {path}, whose disk has {free} MB left, and this run may need {needed_mb} MB there: free some "
-            "space, or choose a folder on another disk."
+    if free_mb < needed_mb:
+        return free_mb, (
+            f"{option} is {path}, whose disk has {free_mb} MB left, and this run may need {needed_mb} MB there: free "
+            "some space, or choose a folder on another disk."
         )
-    return free, ""
+    return free_mb, ""
 
 
 class ActionModule(ControllerAction):
@@ -69,20 +69,22 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Check the controller's free disk space and the objectives file, and report all problems at once."""
-        needed = run_space_mb(options["services"], options["replicas"], options["calls"])
+        needed_mb = run_space_mb(options["services"], options["replicas"], options["calls"])
         hold = options["hold"]
-        churned = count_replacements(options["services"], options["churn"], hold, options["churn_interval"])
-        needed += hold_space_mb(hold, churned, options["processes"], options["profiled"])
-        free, wrong = check_disk_space("warren_load_results_dir", options["results_dir"], needed, hold)
-        problems = [wrong, self._objectives_file_error(options["objectives_file"])]
+        replacements = count_replacements(options["services"], options["churn"], hold, options["churn_interval"])
+        needed_mb += hold_space_mb(hold, replacements, options["processes"], options["profiled"])
+        free_mb, disk_error = check_disk_space("warren_load_results_dir", options["results_dir"], needed_mb, hold)
+        problems = [disk_error, self._objectives_file_error(options["objectives_file"])]
         if options["state_dir"]:
             # On a local sandbox cluster, the state folder also holds the managers' data.
-            data = round(options["managers_here"] * disk_needed(options["containers"], options["processes"], hold))
-            problems.append(check_disk_space("warren_load_state_dir", options["state_dir"], needed + data, hold)[1])
-        told = "\n".join(problem for problem in problems if problem)
-        if told:
-            return {"failed": True, "msg": told}
-        return {"changed": False, "needed": needed, "free": free}
+            data_mb = round(options["managers_here"] * disk_needed(options["containers"], options["processes"], hold))
+            problems.append(
+                check_disk_space("warren_load_state_dir", options["state_dir"], needed_mb + data_mb, hold)[1]
+            )
+        message = "\n".join(problem for problem in problems if problem)
+        if message:
+            return {"failed": True, "msg": message}
+        return {"changed": False, "needed": needed_mb, "free": free_mb}
 
     def _objectives_file_error(self, path: str) -> str:
         """Return an error message if the objectives file cannot be read, or "". The content is not validated here."""

@@ -19,9 +19,9 @@ class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
         """Run the module, and add to each cluster reservation whether the run that made it is still active."""
         patient = boolean(self._task.args.get("watch_claims", False))
-        result, ended = find_ended(functools.partial(super().act, task_vars), patient=patient)
+        result, ended_run_ids = find_ended(functools.partial(super().act, task_vars), patient=patient)
         for claim in result.get("claims", []):
-            if claim["run_id"] not in ended:
+            if claim["run_id"] not in ended_run_ids:
                 result.setdefault("in_use", f"{Claim(**claim).refusal(result['time'])}.")
-            claim["goes_on"] = claim["run_id"] not in ended
+            claim["goes_on"] = claim["run_id"] not in ended_run_ids
         return result

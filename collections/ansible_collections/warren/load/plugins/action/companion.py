@@ -33,10 +33,10 @@ class ActionModule(add_host.ActionModule):
         task_vars = task_vars or {}
         options = self.validate_argument_spec(argument_spec=SPEC)[1]
         host = task_vars["inventory_hostname"]
-        host_vars, wanted = task_vars["hostvars"][host], {*COPIED_VARIABLES, *self._declared()}
+        host_vars, names_to_copy = task_vars["hostvars"][host], {*COPIED_VARIABLES, *self._declared()}
         copied = {"ansible_host": host}
         for name in host_vars:
-            if name in wanted or name.startswith(PREFIXES):
+            if name in names_to_copy or name.startswith(PREFIXES):
                 with contextlib.suppress(AnsibleUndefinedVariable):
                     copied[name] = host_vars[name]
         self._task.args = {**copied, **options["variables"], "name": options["name"], "groups": options["groups"]}

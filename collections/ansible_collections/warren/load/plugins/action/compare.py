@@ -46,8 +46,8 @@ class ActionModule(ControllerAction):
         return self._two_sets(base, new, parse_threshold(options["threshold"]))
 
     def _two_sets(self, base: list[Path], new: list[Path], threshold: float) -> dict[str, object]:
-        if both := {stored_id(path.parent) for path in base} & {stored_id(path.parent) for path in new}:
-            raise ResultsError(f"Run {min(both)} is in both `base` and `new`: name it on one side only.")
+        if shared_ids := {stored_id(path.parent) for path in base} & {stored_id(path.parent) for path in new}:
+            raise ResultsError(f"Run {min(shared_ids)} is in both `base` and `new`: name it on one side only.")
         folder = new[-1].parent / f"compare-{stored_id(base[0].parent)}"
         with reporting_damaged_results(*base, *new):
             comparison = two_sets.report(read_set(base), read_set(new), threshold)
@@ -66,8 +66,8 @@ class ActionModule(ControllerAction):
         }
 
     def _two_runs(self, paths: list[Path]) -> dict[str, object]:
-        if (first := stored_id(paths[0].parent)) == stored_id(paths[1].parent):
-            raise ResultsError(f"base and new are the same run, {first}: name two different runs.")
+        if (base_id := stored_id(paths[0].parent)) == stored_id(paths[1].parent):
+            raise ResultsError(f"base and new are the same run, {base_id}: name two different runs.")
         documents = [load(path) for path in paths]
         target = paths[1].parent / f"compare-{run_id(documents[0]['run'])}.md"
         with reporting_damaged_results(*paths):

@@ -58,15 +58,15 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         """Diagnose the cluster, write the report to a folder, and archive that folder."""
-        seen = untrusted.clean([options["hosts"], options["cluster"]])
-        hosts, cluster = plain(seen, secrets=collect_secrets(task_vars, self._templar.template))
-        asked = {host: reply for host, reply in hosts.items() if not reply.get("skipped")}
+        cleaned = untrusted.clean([options["hosts"], options["cluster"]])
+        hosts, cluster = plain(cleaned, secrets=collect_secrets(task_vars, self._templar.template))
+        replies = {host: reply for host, reply in hosts.items() if not reply.get("skipped")}
         unfetched = by_reason(
-            (host, {"msg": reply["unavailable"]}) for host, reply in asked.items() if reply.get("unavailable")
+            (host, {"msg": reply["unavailable"]}) for host, reply in replies.items() if reply.get("unavailable")
         )
-        inspected = {host: reply.get("seen") or _failure(reply) for host, reply in asked.items()}
+        inspected = {host: reply.get("seen") or _failure(reply) for host, reply in replies.items()}
         uninspected = [host for host, reply in hosts.items() if reply.get("_listed")]
-        remote = _drop_remote_managers(inspected) if options["_endpoint"] else []
+        remote_managers = _drop_remote_managers(inspected) if options["_endpoint"] else []
         snapshot = ClusterSnapshot(
             options["managers"],
             options["workers"],
@@ -74,7 +74,7 @@ class ActionModule(ControllerAction):
             cluster,
             real_workers=options["real_workers"],
             provider=options["provider"],
-            uninspected=uninspected or remote,
+            uninspected=uninspected or remote_managers,
             ours=options["_ours"],
             embedded=options["_embedded"],
         )
@@ -96,9 +96,9 @@ class ActionModule(ControllerAction):
         try:
             sudo_owner.make_folder(folder, 0o700)
             (folder / "diagnosis.txt").write_text(report + "\n", encoding="utf-8")
-            private = os.open(archive, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-            with open(private, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as packed:
-                packed.add(folder, arcname=folder.name)
+            descriptor = os.open(archive, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+            with open(descriptor, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as tar:
+                tar.add(folder, arcname=folder.name)
         except OSError as error:
             return {"failed": True, "msg": f"{error.filename or folder} cannot be written: {error.strerror}."}
         sudo_owner.hand_over(folder)

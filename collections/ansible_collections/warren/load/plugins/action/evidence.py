@@ -53,9 +53,9 @@ class ActionModule(ReachingAction):
 
 def _mask_archive(path: Path, secrets: Secrets) -> None:
     """Rewrite the archive to mask the secrets that only the controller knows. Only regular files are kept."""
-    plain, packed = untrusted.decompress(path.read_bytes(), path.name, MAX_UNPACKED_BYTES), io.BytesIO()
+    tar_bytes, packed = untrusted.decompress(path.read_bytes(), path.name, MAX_UNPACKED_BYTES), io.BytesIO()
     with (
-        tarfile.open(fileobj=io.BytesIO(plain), mode="r:") as source,
+        tarfile.open(fileobj=io.BytesIO(tar_bytes), mode="r:") as source,
         tarfile.open(fileobj=packed, mode="w:gz") as target,
     ):
         for number, entry in enumerate(source):
@@ -66,8 +66,8 @@ def _mask_archive(path: Path, secrets: Secrets) -> None:
                     "it came from"
                 )
             text = untrusted.sanitise_text(content.read().decode("utf-8", "replace"))
-            without = secrets.out_of(text).encode("utf-8", "replace")
-            safe = tarfile.TarInfo(entry.name)
-            safe.size, safe.mtime, safe.mode = len(without), int(time.time()), 0o600
-            target.addfile(safe, io.BytesIO(without))
+            masked = secrets.out_of(text).encode("utf-8", "replace")
+            safe_entry = tarfile.TarInfo(entry.name)
+            safe_entry.size, safe_entry.mtime, safe_entry.mode = len(masked), int(time.time()), 0o600
+            target.addfile(safe_entry, io.BytesIO(masked))
     path.write_bytes(packed.getvalue())

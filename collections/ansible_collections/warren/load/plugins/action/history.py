@@ -38,11 +38,11 @@ class ActionModule(ControllerAction):
                 "test first, or set warren_load_results_dir to a folder of runs."
             )
         if options["accept"]:
-            mark = runs.accept(str(options["accept"]))
+            marker_path = runs.accept(str(options["accept"]))
             if not self._task.check_mode:
-                write(mark, b"")
+                write(marker_path, b"")
         groups = group_runs(runs.records)
-        newest = judge_newest_runs(runs, groups)
+        judgement = judge_newest_runs(runs, groups)
         page, files = home / "history/history.html", []
         try:
             if not self._task.check_mode:
@@ -52,10 +52,10 @@ class ActionModule(ControllerAction):
         finally:  # print the summary even if the folder is read-only
             show(report_lines(short_report(runs, groups), display_path(page) if files else "", "Charts:"))
         return {
-            **({"failed": True, "msg": newest.sentence} if options["gate"] and not newest.green else {}),
+            **({"failed": True, "msg": judgement.sentence} if options["gate"] and not judgement.green else {}),
             "changed": bool(files),
-            "green": newest.green,
-            "summary": newest.sentence,
+            "green": judgement.green,
+            "summary": judgement.sentence,
             "runs": len(runs.records),
             "groups": [
                 {"id": group.id, "runs": len(group.runs), "conditions": group.runs[0].conditions} for group in groups

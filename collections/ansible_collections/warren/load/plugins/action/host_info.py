@@ -34,11 +34,13 @@ class ActionModule(FramedAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
         """Run the module, and read the controller's clock before and after."""
         super().run(tmp, task_vars)
-        asked = time.time()
+        started_at = time.time()
         result = self._execute_module(task_vars=task_vars)
         if "clock" in result and "host" in result:
             # A local connection shares the controller's clock, so the offset is zero.
             local = self._connection.transport == "local"
-            clock = (asked, asked) if local else result["clock"]
-            result["host"]["clock_offset"] = estimate_clock_offset(asked, asked if local else time.time(), clock)
+            host_times = (started_at, started_at) if local else result["clock"]
+            result["host"]["clock_offset"] = estimate_clock_offset(
+                started_at, started_at if local else time.time(), host_times
+            )
         return result

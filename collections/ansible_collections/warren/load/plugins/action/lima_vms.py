@@ -38,10 +38,10 @@ class ActionModule(ControllerAction):
         # Strip Ansible's data tags from the values: limactl and YAML need plain types.
         options = json.loads(json.dumps(options))
         try:
-            maker = self._maker(options)
+            vm_manager = self._maker(options)
             if options["state"] == "listed":
-                return {"changed": False, "vms": [_row(instance, options["mark"]) for instance in maker.all()]}
-            change = maker.down() if options["state"] == "absent" else self._up(maker, options, task_vars)
+                return {"changed": False, "vms": [_row(instance, options["mark"]) for instance in vm_manager.all()]}
+            change = vm_manager.down() if options["state"] == "absent" else self._up(vm_manager, options, task_vars)
         except OSError as error:
             return {"failed": True, "msg": f"{error.filename or 'A file'} cannot be used: {error.strerror}."}
         if change.failed:
@@ -66,27 +66,27 @@ class ActionModule(ControllerAction):
         )
 
     def _up(
-        self, maker: lima_hosts.VmManager, options: dict[str, t.Any], task_vars: dict[str, object]
+        self, vm_manager: lima_hosts.VmManager, options: dict[str, t.Any], task_vars: dict[str, object]
     ) -> lima_hosts.Change:
         requested = [lima_hosts.Wanted(vm["name"], vm["role"], vm["definition"]) for vm in options["vms"]]
-        existing = {instance["name"]: instance for instance in maker.mine()}
+        existing = {instance["name"]: instance for instance in vm_manager.mine()}
         sizing = lima_sizes.Sizing(requested, self._intended_use(task_vars), existing)
-        wanted = sizing.vms()
+        sized_vms = sizing.vms()
         disk_each = lima_hosts.size(options["disk_each"])
-        vm_type = str(wanted[0].definition.get("vmType") or "") if wanted else ""
+        vm_type = str(sized_vms[0].definition.get("vmType") or "") if sized_vms else ""
         warnings: list[str] = []
 
-        def before(new: list[lima_hosts.Wanted], starting: list[lima_hosts.Wanted]) -> list[str]:
-            machine = lima_hosts.this_machine(maker.limactl.home)._replace(vm_memory=sizing.running_memory)
+        def find_shortages(new: list[lima_hosts.Wanted], starting: list[lima_hosts.Wanted]) -> list[str]:
+            machine = lima_hosts.this_machine(vm_manager.limactl.home)._replace(vm_memory=sizing.running_memory)
             if shortage := sizing.shortage(machine):
                 return [shortage]
-            missing = lima_hosts.shortages(new, starting, machine, vm_type, options["emulation"], disk_each)
-            for line in () if missing else sizing.notes():
-                maker.say(line)
+            shortages = lima_hosts.shortages(new, starting, machine, vm_type, options["emulation"], disk_each)
+            for line in () if shortages else sizing.notes():
+                vm_manager.say(line)
             warnings.extend(swap_warnings(sizing.added_memory, machine))
-            return missing
+            return shortages
 
-        change = maker.up(wanted, before)
+        change = vm_manager.up(sized_vms, find_shortages)
         change.warnings += [*warnings, *sizing.warnings()]
         return change
 

@@ -60,23 +60,23 @@ class ActionModule(ControllerAction):
 
         If modules cannot run on the host, ``_trouble`` says why, in the form of a failed task's result.
         """
-        former: list[str] = []
+        former_clusters: list[str] = []
         result: dict[str, object] = {
             "changed": False,
             "state_dir": "",
             "home": "",
             "refused": "",
-            "former_clusters": former,
+            "former_clusters": former_clusters,
         }
         try:
-            done = self._run_command(f"{_python_search(task_vars)}{COMMAND}")
+            reply = self._run_command(f"{_python_search(task_vars)}{COMMAND}")
         except AnsibleError as error:
             message = " ".join(str(error).split())
             if isinstance(error, AnsibleConnectionFailure) and not is_prompt_timeout(message):
                 # Do not fail for an unreachable host here, because the playbook may be able to do without it.
                 return {**result, "_trouble": {"unreached": True, "msg": message}}
             return result | _refusal(message)
-        lines = f"{done.get('stdout') or ''}\n{done.get('stderr') or ''}".splitlines()
+        lines = f"{reply.get('stdout') or ''}\n{reply.get('stderr') or ''}".splitlines()
         for line in lines:
             if line.startswith(f"{PYTHON}/"):
                 result["ansible_facts"] = {"discovered_interpreter_python": line[len(PYTHON) :].strip()}
@@ -86,11 +86,11 @@ class ActionModule(ControllerAction):
             if line.startswith(HOME):
                 result["home"] = line[len(HOME) :].strip()
             if line.startswith(former_state.MARK):
-                former.append(line[len(former_state.MARK) :].strip())
+                former_clusters.append(line[len(former_state.MARK) :].strip())
             if line.startswith(MARK):
                 return {**result, "state_dir": line[len(MARK) :].strip()}
-        words = [untrusted.sanitise_line(line).strip() for line in lines if not line.startswith(NO_PYTHON)]
-        reason = next((line for line in reversed(words) if line), f"exit code {done.get('rc')}")
+        output_lines = [untrusted.sanitise_line(line).strip() for line in lines if not line.startswith(NO_PYTHON)]
+        reason = next((line for line in reversed(output_lines) if line), f"exit code {reply.get('rc')}")
         return result | _refusal(reason)
 
     def _run_command(self, script: str) -> dict[str, object]:

@@ -18,25 +18,28 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 
 def skipped_load_error(variables: t.Mapping[str, t.Any], tag: str) -> str:
     """Return an error message if --tags, --skip-tags or --limit would skip the tasks that generate load, or ""."""
-    wanted, unwanted = set(variables.get("ansible_run_tags") or ["all"]), set(variables.get("ansible_skip_tags") or [])
-    if not wanted & {"all", "tagged", tag}:
+    run_tags, skip_tags = (
+        set(variables.get("ansible_run_tags") or ["all"]),
+        set(variables.get("ansible_skip_tags") or []),
+    )
+    if not run_tags & {"all", "tagged", tag}:
         return (
-            f"--tags {','.join(sorted(wanted))} skips the tasks that send the load, so nothing would be tested: "
+            f"--tags {','.join(sorted(run_tags))} skips the tasks that send the load, so nothing would be tested: "
             f"remove the option, or add {tag}."
         )
-    if unwanted & {"all", "tagged", tag}:
+    if skip_tags & {"all", "tagged", tag}:
         return (
-            f"--skip-tags {','.join(sorted(unwanted))} skips the tasks that send the load, so nothing would be "
+            f"--skip-tags {','.join(sorted(skip_tags))} skips the tasks that send the load, so nothing would be "
             "tested: remove the option."
         )
     limit = variables.get("ansible_limit")
     generators = (variables.get("groups") or {}).get("generators") or []
-    there = generators[0] in variables.get("ansible_play_hosts_all", []) if generators else False
-    if limit and not there and "all" not in str(limit).split(","):
-        who = f", {generators[0]}" if generators else ""
+    generator_in_play = generators[0] in variables.get("ansible_play_hosts_all", []) if generators else False
+    if limit and not generator_in_play and "all" not in str(limit).split(","):
+        host_note = f", {generators[0]}" if generators else ""
         return (
-            f"--limit {limit} leaves out the host that sends the load{who}, so nothing would be tested: leave out "
-            "--limit, and name the hosts of the test in an inventory."
+            f"--limit {limit} leaves out the host that sends the load{host_note}, so nothing would be tested: leave "
+            "out --limit, and name the hosts of the test in an inventory."
         )
     return ""
 
@@ -50,6 +53,6 @@ class ActionModule(ControllerAction):
         if not self._task.check_mode:
             home = Path(options["results_dir"] or results_home())
             removed = unlink_previous_results(home, junit=not callback_writes())
-        if told := skipped_load_error(task_vars, options["tag"]):
-            return {"failed": True, "msg": told}
+        if error := skipped_load_error(task_vars, options["tag"]):
+            return {"failed": True, "msg": error}
         return {"changed": False, "removed": removed}

@@ -23,13 +23,13 @@ class ActionModule(ReachingAction):
 
         A reservation is stale if its load test has ended. The retry tells the module which reservations to ignore.
         """
-        ended: set[str] = set()
+        ended_run_ids: set[str] = set()
         while True:
-            self._task.args |= {"owner": owner(playbook_pid()), "ended": sorted(ended)}
-            result, dead = find_ended(functools.partial(super().act, task_vars))
-            if not result.get("failed") or dead <= ended:
+            self._task.args |= {"owner": owner(playbook_pid()), "ended": sorted(ended_run_ids)}
+            result, found_ended = find_ended(functools.partial(super().act, task_vars))
+            if not result.get("failed") or found_ended <= ended_run_ids:
                 break
-            ended |= dead
+            ended_run_ids |= found_ended
         if result.get("failed") and result.get("claims"):
             result["msg"] = advise(result["msg"], "cleanup", confirm="yes")
         elif "findings" in result and result.get("leftovers", {}).keys() - {self._task.args.get("run_id")}:

@@ -38,26 +38,26 @@ class ActionModule(ControllerAction):
 
     def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Write the profiles' index and flame graphs, and print a summary."""
-        given = t.cast("_Options", options)
-        folder = Path(given["folder"]).expanduser()
-        rows, notes = profiles.rows_of(given["results"])
-        earlier = profiles.earlier_of(_earlier_profile_folders(given["earlier"], folder), rows)
-        began, ended = given["held_from"], given["held_to"]
-        held = None
-        if began is not None and ended is not None:
-            held = profiles.Held(began, ended, given["held_replaced"])
-        first_create = given["first_create"]
-        analysis = profiles.study(rows, folder, given["services"], earlier, held, first_create)
-        if given["note"]:
-            notes.insert(0, given["note"])
+        params = t.cast("_Options", options)
+        folder = Path(params["folder"]).expanduser()
+        rows, notes = profiles.rows_of(params["results"])
+        earlier = profiles.earlier_of(_earlier_profile_folders(params["earlier"], folder), rows)
+        held_from, held_to = params["held_from"], params["held_to"]
+        hold = None
+        if held_from is not None and held_to is not None:
+            hold = profiles.Held(held_from, held_to, params["held_replaced"])
+        first_create = params["first_create"]
+        analysis = profiles.study(rows, folder, params["services"], earlier, hold, first_create)
+        if params["note"]:
+            notes.insert(0, params["note"])
         index = profiles.index(rows, notes, analysis, first_create)
         for name, page in analysis.pages.items():
             write(folder / name, page.encode("utf-8"))
         if rows:
             write(folder / "index.json", (json.dumps(index, indent=1) + "\n").encode("utf-8"))
-        if given["show"] and (rows or given["note"]):
-            compared = profiles.since(rows, earlier) if earlier else ""
-            show(profiles.table(index, display_path(folder.absolute()), compared))
+        if params["show"] and (rows or params["note"]):
+            comparison = profiles.since(rows, earlier) if earlier else ""
+            show(profiles.table(index, display_path(folder.absolute()), comparison))
         return {
             "changed": False,
             "profiles": index,

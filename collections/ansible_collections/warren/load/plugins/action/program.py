@@ -30,12 +30,12 @@ class ActionModule(DeliveringAction):
         names = " ".join(f"warren-{file['sha256'][:12]}" for file in files.values())
         folder = shell.quote(self._remote_expand_user(self._task.args["dest"]))
         command = f"uname -sm; cd {folder} 2>/dev/null && {{ sha256sum {names} || shasum -a 256 {names}; }} 2>/dev/null"
-        words = str(self._low_level_execute_command(command).get("stdout")).lower().split()
-        architecture = next((programs.NAMES[word] for word in words if word in programs.NAMES), programs.ANY)
-        wanted = files.get(architecture) or files.get(programs.ANY)
+        output_words = str(self._low_level_execute_command(command).get("stdout")).lower().split()
+        architecture = next((programs.NAMES[word] for word in output_words if word in programs.NAMES), programs.ANY)
+        binary = files.get(architecture) or files.get(programs.ANY)
         # If no binary matches the host's architecture, let the module report the error.
-        if wanted is None:
+        if binary is None:
             return None
-        system = next((word for word in words if word in programs.SYSTEMS), programs.ANY)
-        programs.check_platform(wanted["path"], system, architecture)
-        return None if wanted["sha256"] in words else str(wanted["path"])
+        system = next((word for word in output_words if word in programs.SYSTEMS), programs.ANY)
+        programs.check_platform(binary["path"], system, architecture)
+        return None if binary["sha256"] in output_words else str(binary["path"])

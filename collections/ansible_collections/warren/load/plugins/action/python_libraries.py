@@ -31,18 +31,18 @@ class ActionModule(DeliveringAction):
         if it has them.
         """
         options = self.validate_argument_spec(SPEC)[1]
-        wanted = options["requirements"]
-        here = getattr(self._connection, "transport", "") in ("local", NETNS_CONNECTION)
-        if here and not options["python"] and wheels.are_installed(wanted):
+        requirements = options["requirements"]
+        on_controller = getattr(self._connection, "transport", "") in ("local", NETNS_CONNECTION)
+        if on_controller and not options["python"] and wheels.are_installed(requirements):
             return {"changed": False, "python": sys.executable}
         try:
-            source = wheels.Source(wanted, Path(options["cache"]), options["wheels"] and Path(options["wheels"]))
+            source = wheels.Source(requirements, Path(options["cache"]), options["wheels"] and Path(options["wheels"]))
             arguments = {**self._task.args, "asked": source.digest}
             result = self._execute_module(module_args=arguments, task_vars=task_vars)
-            missing = result.pop("missing", None)
-            if missing is None or self._task.check_mode:
+            target_platform = result.pop("missing", None)
+            if target_platform is None or self._task.check_mode:
                 return result
-            archive, sha256 = source.get_archive(str(missing))
+            archive, sha256 = source.get_archive(str(target_platform))
         except (wheels.WheelsError, StateFolderError) as error:
             return {"failed": True, "msg": str(error)}
         return self.deliver(str(archive), "The load engine's libraries", {**arguments, "sha256": sha256}, task_vars)

@@ -36,16 +36,16 @@ class ActionModule(ReportAction):
     def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Write the run's reports and print its summary. The task succeeds even if the run failed its objectives."""
         home = str(options["results_dir"] or results_home())
-        killed = unfinished.find(Path(home), str(options["run"]))
-        if killed:
-            return self._report_killed_run(killed, task_vars)
+        killed_folder = unfinished.find(Path(home), str(options["run"]))
+        if killed_folder:
+            return self._report_killed_run(killed_folder, task_vars)
         path = find_run(home, str(options["run"]))
         document = load(path)
         with reporting_damaged_results(path):
             relocate(document, path.parent)
             # Keep the run's original junit.xml, which also lists failed tasks and unreachable hosts.
-            made = reports.files(document, path.parent, junit=not (path.parent / "junit.xml").exists())
-        files = [] if self._task.check_mode else list(reports.write_all(path.parent, made, write))
+            contents = reports.files(document, path.parent, junit=not (path.parent / "junit.xml").exists())
+        files = [] if self._task.check_mode else list(reports.write_all(path.parent, contents, write))
         with reporting_damaged_results(path):
             show(reports.printed_lines(document, path.parent, files))
         judgement = document["judgement"]
@@ -61,14 +61,16 @@ class ActionModule(ReportAction):
 
     def _report_killed_run(self, folder: Path, task_vars: dict[str, object]) -> dict[str, object]:
         """Fetch a killed run's journal and samples from the load generator, and write its results and reports."""
-        missing = []
+        fetch_errors = []
         if not self._task.check_mode:
             work_dir = unfinished.read_begun(folder)["work_dir"]
-            missing = self._fetch(work_dir, folder / "samples", (*FETCHED_SUFFIXES, unfinished.STATUS_FILE, FAULT_OVER))
-            if missing and self._connection.transport == "local":
+            fetch_errors = self._fetch(
+                work_dir, folder / "samples", (*FETCHED_SUFFIXES, unfinished.STATUS_FILE, FAULT_OVER)
+            )
+            if fetch_errors and self._connection.transport == "local":
                 for text in other_account.journal_warnings(work_dir):
                     self._display.warning(text)
         with reporting_damaged_results(folder / unfinished.BEGUN):
             options = unfinished.options(folder)
-        options["findings"] += missing
+        options["findings"] += fetch_errors
         return self.report({**options, "results_dir": str(folder.parent), "work_dir": None}, task_vars)

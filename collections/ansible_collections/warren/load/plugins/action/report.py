@@ -72,11 +72,11 @@ class ActionModule(ControllerAction):
         folder = run_folder(options["results_dir"], run_id(options["run"]))
         if not self._task.check_mode:
             prepare(folder)
-            missing = self._fetch(options["work_dir"], folder / "samples")
-            options["files"], damaged = _mask_samples(folder / "samples", secrets)
+            file_errors = self._fetch(options["work_dir"], folder / "samples")
+            options["files"], damage_notes = _mask_samples(folder / "samples", secrets)
             options["files"] += [f"profiles/{path.name}" for path in sorted((folder / "profiles").glob("*"))]
-            missing += _write_records(options["records"], folder / "steps", secrets)
-            file_notes = [*missing, *damaged]
+            file_errors += _write_records(options["records"], folder / "steps", secrets)
+            file_notes = [*file_errors, *damage_notes]
             options["findings"] = [*options["findings"], *file_notes]
         document = assemble(options, secrets)
         junit = self.of_killed or not callback_writes()
@@ -92,10 +92,14 @@ class ActionModule(ControllerAction):
                 {"name": "report", "status": "failed", "duration": None, "error": problem},
             ]
             document = assemble(options, secrets)
-            files, _again = _write_reports(document, folder, junit=junit)
+            files, _problem = _write_reports(document, folder, junit=junit)
         try:
-            if "junit.xml" in files and not self.of_killed and (newest := pending_junit.placeholder_path(task_vars)):
-                write(newest, (folder / "junit.xml").read_bytes())
+            if (
+                "junit.xml" in files
+                and not self.of_killed
+                and (placeholder := pending_junit.placeholder_path(task_vars))
+            ):
+                write(placeholder, (folder / "junit.xml").read_bytes())
             with reporting_damaged_results():
                 lines = reports.printed_lines(document, folder, files)
         except ResultsError as error:
@@ -121,7 +125,7 @@ class ActionModule(ControllerAction):
             result["warnings"] = [MISSING]
         return {**result, "failed": True, "msg": problem} if problem else result
 
-    def _fetch(self, work_dir: str | None, folder: Path, wanted: tuple[str, ...] = FETCHED_SUFFIXES) -> list[str]:
+    def _fetch(self, work_dir: str | None, folder: Path, suffixes: tuple[str, ...] = FETCHED_SUFFIXES) -> list[str]:
         """Copy the sample files and the journal from the load generator. Return an error message on failure."""
         if not work_dir:
             return []
@@ -133,14 +137,14 @@ class ActionModule(ControllerAction):
             if listing.get("rc"):
                 return [f"Samples and journal were not fetched: {work_dir} cannot be read on the generator."]
             sudo_owner.make_folder(folder)
-            listed = str(listing["stdout"]).splitlines()
+            remote_names = str(listing["stdout"]).splitlines()
             # Do not trust the file names that a remote host lists.
-            names = [name for name in listed if name.endswith(wanted) and state_folder.NAME.fullmatch(name)]
+            names = [name for name in remote_names if name.endswith(suffixes) and state_folder.NAME.fullmatch(name)]
             for name in names:
                 fetch(self, shell.join_path(work_dir, name), folder / name)
-                other = name.removesuffix(".gz") if name.endswith(".gz") else f"{name}.gz"
-                if other not in names:  # remove a stale copy that was fetched before the run was resumed
-                    (folder / other).unlink(missing_ok=True)
+                twin_name = name.removesuffix(".gz") if name.endswith(".gz") else f"{name}.gz"
+                if twin_name not in names:  # remove a stale copy that was fetched before the run was resumed
+                    (folder / twin_name).unlink(missing_ok=True)
         except (AnsibleError, OSError) as error:
             reason = " ".join(str(error).split())
             return [f"Not all samples were fetched from {work_dir} on the generator: {reason}."]
@@ -156,8 +160,8 @@ def _write_reports(document: Results, folder: Path, *, junit: bool) -> tuple[lis
         files.append("results.json")
         point_latest(folder)
         with reporting_damaged_results():  # we have just written the results, so they are not to blame
-            made = reports.files(document, folder, junit=junit)
-        files.extend(reports.write_all(folder, made, write))
+            contents = reports.files(document, folder, junit=junit)
+        files.extend(reports.write_all(folder, contents, write))
     except ResultsError as error:
         return files, str(error)
     return [*files, *document["files"]], ""
@@ -179,27 +183,27 @@ def _mask_samples(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]
 
     Return (names of the files kept, one message per deleted file).
     """
-    kept: list[str] = []
+    kept_names: list[str] = []
     notes: list[str] = []
     for path in sorted(folder.iterdir()) if folder.is_dir() else []:
-        why = _mask_file(path, secrets)
-        if why:
-            notes.append(f"{path.name} {why}, and was not kept: it remains in the run's folder on its host.")
+        reason = _mask_file(path, secrets)
+        if reason:
+            notes.append(f"{path.name} {reason}, and was not kept: it remains in the run's folder on its host.")
         else:
-            kept.append(f"{folder.name}/{path.name}")
-    return kept, notes
+            kept_names.append(f"{folder.name}/{path.name}")
+    return kept_names, notes
 
 
 def _mask_file(path: Path, secrets: Secrets) -> str:
     """Mask the secrets in a fetched file. If the file cannot be read, delete it and return the reason."""
     try:
         content = untrusted.read_file(path, MAX_SAMPLES_BYTES)
-        without = mask_file_content(path.name, content, secrets)
+        masked = mask_file_content(path.name, content, secrets)
     except (EOFError, OSError, ValueError, zlib.error) as error:
         path.unlink(missing_ok=True)
         return (
             f"has more than {untrusted.megabytes(MAX_SAMPLES_BYTES)}" if isinstance(error, ValueError) else "is damaged"
         )
-    if without != content:
-        write(path, without)
+    if masked != content:
+        write(path, masked)
     return ""

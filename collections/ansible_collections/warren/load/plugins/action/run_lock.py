@@ -37,13 +37,13 @@ class ActionModule(ReachingAction):
         result = super().act(task_vars)
         if "holder" not in result:
             return result
-        other = result["holder"]["controller"]
-        visible = other and other["machine"] == controller["machine"]
-        ended = is_dead(other) if visible else boolean(self._task.args.get("force", False))
-        if visible and not ended:
-            alive = Locked(Lock(**result["holder"]), other["pid"])
-            return result | {"msg": str(alive), "_advice": alive.advice}
-        if not ended:
+        holder = result["holder"]["controller"]
+        on_this_machine = holder and holder["machine"] == controller["machine"]
+        has_ended = is_dead(holder) if on_this_machine else boolean(self._task.args.get("force", False))
+        if on_this_machine and not has_ended:
+            refusal = Locked(Lock(**result["holder"]), holder["pid"])
+            return result | {"msg": str(refusal), "_advice": refusal.advice}
+        if not has_ended:
             return result
         self._task.args["dead"] = result["holder"]["run_id"]
         return super().act(task_vars)

@@ -269,8 +269,10 @@ class CallbackModule(CallbackBase):
             return
         if ignore_errors or data.get("reraised"):
             return
-        red = [case.message for case in self._cases.values() if case.state in RED and case is not self._playbook]
-        if action in _VERDICT_ACTIONS and red and (self._green is False or message in red):
+        red_messages = [
+            case.message for case in self._cases.values() if case.state in RED and case is not self._playbook
+        ]
+        if action in _VERDICT_ACTIONS and red_messages and (self._green is False or message in red_messages):
             return  # the failure is already reported in the test case of an objective or a phase
         task = str(result.task.get_name())
         name = f"[{host_of(result)}] {task}"
@@ -296,11 +298,13 @@ class CallbackModule(CallbackBase):
         if self._playbook is None:
             return
         summaries = {host: stats.summarize(host) for host in stats.processed}
-        bad = [host for host, counts in summaries.items() if counts.get("failures") or counts.get("unreachable")]
-        red = any(case.state in RED and case is not self._playbook for case in self._cases.values())
-        if bad and not red:
-            self._playbook.kind, self._playbook.message = "failed", f"Failed on {', '.join(sorted(bad))}."
-        elif self._load_test and self._green is None and not red:
+        failed_hosts = [
+            host for host, counts in summaries.items() if counts.get("failures") or counts.get("unreachable")
+        ]
+        has_red_case = any(case.state in RED and case is not self._playbook for case in self._cases.values())
+        if failed_hosts and not has_red_case:
+            self._playbook.kind, self._playbook.message = "failed", f"Failed on {', '.join(sorted(failed_hosts))}."
+        elif self._load_test and self._green is None and not has_red_case:
             self._set_default_path()
             self._playbook.kind, self._playbook.message = "no-verdict", _no_verdict_message()
         else:
@@ -314,7 +318,7 @@ class CallbackModule(CallbackBase):
         """
         state, stage = State(), result.task.args.get("stage")
         # Steps can run at the same time, so a newly logged phase may belong to another task.
-        failed = result.result.get("phase") if failure else None
+        failed_phase = result.result.get("phase") if failure else None
         for phase, log in state.phases.items():
             if self._logged.get(phase) == log:
                 continue
@@ -322,7 +326,7 @@ class CallbackModule(CallbackBase):
             if log["error"] is None:
                 self._record_phase(result, phase, "passed", seconds=log["seconds"])
             else:
-                message = failure if phase == failed else _message(self._masked(result, {"msg": log["error"]}))
+                message = failure if phase == failed_phase else _message(self._masked(result, {"msg": log["error"]}))
                 self._record_phase(result, phase, "error", message, log["seconds"])
         if stage in ("prepare", "conclude", "finish"):
             if stage == "conclude":
@@ -331,7 +335,7 @@ class CallbackModule(CallbackBase):
             for phase in (name for name in OF_EVERY_RUN if stage == "finish" and (PHASES, name) not in self._cases):
                 self._record_phase(result, phase, "skipped", "the phase was skipped", 0.0)
             self._write()
-        return bool(failed and failed in state.phases and state.phases[failed]["error"] is not None)
+        return bool(failed_phase and failed_phase in state.phases and state.phases[failed_phase]["error"] is not None)
 
     def _record_judgement(self, data: t.Mapping[str, t.Any]) -> None:
         if isinstance(data.get("judgements"), list):
@@ -348,15 +352,15 @@ class CallbackModule(CallbackBase):
 
         All of the phase's tasks and hosts share this one test case, which keeps the first failure.
         """
-        before, seconds = self._cases.get((PHASES, phase)), self._seconds(result) if seconds is None else seconds
-        if before is not None:
-            before.seconds = max(before.seconds, seconds)
-            if before.state in RED or (state == "skipped"):
+        existing, seconds = self._cases.get((PHASES, phase)), self._seconds(result) if seconds is None else seconds
+        if existing is not None:
+            existing.seconds = max(existing.seconds, seconds)
+            if existing.state in RED or (state == "skipped"):
                 return
         text = _details(self._masked_result(result)) if state == "error" else ""
         case = Case(PHASES, phase, state, seconds, "phase-failed", message, text)
-        if before is not None:
-            case.seconds = before.seconds
+        if existing is not None:
+            case.seconds = existing.seconds
         self._add_case(case)
 
     def _record_run(self, action: str, data: t.Mapping[str, t.Any]) -> None:
@@ -382,9 +386,9 @@ class CallbackModule(CallbackBase):
         self._properties = suite_properties(document, self._folder)
         cases = document_cases(document, self._folder)
         # Drop skipped phases that are not part of this scenario.
-        known = {case.name for case in cases if case.classname == PHASES}
+        scenario_phases = {case.name for case in cases if case.classname == PHASES}
         for key, case in list(self._cases.items()):
-            if case.classname == PHASES and case.state == "skipped" and case.name not in known:
+            if case.classname == PHASES and case.state == "skipped" and case.name not in scenario_phases:
                 del self._cases[key]
         for case in cases:
             existing = self._cases.get((case.classname, case.name))
@@ -440,10 +444,10 @@ class CallbackModule(CallbackBase):
 def _no_verdict_message() -> str:
     """Return the message for a load test that ended without generating any load, although no task failed."""
     options = {"subset": "--limit", "tags": "--tags", "skip_tags": "--skip-tags", "start_at_task": "--start-at-task"}
-    given = [
+    given_options = [
         option for name, option in options.items() if context.CLIARGS.get(name) not in (None, [], (), ["all"], ("all",))
     ]
-    why = f": {' and '.join(given)} skipped the tasks that send the load" if given else ""
+    why = f": {' and '.join(given_options)} skipped the tasks that send the load" if given_options else ""
     return f"No load was sent, so nothing was tested{why}."
 
 

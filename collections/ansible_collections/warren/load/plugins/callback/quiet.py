@@ -223,9 +223,9 @@ class CallbackModule(Default):
         if INTERPRETER_WARNING.search(text) and not self._display.verbosity:
             return ""
         # Strip colour codes before masking, because they would break up a multi-line secret and prevent a match.
-        plain = COLOURS.sub("", text)
-        clean = self._clean(plain)
-        return text if clean == plain else clean
+        colourless = COLOURS.sub("", text)
+        clean = self._clean(colourless)
+        return text if clean == colourless else clean
 
     def _filter_log(self, record: logging.LogRecord) -> bool:
         record.msg, record.args = self._filter(record.getMessage()), None
@@ -264,11 +264,13 @@ class CallbackModule(Default):
 
     def _report(self, word: str, host: str, task: Any, details: Sequence[str] = ()) -> None:
         """Print a change or a failure, or keep it until the task has ended on all hosts that may share its line."""
-        at_once = MAX_LISTED_HOSTS if details or word == "retrying" else 1  # trouble should not wait for a slow host
+        max_ungrouped = (
+            MAX_LISTED_HOSTS if details or word == "retrying" else 1
+        )  # trouble should not wait for a slow host
         # Failed hosts drop out of the play, so the host count is only reliable at the task's first report.
-        many = bool(self._groups) or self._count_play_hosts() > at_once
+        should_group = bool(self._groups) or self._count_play_hosts() > max_ungrouped
         self._groups.add(word, host, task, details)
-        if not many:
+        if not should_group:
             self._print_groups()
 
     def _print_groups(self) -> None:
@@ -280,13 +282,13 @@ class CallbackModule(Default):
             self._print_task_line(group.word, hosts, group.task, C.COLOR_CHANGED)
         for group in failures[:MAX_REASONS]:
             self._print_task_line(group.word, folded(group.hosts), group.task, C.COLOR_ERROR)
-            message, *others = group.details
+            message, *more_details = group.details
             # Print each failure message only once, because the same failure is raised again after the run's cleanup.
-            for text in (f"  {'as above' if message in self._already_shown else message}", *others):
+            for text in (f"  {'as above' if message in self._already_shown else message}", *more_details):
                 self._display.display(text, color=C.COLOR_ERROR)
             self._already_shown.add(message)
-        if rest := [host for group in failures[MAX_REASONS:] for host in group.hosts]:
-            self._print_task_line("FAILED", folded(rest), failures[MAX_REASONS].task, C.COLOR_ERROR)
+        if unshown_hosts := [host for group in failures[MAX_REASONS:] for host in group.hosts]:
+            self._print_task_line("FAILED", folded(unshown_hosts), failures[MAX_REASONS].task, C.COLOR_ERROR)
             self._display.display("  for other reasons, which -v shows", color=C.COLOR_ERROR)
 
     def _between_tasks(self) -> None:

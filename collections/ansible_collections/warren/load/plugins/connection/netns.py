@@ -81,8 +81,8 @@ class Connection(LocalConnection):
 
     def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> tuple[int, bytes, bytes]:
         self._connect()
-        inside = shlex.join([*self._nsenter_command(), "/bin/sh", "-c", str(cmd)])
-        return t.cast("tuple[int, bytes, bytes]", super().exec_command(f"exec {inside}", in_data, sudoable))
+        nsenter_line = shlex.join([*self._nsenter_command(), "/bin/sh", "-c", str(cmd)])
+        return t.cast("tuple[int, bytes, bytes]", super().exec_command(f"exec {nsenter_line}", in_data, sudoable))
 
     def put_file(self, in_path: str, out_path: str) -> None:
         """Copy a file from the controller to the host, which has its own mount namespace."""

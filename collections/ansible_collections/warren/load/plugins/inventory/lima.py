@@ -210,7 +210,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         program = find_limactl(str(self.get_option("limactl")))
         homes = [str(home) for home in self.get_option("lima_homes")] or [""]
         all_instances: list[records.Instance] = []
-        failed: list[LimactlError] = []
+        failures: list[LimactlError] = []
         for home in homes:
             limactl = Limactl(program, home_of(home, os.environ), float(self.get_option("timeout")))
             try:
@@ -218,7 +218,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             except LimactlError as error:
                 if error.everywhere:
                     raise
-                failed.append(error)
+                failures.append(error)
                 continue
             for warning in warnings:
                 self.display.warning(warning)
@@ -226,9 +226,9 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             all_instances += [
                 instance if instance["ssh_port"] else _with_current_port(instance) for instance in instances
             ]
-        if failed and (len(failed) == len(homes) or self.get_option("strict")):
-            raise failed[0]
-        for failure in failed:
+        if failures and (len(failures) == len(homes) or self.get_option("strict")):
+            raise failures[0]
+        for failure in failures:
             self.display.warning(str(failure))
         return all_instances
 
@@ -251,14 +251,18 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         if not self._passes_filters(instance, facts | extra):
             return
 
-        naming = self.get_option("hostname")
-        host = str(self._evaluate("hostname", naming, facts | extra, instance)) if naming else instance["name"]
-        known = self.inventory.get_host(host)
-        other = known.get_vars().get(f"{prefix}dir") if known else None
+        name_expression = self.get_option("hostname")
+        host = (
+            str(self._evaluate("hostname", name_expression, facts | extra, instance))
+            if name_expression
+            else instance["name"]
+        )
+        existing_host = self.inventory.get_host(host)
+        existing_dir = existing_host.get_vars().get(f"{prefix}dir") if existing_host else None
         # `other` is None if the host is new, or if another inventory source defined it.
-        if other not in (None, instance["dir"]):
+        if existing_dir not in (None, instance["dir"]):
             raise AnsibleParserError(
-                f"The instances in {other} and {instance['dir']} would both get the host name {host}: give them "
+                f"The instances in {existing_dir} and {instance['dir']} would both get the host name {host}: give them "
                 f"different names with the inventory option hostname, such as {prefix}name ~ '.' ~ ({prefix}home | "
                 "basename)."
             )

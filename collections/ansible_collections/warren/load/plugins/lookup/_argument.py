@@ -43,9 +43,13 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[object]:
-        given = variables or {}
-        foreign = ansible_compat.inventory_variables(
-            magic_variables(given)["hostvars"], magic_variables(given)["inventory_hostname"]
+        task_vars = variables or {}
+        inventory_vars = ansible_compat.inventory_variables(
+            magic_variables(task_vars)["hostvars"], magic_variables(task_vars)["inventory_hostname"]
         )
-        arguments = [name for name in terms if name in given and (name not in foreign or foreign[name] != given[name])]
-        return [self._templar.template(given[name]) for name in arguments]
+        arguments = [
+            name
+            for name in terms
+            if name in task_vars and (name not in inventory_vars or inventory_vars[name] != task_vars[name])
+        ]
+        return [self._templar.template(task_vars[name]) for name in arguments]

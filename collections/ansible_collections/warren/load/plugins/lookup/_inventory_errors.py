@@ -85,15 +85,15 @@ class LookupModule(LookupBase):
         files = _inventory_files(source)
         if not files:
             return [f"Inventory {source} contains no inventory file: add one, or correct the path."]
-        failed = [file for file in files if file not in parsed]
-        if not needs_hosts and failed != files:
+        unparsed = [file for file in files if file not in parsed]
+        if not needs_hosts and unparsed != files:
             # Ignore a failing inventory plugin, so that the user can still remove cloud hosts.
             # Removing cloud hosts needs no inventory plugin, because the provider's role queries the cloud directly.
-            failed = [file for file in failed if not self._configures_plugin(file)]
-        if not failed:
+            unparsed = [file for file in unparsed if not self._configures_plugin(file)]
+        if not unparsed:
             return []
-        more = f" (and {len(failed) - 1} more in {source})" if failed[1:] else ""
-        return [f"Inventory {failed[0]}{more} could not be parsed: fix what Ansible's warning above reports."]
+        more_text = f" (and {len(unparsed) - 1} more in {source})" if unparsed[1:] else ""
+        return [f"Inventory {unparsed[0]}{more_text} could not be parsed: fix what Ansible's warning above reports."]
 
     def _configures_plugin(self, file: str) -> bool:
         try:

@@ -114,7 +114,7 @@ class LookupModule(LookupBase):
         variables = variables or {}
         self.set_options(var_options=variables, direct=kwargs)
         now = dt.datetime.now(dt.UTC)
-        around = cloud_hosts.ExternalInputs(
+        external_inputs = cloud_hosts.ExternalInputs(
             sources=inventory_sources(variables),
             environment=os.environ,
             owner=default_owner(),
@@ -122,23 +122,25 @@ class LookupModule(LookupBase):
             read=lambda path: self._loader.load_from_file(path) or {},
             services_file=lambda path: services_file.read(path, self._loader.get_text_file_contents),
         )
-        facts = cloud_hosts.derive(public_variables(self._templar, self._loader, variables), around)
+        facts = cloud_hosts.derive(public_variables(self._templar, self._loader, variables), external_inputs)
         machines = self.get_option("machines")
-        there = None if machines is None else cloud_listing.host_rows(facts["provider"], machines)
-        elsewhere = self.get_option("_elsewhere")
-        facts["elsewhere"] = cloud_listing.host_rows(facts["provider"], elsewhere.get("instances", []))
-        facts["unsearched"] = elsewhere.get("unsearched", {})
+        existing_hosts = None if machines is None else cloud_listing.host_rows(facts["provider"], machines)
+        region_search = self.get_option("_elsewhere")
+        facts["elsewhere"] = cloud_listing.host_rows(facts["provider"], region_search.get("instances", []))
+        facts["unsearched"] = region_search.get("unsearched", {})
         facts["_other_regions"] = other_regions.notes(facts)
-        refused = self.get_option("refused")
-        if refused is not None:
-            facts["sentence"] = failures.explain_api_error(cloud_hosts.CLOUDS[facts["provider"]], facts, refused, there)
+        api_error = self.get_option("refused")
+        if api_error is not None:
+            facts["sentence"] = failures.explain_api_error(
+                cloud_hosts.CLOUDS[facts["provider"]], facts, api_error, existing_hosts
+            )
         login = self.get_option("_login")
         if login is not None:
             facts["sentence"] = failures.login_failure(facts, login)
         removal = self.get_option("_removal")
         if removal is not None:
-            facts["_removal"] = failures.removal_report(facts, there, removal)
-        if there is None:
+            facts["_removal"] = failures.removal_report(facts, existing_hosts, removal)
+        if existing_hosts is None:
             return [facts]
         facts["prices"] = {
             **hetzner.prices(self.get_option("pricing"), facts["place"]),
@@ -148,10 +150,10 @@ class LookupModule(LookupBase):
         facts["ssh_from"] = facts["ssh_from"] or self.get_option("ssh_from") or []
         facts["capacity"] = self.get_option("_capacity")
         facts["network"] = self.get_option("_network") or facts["network"]
-        facts["there"] = there
-        facts["plan"] = cloud_plan.plan(facts, there, now)
+        facts["there"] = existing_hosts
+        facts["plan"] = cloud_plan.plan(facts, existing_hosts, now)
         facts["types"] = facts["plan"].get("_types") or facts["types"]
-        where = "the regions that could be searched" if facts["unsearched"] else self.get_option("where")
-        table = cloud_listing.table([*there, *facts["elsewhere"]], now, where)
+        searched_area = "the regions that could be searched" if facts["unsearched"] else self.get_option("where")
+        table = cloud_listing.table([*existing_hosts, *facts["elsewhere"]], now, searched_area)
         facts["table"] = "\n".join([table, *other_regions.unsearched_regions_note(facts)])
         return [facts]

@@ -66,11 +66,11 @@ class LookupModule(LookupBase):
         variables = variables or {}
         public = public_variables(self._templar, self._loader, variables)
         sources = inventory_sources(variables)
-        state_dir, mark = controller_state_dir(public, os.environ), host_facts.derive(public, sources)["mark"]
-        path = known_hosts_file(state_dir, mark)
+        state_dir, owner_mark = controller_state_dir(public, os.environ), host_facts.derive(public, sources)["mark"]
+        path = known_hosts_file(state_dir, owner_mark)
         if state_dir == state_folder.ROOT_STATE_DIR and not public.get("state_dir"):
             path = former_state.choose_file(
-                known_hosts_file(os.path.expanduser(home_state_dir(os.environ)), mark), path
+                known_hosts_file(os.path.expanduser(home_state_dir(os.environ)), owner_mark), path
             )
         try:
             state_folder.make(os.path.dirname(path), marked=False)

@@ -90,10 +90,12 @@ class _Quota(t.TypedDict, total=False):
     error: str
 
 
-def describe_all_pages(ec2: t.Any, what: str, key: str, filters: dict[str, list[str]], **options: str) -> list[t.Any]:
+def describe_all_pages(
+    ec2: t.Any, resource: str, key: str, filters: dict[str, list[str]], **options: str
+) -> list[t.Any]:
     """Return the items of all pages of an EC2 Describe call."""
-    named = [{"Name": name, "Values": values} for name, values in filters.items()]
-    return list(ec2.get_paginator(f"describe_{what}").paginate(Filters=named, **options).search(key))
+    api_filters = [{"Name": name, "Values": values} for name, values in filters.items()]
+    return list(ec2.get_paginator(f"describe_{resource}").paginate(Filters=api_filters, **options).search(key))
 
 
 def read_quota(region: str, spot: bool) -> _Quota:
@@ -114,11 +116,11 @@ def read_quota(region: str, spot: bool) -> _Quota:
 def read_limits(region: str, name: str, types: list[str], spot: bool) -> dict[str, t.Any]:
     """Return the module's result: the region's instance types, zones, subnets, running instances and vCPU quota."""
     ec2 = boto3.client("ec2", region, config=Config(retries={"mode": "standard", "max_attempts": 10}))
-    alive = {"instance-state-name": ["pending", "running", "stopping", "stopped"]}
-    instances = describe_all_pages(ec2, "instances", "Reservations[].Instances[]", alive)
-    wanted = {"instance-type": sorted({*types, *(instance["InstanceType"] for instance in instances)})}
+    state_filter = {"instance-state-name": ["pending", "running", "stopping", "stopped"]}
+    instances = describe_all_pages(ec2, "instances", "Reservations[].Instances[]", state_filter)
+    type_filter = {"instance-type": sorted({*types, *(instance["InstanceType"] for instance in instances)})}
     offers = describe_all_pages(
-        ec2, "instance_type_offerings", "InstanceTypeOfferings", wanted, LocationType="availability-zone"
+        ec2, "instance_type_offerings", "InstanceTypeOfferings", type_filter, LocationType="availability-zone"
     )
     zones = ec2.describe_availability_zones()["AvailabilityZones"]
     return {
@@ -129,7 +131,7 @@ def read_limits(region: str, name: str, types: list[str], spot: bool) -> dict[st
                 "architectures": type_info["ProcessorInfo"]["SupportedArchitectures"],
                 "zones": [offer["Location"] for offer in offers if offer["InstanceType"] == type_info["InstanceType"]],
             }
-            for type_info in describe_all_pages(ec2, "instance_types", "InstanceTypes", wanted)
+            for type_info in describe_all_pages(ec2, "instance_types", "InstanceTypes", type_filter)
         },
         # List Local and Wavelength Zones last, so that they are used only on request.
         "zones": [

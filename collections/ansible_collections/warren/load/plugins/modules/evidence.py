@@ -89,12 +89,12 @@ def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     params = module.params
     try:
-        seen = diagnostics.inspect_host(params["processes"], params["path"], params["_cluster"])
-        result: dict[str, t.Any] = {"changed": False, "seen": seen}
+        evidence = diagnostics.inspect_host(params["processes"], params["path"], params["_cluster"])
+        result: dict[str, t.Any] = {"changed": False, "seen": evidence}
         if params["fetch_to"] and not module.check_mode:
             descriptor, result["archive"] = tempfile.mkstemp(prefix="warren-load-", suffix=".tar.gz")
             os.close(descriptor)
-            diagnostics.pack(params["processes"], seen, result["archive"], params["only_logs"])
+            diagnostics.pack(params["processes"], evidence, result["archive"], params["only_logs"])
     except (OSError, TypeError, ValueError) as error:
         module.fail_json(msg=f"This host cannot be inspected: {error}.")
     module.exit_json(**untrusted.clean(result))

@@ -267,16 +267,16 @@ class _Result(t.TypedDict, total=False):
 def build_request(params: dict[str, t.Any]) -> FaultRequest:
     """Build the fault request from the module's options."""
     names = {field.name for field in dataclasses.fields(FaultRequest)} - {"name", "final"}
-    given = {name: params[name] for name in names if params[name] is not None}
-    return FaultRequest(name=params["target"] or platform.node(), final=params["_final"], **given)
+    fields = {name: params[name] for name in names if params[name] is not None}
+    return FaultRequest(name=params["target"] or platform.node(), final=params["_final"], **fields)
 
 
 def refusal_reason(params: dict[str, t.Any]) -> str:
     """Return why this host cannot apply the fault, or "" if it can. Other active faults are not considered."""
-    ask = build_request(params)
+    request = build_request(params)
     try:
-        watchdog.validate_arguments(params["id"] or ask.kind, params["seconds"], params["lease"])
-        return watchdog.create_kind(ask.kind).refusal(ask) or ""
+        watchdog.validate_arguments(params["id"] or request.kind, params["seconds"], params["lease"])
+        return watchdog.create_kind(request.kind).refusal(request) or ""
     except FaultError as error:
         return str(error)
 
@@ -311,24 +311,24 @@ def run(params: dict[str, t.Any], check_mode: bool) -> _Result:
             "reason": reason,
             "pid": pid,
         }
-    wanted = [fault for fault in faults if fault.needs_undo and run_id in (None, fault.run_id)]
+    active_faults = [fault for fault in faults if fault.needs_undo and run_id in (None, fault.run_id)]
     if state == "renewed":
-        renewed = wanted if check_mode else watchdog.renew(folder, run_id)
+        renewed = active_faults if check_mode else watchdog.renew(folder, run_id)
         return {"changed": bool(renewed), "faults": describe_faults(folder, renewed)}
     if state == "undone":
-        wanted = [fault for fault in wanted if params["id"] in (None, fault.id)]
-        undone = wanted if check_mode else watchdog.undo(folder, run_id, params["id"])
+        active_faults = [fault for fault in active_faults if params["id"] in (None, fault.id)]
+        undone = active_faults if check_mode else watchdog.undo(folder, run_id, params["id"])
         return {"changed": bool(undone), "faults": describe_faults(folder, undone)}
     if check_mode:
-        refused = refusal_reason(params)
-        if refused:
-            raise FaultError(refused)
+        refusal = refusal_reason(params)
+        if refusal:
+            raise FaultError(refusal)
         return {"changed": True, "faults": []}
-    ask = build_request(params)
+    request = build_request(params)
     armed, changed = watchdog.arm(
         folder,
-        params["id"] or ask.kind,
-        ask,
+        params["id"] or request.kind,
+        request,
         run_id,
         seconds=params["seconds"],
         lease=params["lease"],

@@ -242,8 +242,11 @@ def _fingerprint(address: addresses.Address) -> str:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         context.set_alpn_protocols(["h2"])
-        place = "localhost" if address.is_wildcard else address.host, address.port
-        with socket.create_connection(place, HANDSHAKE_TIMEOUT) as plain, context.wrap_socket(plain) as tls:
+        host_and_port = "localhost" if address.is_wildcard else address.host, address.port
+        with (
+            socket.create_connection(host_and_port, HANDSHAKE_TIMEOUT) as connection,
+            context.wrap_socket(connection) as tls,
+        ):
             return hashlib.sha256(tls.getpeercert(binary_form=True) or b"").hexdigest()
     except (ImportError, OSError):
         return ""
@@ -256,9 +259,9 @@ def main() -> None:
     facts, unavailable = host.gather_facts(params["path"], params["name"])
     processes, absent = [], {}
     try:
-        for target, pid, why in find_all([Target(**raw) for raw in params["processes"]], params["_cluster"]):
+        for target, pid, why_absent in find_all([Target(**raw) for raw in params["processes"]], params["_cluster"]):
             if pid is None:
-                absent[target.name] = why
+                absent[target.name] = why_absent
                 continue
             program, reason = host.identify_program(pid)
             if program is None:

@@ -260,14 +260,14 @@ def main() -> None:
 
 def _judge_or_validate(options: dict[str, t.Any]) -> t.Mapping[str, object]:
     rows = load_rows(merge(options["objectives"], options["changes"]), options["steps"])
-    added = {row.id for row in rows} - {row.get("id") for row in options["objectives"]}
-    applying = per_step.applicable_objectives(rows, options["scenario"], options["absent"], added)
+    added_ids = {row.id for row in rows} - {row.get("id") for row in options["objectives"]}
+    applicable = per_step.applicable_objectives(rows, options["scenario"], options["absent"], added_ids)
     if options["measurements"] is None:
         return {"summary": f"{len(rows)} objectives are well formed"}
     return judge(
         options["measurements"],
         options["audit"],
-        applying,
+        applicable,
         scale=options["scale"],
         scenario=options["scenario"],
         fail_at=options["fail_at"],

@@ -170,10 +170,10 @@ def main() -> None:
     try:
         if params["state"] == "present":
             hosts = {name: group for group in netns_hosts.GROUPS for name in params[group]}
-            wanted = netns_hosts.NetworkSpec(
+            spec = netns_hosts.NetworkSpec(
                 params["owner"], params["range"], hosts, params["latency"], params["loss"], params["containers"]
             )
-            outcome = netns_hosts.up(*location, wanted, check_mode=module.check_mode)
+            outcome = netns_hosts.up(*location, spec, check_mode=module.check_mode)
         elif params["state"] == "absent":
             outcome = netns_hosts.down(*location, params["owner"], check_mode=module.check_mode)
         networks = netns_hosts.list_networks(params["directory"])

@@ -417,7 +417,7 @@ def program_from_params(params: _Params) -> supervision.Program:
     )
 
 
-def start(params: _Params, check_mode: bool, starts: start_crash.Starts) -> _Result:
+def start(params: _Params, check_mode: bool, start_counts: start_crash.Starts) -> _Result:
     """Start the program, unless it is already running (state=started)."""
     program = program_from_params(params)
     record = identity.running_record(program.pid_file)
@@ -442,7 +442,7 @@ def start(params: _Params, check_mode: bool, starts: start_crash.Starts) -> _Res
     if record is not None:
         program.labels |= {name: record.labels[name] for name in params["kept_labels"] if name in record.labels}
         result["stopped"], result["killed"] = supervision.stop(program.pid_file, params["stop_timeout"])
-    record, seconds = supervision.start_retrying(program, params["_panic_retries"], starts)
+    record, seconds = supervision.start_retrying(program, params["_panic_retries"], start_counts)
     if program.labels.get("role") == "manager":  # a fault may restart it
         supervision.save_command(program)
     if not (program.confirmed_later and seconds > program.ready_timeout):  # otherwise the ready time is unknown
@@ -469,10 +469,10 @@ def stop(params: _Params, check_mode: bool) -> _Result:
         return {**result, "running": record is not None}
     failure = supervision.SupervisionError(params["_failure"] or "", supervision.log_tail(params["log_file"] or ""))
     failure.crash = _find_crash(params) if params["_failure"] else None
-    stopped = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
+    stopped_and_killed = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
     if params["_failure"]:
         raise failure
-    result["stopped"], result["killed"] = stopped
+    result["stopped"], result["killed"] = stopped_and_killed
     return {**result, "running": False}
 
 
@@ -517,11 +517,11 @@ def main() -> None:
         required_if=[("state", "started", ["argv", "log_file"]), ("state", "signalled", ["signal"])],
         supports_check_mode=True,
     )
-    starts: start_crash.Starts = {"attempts": 0, "known_panics": 0}
-    counted = {"_starts": starts} if module.params["state"] == "started" else {}
+    start_counts: start_crash.Starts = {"attempts": 0, "known_panics": 0}
+    counts_result = {"_starts": start_counts} if module.params["state"] == "started" else {}
     try:
         if module.params["state"] == "started":
-            result = start(module.params, module.check_mode, starts)
+            result = start(module.params, module.check_mode, start_counts)
         elif module.params["state"] == "stopped":
             result = stop(module.params, module.check_mode)
         elif module.params["state"] == "signalled":
@@ -535,13 +535,13 @@ def main() -> None:
             log_tail=error.log_tail,
             returncode=error.returncode,
             _crash=error.crash,
-            **counted,
+            **counts_result,
         )
     except state_folder.StateFolderError as error:
         module.fail_json(msg=f"{module.params['name']}: {error}")
     except OSError as error:
         module.fail_json(msg=f"{module.params['name']}: {error.filename or 'system'}: {error.strerror}.")
-    module.exit_json(**result, **counted)
+    module.exit_json(**result, **counts_result)
 
 
 if __name__ == "__main__":

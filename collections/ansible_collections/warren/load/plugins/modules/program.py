@@ -137,15 +137,15 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 def ensure_installed(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     """Install the uploaded Warren program unless the host already has it, and return the module's result."""
     files, architecture = params["files"], programs.local_architecture()
-    wanted = files.get(architecture) or files.get(programs.ANY)
-    if wanted is None:
+    binary = files.get(architecture) or files.get(programs.ANY)
+    if binary is None:
         raise programs.ProgramError(
             f"warren_load_binary has no program for this host's architecture ({architecture}), only for "
             f"{', '.join(sorted(files))}: {programs.build_instructions(programs.local_system(), architecture)} "
             "(if the hosts have "
             f"different architectures, write {{arch}} in place of {architecture})."
         )
-    path, digest = wanted["path"], wanted["sha256"]
+    path, digest = binary["path"], binary["sha256"]
     result: dict[str, t.Any] = {"changed": False, "architecture": architecture, "sha256": digest, "path": path}
     if not params["in_place"]:
         path = result["path"] = os.path.join(params["dest"], f"warren-{digest[:12]}")
@@ -169,18 +169,18 @@ def ensure_folder(folder: str, check_mode: bool) -> bool:
     Raises StateFolderError or OSError.
     """
     existed = state_folder.check(folder)
-    foreign = state_folder.foreign_files_error(folder)
-    if foreign:
-        raise state_folder.StateFolderError(foreign)
+    error = state_folder.foreign_files_error(folder)
+    if error:
+        raise state_folder.StateFolderError(error)
     if not check_mode:
         state_folder.make(folder)
     return not existed
 
 
-def install_upload(arrived: str, path: str) -> None:
+def install_upload(upload_path: str, path: str) -> None:
     """Copy the uploaded program to ``path`` atomically, and make it executable."""
     state_folder.make(os.path.dirname(path))
-    with open(arrived, "rb") as source, replacing(path, 0o700) as target:
+    with open(upload_path, "rb") as source, replacing(path, 0o700) as target:
         target.writelines(iter(lambda: source.read(1 << 20), b""))
         os.fchmod(target.fileno(), 0o755)
 

@@ -125,11 +125,11 @@ def main() -> None:
         module.fail_json(msg=name_error)
     folder = os.path.join(runs_dir, run_id)
     try:
-        held = locks.read(params["lock_file"])
-        if held is not None and held.stale_reason(locks.uptime(), runs_dir) is None:
-            if held.run_id != run_id:
-                raise locks.Locked(held)
-            module.fail_json(msg=f"Run {run_id} of {held.owner} is still running: wait for it to end.")
+        lock = locks.read(params["lock_file"])
+        if lock is not None and lock.stale_reason(locks.uptime(), runs_dir) is None:
+            if lock.run_id != run_id:
+                raise locks.Locked(lock)
+            module.fail_json(msg=f"Run {run_id} of {lock.owner} is still running: wait for it to end.")
         events = journal.read(os.path.join(folder, "journal.jsonl"))
         if params["steps"]:
             steps = [{**step, "asked": _create_options(params | step)} for step in params["steps"]]

@@ -162,13 +162,13 @@ def release_lock(params: dict[str, t.Any], check_mode: bool) -> _Result:
     if check_mode:
         return {"changed": released is not None, "note": ""}
     notes = [f"The lock of run {released[0].run_id} was removed: {released[1]}."] if released and run_id is None else []
-    ended = (
+    stopped_runs = (
         locks.stop_abandoned_runs(params["runs_dir"], ENGINE_STOP_TIMEOUT)
         if run_id is None and params["runs_dir"]
         else []
     )
-    notes += [f"The engine of run {run} was stopped." for run in ended]
-    return {"changed": released is not None or bool(ended), "note": " ".join(notes)}
+    notes += [f"The engine of run {run} was stopped." for run in stopped_runs]
+    return {"changed": released is not None or bool(stopped_runs), "note": " ".join(notes)}
 
 
 def main() -> None:

@@ -96,9 +96,9 @@ def write_files(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
 
     Raises StateFolderError or OSError.
     """
-    foreign = state_folder.foreign_files_error(folder)
-    if foreign:
-        raise state_folder.StateFolderError(foreign)
+    error = state_folder.foreign_files_error(folder)
+    if error:
+        raise state_folder.StateFolderError(error)
     outdated = [name for name, content in files.items() if not _has_content(os.path.join(folder, name), content)]
     if outdated and not check_mode:
         state_folder.make(folder)

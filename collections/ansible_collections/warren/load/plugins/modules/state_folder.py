@@ -68,9 +68,9 @@ def ensure_state(path: str, present: bool, check_mode: bool) -> bool:
     """Create or remove the folder, and return whether anything changed. Raises StateFolderError or OSError."""
     existed = state_folder.check(path)
     if present:
-        foreign = state_folder.foreign_files_error(path)
-        if foreign:
-            raise state_folder.StateFolderError(foreign)
+        error = state_folder.foreign_files_error(path)
+        if error:
+            raise state_folder.StateFolderError(error)
     else:
         state_folder.check_removal(path)
     # Call make() even for an existing folder, because the file that marks it as a state folder may be missing.

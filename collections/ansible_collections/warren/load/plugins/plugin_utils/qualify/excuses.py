@@ -37,31 +37,34 @@ def excuse(document: Results) -> Excused:
     measurements, fixed = document["measurements"], texts_at(document, "run.fixed")
     sightings = tree_at(measurements, "defects")
     defects = [name for name in DEFECTS if text_at(sightings.get(name), "state") == SEEN and name not in fixed]
-    kept: list[Judgement] = []
+    unexcused: list[Judgement] = []
     misses = []
     for row in document["judgement"]["objectives"]:
         explaining = (name for name in defects if _may_be_excused(row) and causes.defect_excuses(name, row, document))
         if defect := next(explaining, ""):
             misses.append((row, defect))
         else:
-            kept.append(row)
-    table = causes.Causes(measurements)
-    failed = [phase["name"] for phase in document["run"]["phases"] if phase["status"] == "failed"]
-    broken = [
+            unexcused.append(row)
+    cause_table = causes.Causes(measurements)
+    failed_phases = [phase["name"] for phase in document["run"]["phases"] if phase["status"] == "failed"]
+    unexplained_phases = [
         phase
-        for phase in failed
-        if not any(table.explains(f"defect {defect}", causes.failed_phase(phase)) for _row, defect in misses)
+        for phase in failed_phases
+        if not any(cause_table.explains(f"defect {defect}", causes.failed_phase(phase)) for _row, defect in misses)
     ]
     if not misses or document["run"].get("incomplete"):
         return Excused(document, [], defects)
-    conclusion, reason = conclude_with_reason(kept, document.get("audit"), broken, "", leading_objective(measurements))
-    gone = {causes.objective(row) for row, _defect in misses} - set(map(causes.objective, kept))
+    conclusion, reason = conclude_with_reason(
+        unexcused, document.get("audit"), unexplained_phases, "", leading_objective(measurements)
+    )
+    excused_objectives = {causes.objective(row) for row, _defect in misses} - set(map(causes.objective, unexcused))
     findings = [
         finding
         for finding in document["findings"]
-        if finding.get("objective") not in gone and finding.get("phase") not in set(failed).difference(broken)
+        if finding.get("objective") not in excused_objectives
+        and finding.get("phase") not in set(failed_phases).difference(unexplained_phases)
     ]
-    judgement = {**document["judgement"], **conclusion, "reason": reason, "objectives": kept}
+    judgement = {**document["judgement"], **conclusion, "reason": reason, "objectives": unexcused}
     return Excused(t.cast("Results", {**document, "judgement": judgement, "findings": findings}), misses, defects)
 
 

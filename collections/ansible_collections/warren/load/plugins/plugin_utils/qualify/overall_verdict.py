@@ -101,21 +101,21 @@ def outcome_text(part: PartResult) -> str:
 
 def of_part(problem: Problem, part: str) -> Problem:
     """Name the part in a problem, and add the command that repeats it."""
-    typed = command_line.typed().without_secrets()
-    variables = {name: value for name, value in typed.variables.items() if setting_of(name) not in RISKY}
-    again = dataclasses.replace(typed, variables=variables).setting(part=part)
-    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=again.text())
+    command = command_line.typed().without_secrets()
+    variables = {name: value for name, value in command.variables.items() if setting_of(name) not in RISKY}
+    repeat_command = dataclasses.replace(command, variables=variables).setting(part=part)
+    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=repeat_command.text())
 
 
 def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score]) -> Iterator[Problem]:
     """Yield the problems that no part has by itself."""
-    green = {part.name for part in parts if part.green}
+    green_parts = {part.name for part in parts if part.green}
     for row in rows:
         if row.owed and (row.part is None or row.part.green):
             problem = Problem("not judged", f"The row {row.check.id} was not tested, because {row.reason}.")
             yield of_part(problem, row.part.name if row.part else row.check.parts[0])
     for defect, (part, note) in untested_defects(plan, parts).items():
-        if part in green:
+        if part in green_parts:
             title = f"The defect {defect} is listed as fixed, but was not tested: {note}."
             advice = f"See {DEFECTS[defect].reference} for what shows it, or remove it from warren_load_fixed."
             yield of_part(Problem("not judged", title, advice=advice), part)
@@ -154,5 +154,7 @@ def _reason(
 
 def untested_ids(plan: Qualification, parts: Sequence[PartResult]) -> list[str]:
     """Return the defects that are listed as fixed, and that no part could have shown."""
-    hidden = MANAGER_OUTAGE.id in plan.fixed and MANAGER_OUTAGE.id not in plan.untested_ids and outage_too_short(parts)
-    return [*plan.untested_ids, MANAGER_OUTAGE.id] if hidden else plan.untested_ids
+    outage_hid_it = (
+        MANAGER_OUTAGE.id in plan.fixed and MANAGER_OUTAGE.id not in plan.untested_ids and outage_too_short(parts)
+    )
+    return [*plan.untested_ids, MANAGER_OUTAGE.id] if outage_hid_it else plan.untested_ids

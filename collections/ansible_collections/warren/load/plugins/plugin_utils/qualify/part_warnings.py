@@ -52,18 +52,18 @@ def of_parts(parts: Sequence[PartResult]) -> Iterator[tuple[PartResult, Finding]
     """Yield each kind of warning once, with the first part that has it."""
     runs = [(part, part.run.document) for part in parts if part.run]
     assumed = _assumed_defects([document for _part, document in runs])
-    shown: set[str] = set()
+    shown_ids: set[str] = set()
     for part, document in runs:
         warnings = run_warnings(document, functools.partial(_is_news, document, assumed))
-        yield from ((part, warning) for warning in warnings if warning.id not in shown)
-        shown.update(warning.id for warning in warnings)
+        yield from ((part, warning) for warning in warnings if warning.id not in shown_ids)
+        shown_ids.update(warning.id for warning in warnings)
 
 
 def _assumed_defects(documents: Sequence[Results]) -> set[str]:
     """Return the known defects that a part saw or that no part could test, except those listed as fixed."""
     fixed = {defect for document in documents for defect in texts_at(document, "run.fixed")}
     sightings = [tree_at(document, "measurements.defects") for document in documents]
-    states = {defect: {text_at(seen.get(defect), "state") for seen in sightings} for defect in known.DEFECTS}
+    states = {defect: {text_at(by_defect.get(defect), "state") for by_defect in sightings} for defect in known.DEFECTS}
     assumed = {defect for defect, observed in states.items() if known.SEEN in observed or known.ABSENT not in observed}
     return assumed - fixed
 
@@ -71,7 +71,9 @@ def _assumed_defects(documents: Sequence[Results]) -> set[str]:
 def _is_news(document: Results, assumed: set[str], finding: Finding) -> bool:
     if finding.role == BUSY or finding.id.startswith(_ABOUT_THE_TEST):
         return False
-    causes = [defect.id for start, defects in _CAUSED_BY.items() if finding.id.startswith(start) for defect in defects]
+    causes = [
+        defect.id for prefix, defects in _CAUSED_BY.items() if finding.id.startswith(prefix) for defect in defects
+    ]
     if finding.id == "periodic-stall" and _stall_fits_a_scan(document):
         causes.append(known.CONTAINER_SCANS.id)
     return assumed.isdisjoint([*finding.defects, *causes])

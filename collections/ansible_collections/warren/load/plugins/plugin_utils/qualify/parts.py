@@ -97,11 +97,11 @@ class Qualification:
         return [name for name in self.fixed if not any(name in part.tests for part in self.parts)]
 
 
-def parse_name(given: object) -> str:
+def parse_name(value: object) -> str:
     """Return the name of the chosen part, or "". Raises ResultsError."""
-    if given not in (None, "", *NAMES):
-        raise ResultsError(f"part is {truncated_text(given)!r}: give one of {', '.join(NAMES)}, or leave it out.")
-    return str(given or "")
+    if value not in (None, "", *NAMES):
+        raise ResultsError(f"part is {truncated_text(value)!r}: give one of {', '.join(NAMES)}, or leave it out.")
+    return str(value or "")
 
 
 class Planner:
@@ -130,11 +130,11 @@ class Planner:
     def _settings(self, obstacles: Mapping[str, str]) -> dict[str, dict[str, object]]:
         """Return the settings that each part overrides."""
         cluster = self._cluster
-        single, replicated = self._small | {"managers": 1}, self._small | {"managers": self._managers}
+        one_manager, replicated = self._small | {"managers": 1}, self._small | {"managers": self._managers}
         load: dict[str, object] = {"scenario_file": LOAD}
         if known.PLACEMENT.id in cluster["fixed"] and cluster["hollow_workers"] and not self._real:
             load["workers"] = max(SPREAD_WORKERS, cluster["hollow_workers"])
-        services = single if cluster["simulated"] else replicated  # simulated managers that can update cannot join
+        services = one_manager if cluster["simulated"] else replicated  # simulated managers that can update cannot join
         if UPDATE in obstacles:
             services = services | {"scenario_file": _file("services-without-update")}
         settings = {
@@ -142,10 +142,10 @@ class Planner:
             SERVICES: services,
             WORKER_LOSS: replicated,
             LEADER_LOSS: replicated,
-            OUTAGE: single,
+            OUTAGE: one_manager,
             # Restarting the leader would also test the failover.
             RESTART: replicated | {"fault_target": "follower" if self._managers > 1 else "leader"},
-            POWER_CUT: single,
+            POWER_CUT: one_manager,
         }
         if not self._real and self._managers > 1:
             self._unset["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], known.FAILOVER.id]))
@@ -154,12 +154,12 @@ class Planner:
     def _obstacles(self) -> Iterator[tuple[str, str]]:
         cluster = self._cluster
         if cluster["simulated"]:
-            updates = self._public.get("dialect") != Dialect.TASKS
+            can_update = self._public.get("dialect") != Dialect.TASKS
         else:
-            updates = program_sources.has_rpc(
+            can_update = program_sources.has_rpc(
                 cluster["binary"], cluster["binary_sha256"], Path(cluster["programs_dir"]), UPDATE
             )
-        yield UPDATE, "" if updates else f"the API has no {UPDATE}"
+        yield UPDATE, "" if can_update else f"the API has no {UPDATE}"
         if not cluster["_embedded"] and len(cluster["worker_hosts"]) < 2:
             yield WORKER_LOSS, "it needs two worker hosts"
         if self._managers < QUORUM_MANAGERS:
@@ -183,8 +183,8 @@ class Planner:
 
     def _part(self, name: str, settings: Mapping[str, object], obstacles: Mapping[str, str]) -> Part:
         variables = self._variables_for(settings) | {"_load_long_list": name in (LOAD, SERVICES)}
-        role = {"load_scenario": "", "load_built_in_objectives": str(FILES / "objectives.yml")}
-        run = Run(Variables({**self._variables, **variables, **role}, self._templar, self._loader))
+        role_vars = {"load_scenario": "", "load_built_in_objectives": str(FILES / "objectives.yml")}
+        run = Run(Variables({**self._variables, **variables, **role_vars}, self._templar, self._loader))
         if errors := run.settings["errors"]:
             raise ResultsError(errors[0])
         managers, workers = len(run.settings["manager_hosts"]), run.workers.hollow + run.workers.real
@@ -204,8 +204,8 @@ class Planner:
 
     def _variables_for(self, settings: Mapping[str, object]) -> dict[str, object]:
         """Return the variables that override these settings, also if the user gave them by their short names."""
-        short = {SETTINGS[name].short: "" for name in settings if SETTINGS[name].short in self._variables}
-        return {**short, **{PREFIX + name: value for name, value in settings.items()}}
+        blank_short_names = {SETTINGS[name].short: "" for name in settings if SETTINGS[name].short in self._variables}
+        return {**blank_short_names, **{PREFIX + name: value for name, value in settings.items()}}
 
     def _derive(self, settings: Mapping[str, object]) -> Settings:
         variables = {**self._variables, **self._variables_for({**self._unset, **settings})}
@@ -259,15 +259,15 @@ def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "
     spans = {part.name: part.seconds for part in plan.parts}
     spans |= {name: (spans[name][0] + delay[0], spans[name][1] + delay[1]) for name in overlapping}
     total = [
-        sum(spans[name][end] for name in pending if name not in overlapping)
-        + max((spans[name][end] for name in overlapping), default=0.0)
-        for end in (0, 1)
+        sum(spans[name][bound] for name in pending if name not in overlapping)
+        + max((spans[name][bound] for name in overlapping), default=0.0)
+        for bound in (0, 1)
     ]
-    heading, done = f"{pluralize(len(plan.parts), 'part')}, each on a new cluster", len(plan.parts) - len(pending)
-    if not done:
+    heading, done_count = f"{pluralize(len(plan.parts), 'part')}, each on a new cluster", len(plan.parts) - len(pending)
+    if not done_count:
         yield f"{heading}: {span_text(total)}"
     else:
-        yield f"{heading}: {done} done, {span_text(total)} left" if pending else f"{heading}: all done"
+        yield f"{heading}: {done_count} done, {span_text(total)} left" if pending else f"{heading}: all done"
     for part in plan.parts:
         yield f"  {part.name:<12} {span_text(spans[part.name]):>12}  {part.does}"
     if overlapping:

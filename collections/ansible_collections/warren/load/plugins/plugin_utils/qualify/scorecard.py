@@ -106,17 +106,17 @@ def _subject(parts: Sequence[PartResult], seconds: float) -> str:
     program = next(
         (wording.program_text(run["environment"]) for run in documents if run["environment"].get("program")), ""
     )
-    took = f"{pluralize(len(parts), 'part')} in {clock(seconds)}"
-    loads = (part.run.document["run"] for part in parts if part.run and part.name == LOAD)
-    size = next((f"{run.get('services')} services of {run.get('replicas')}" for run in loads), "")
-    return "; ".join(filter(None, (program, size, took)))
+    duration = f"{pluralize(len(parts), 'part')} in {clock(seconds)}"
+    load_runs = (part.run.document["run"] for part in parts if part.run and part.name == LOAD)
+    size = next((f"{run.get('services')} services of {run.get('replicas')}" for run in load_runs), "")
+    return "; ".join(filter(None, (program, size, duration)))
 
 
 def _caveats(parts: Sequence[PartResult], defects: Sequence[str]) -> Iterator[str]:
     if defects:
         yield f"Known defects are explained in {MANUAL}."
-    load = (part.run.document.get("audit") for part in parts if part.run and part.name == LOAD)
-    if any(reservation("pass", audit) for audit in load):
+    load_audits = (part.run.document.get("audit") for part in parts if part.run and part.name == LOAD)
+    if any(reservation("pass", audit) for audit in load_audits):
         yield "The generator was not fit to measure, so the latencies may be too high."
     marks = {mark for part in parts if part.run for mark in part.run.document["run"].get("marks") or ()}
     if "simulator" in marks:
@@ -200,36 +200,36 @@ def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
 def _target_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
     cells = [("The guide's targets:", "value", "target")] if rows else []
     cells += [(f"{_SIGNS[row.state]} {row.check.label}", *_target_cells(row)) for row in rows]
-    sizes = [max(map(width, column)) for column in zip(*cells, strict=True)]
+    widths = [max(map(width, column)) for column in zip(*cells, strict=True)]
     for (name, value, target), row in zip(cells, (None, *rows), strict=False):
-        numbers = f"  {pad(value, sizes[1], right=True)}  {pad(target, sizes[2])}  "
+        numbers = f"  {pad(value, widths[1], right=True)}  {pad(target, widths[2])}  "
         result = "level" if row is None else row.reason if row.state == NOT_TESTED else _result_text(row)
-        yield from _aligned(pad(name, sizes[0]), numbers, result, _STYLES[row.state] if row else "", columns)
+        yield from _aligned(pad(name, widths[0]), numbers, result, _STYLES[row.state] if row else "", columns)
 
 
 def _check_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
-    size = max((width(row.check.label) for row in rows), default=0)
+    label_width = max((width(row.check.label) for row in rows), default=0)
     for row in rows:
         text = FAILED if row.state == FAILED else _result_text(row)  # its block has the reason
         yield from _aligned(
-            f"{_SIGNS[row.state]} {pad(row.check.label, size)}", "  ", text, _STYLES[row.state], columns
+            f"{_SIGNS[row.state]} {pad(row.check.label, label_width)}", "  ", text, _STYLES[row.state], columns
         )
 
 
 def _aligned(name: str, middle: str, text: str, style: str, columns: int) -> Iterator[Line]:
     """Yield a row whose last cell wraps within its column."""
     indent = width(name + middle)
-    first, *more = wrap(text, max(20, columns - indent))
-    yield [(name, style), (middle, ""), (first, style)]
-    yield from ([(" " * indent + part, style)] for part in more)
+    first_line, *later_lines = wrap(text, max(20, columns - indent))
+    yield [(name, style), (middle, ""), (first_line, style)]
+    yield from ([(" " * indent + line, style)] for line in later_lines)
 
 
 def _case(row: Score) -> Case:
     state = _CASE_STATES.get(row.state, "error" if row.owed else "skipped")
     case = Case(ROWS, f"{row.check.id}: {row.check.label}", state, row.part.seconds if row.part else 0.0, row.state)
     message = "" if row.state == PASSED else f"{row.state}: {row.reason}"
-    red = row.part.problems if row.part and state in ("failure", "error") else ()
-    case = with_blocks(case, message, [of_part(problem, row.part.name) for problem in red if row.part])
+    problems = row.part.problems if row.part and state in ("failure", "error") else ()
+    case = with_blocks(case, message, [of_part(problem, row.part.name) for problem in problems if row.part])
     return dataclasses.replace(case, output=", target ".join(filter(None, _target_cells(row))))
 
 

@@ -156,13 +156,13 @@ def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
     A secondary failure fails a check only if the check requires that objective. A problem fails the catch-all check
     only if it fails no other check, or if it is a crash.
     """
-    effects = {name for problem in part.problems for name in problem.objectives[1:]}
+    effect_ids = {name for problem in part.problems for name in problem.objectives[1:]}
     misses = [row for row in part.judgements if row["verdict"] == "fail"]
     failures = []
-    for miss in sorted(misses, key=lambda row: row["id"] in effects):
+    for miss in sorted(misses, key=lambda row: row["id"] in effect_ids):
         check = _owner(part.name, miss)
         is_proof = check is not OTHERS and part.name in check.parts and _proves(miss, check)
-        if is_proof or "defect" in miss or miss["id"] not in effects:
+        if is_proof or "defect" in miss or miss["id"] not in effect_ids:
             failures.append((check, miss))
     specific = {miss["id"] for check, miss in failures if check is not OTHERS}
     covered = {problem.objectives[0] for problem in part.problems if specific.intersection(problem.objectives[1:])}
@@ -193,8 +193,8 @@ def _owner(part: str, miss: Judgement) -> Check:
 def shown_defects(rows: Sequence[Score], parts: Sequence[PartResult]) -> list[str]:
     """Return the known defects that a part saw, without those of the rows that are left out."""
     checks = {row.check for row in rows}
-    seen = {defect for part in parts if part.run for defect in part.run.defects}
-    return [defect for defect in known.DEFECTS if defect in seen and _check_of(defect) in checks]
+    seen_defects = {defect for part in parts if part.run for defect in part.run.defects}
+    return [defect for defect in known.DEFECTS if defect in seen_defects and _check_of(defect) in checks]
 
 
 def _check_of(defect: str) -> Check:
@@ -213,35 +213,37 @@ def _score(
     if obstacle := _obstacle(check, plan):
         return Score(check, NOT_TESTED, obstacle)
     gaps = [(part, _gap(check, part)) for part in check_parts]
-    proving = next((part for part, gap in gaps if gap is None), None)
-    if proving is None:
+    proving_part = next((part for part, gap in gaps if gap is None), None)
+    if proving_part is None:
         part, (reason, owed) = next(((part, gap) for part, gap in gaps if gap), (None, ("its part did not run", True)))
         return Score(check, NOT_TESTED, reason, part, owed=owed, judgement=target)
-    seen = {
+    part_by_defect = {
         defect: part
         for part in reversed(parts)
         for defect in (part.run.defects if part.run else ())
         if _check_of(defect) is check
     }
-    if defects := [name for name in known.DEFECTS if name in seen]:
-        return Score(check, KNOWN_DEFECT, ", ".join(defects), seen[defects[0]], defects)
+    if defects := [name for name in known.DEFECTS if name in part_by_defect]:
+        return Score(check, KNOWN_DEFECT, ", ".join(defects), part_by_defect[defects[0]], defects)
     if check.id == OUTAGE and (reason := outage_too_short(parts)):
-        return Score(check, NOT_TESTED, reason, proving)
-    return Score(check, PASSED, "", proving, judgement=target)
+        return Score(check, NOT_TESTED, reason, proving_part)
+    return Score(check, PASSED, "", proving_part, judgement=target)
 
 
 def outage_too_short(parts: Sequence[PartResult]) -> str:
     """Return why the outage could not have made the build mark a worker down, judging by the part `worker-loss`."""
-    measured = {part.name: part.run.document["measurements"] for part in parts if part.run}
-    faults = rows_at(measured.get(OUTAGE), "faults.faults")
-    held = max(((value_at(fault, "end") or 0.0) - (value_at(fault, "start") or 0.0) for fault in faults), default=0.0)
-    if held <= 0:
+    by_part = {part.name: part.run.document["measurements"] for part in parts if part.run}
+    faults = rows_at(by_part.get(OUTAGE), "faults.faults")
+    outage_seconds = max(
+        ((value_at(fault, "end") or 0.0) - (value_at(fault, "start") or 0.0) for fault in faults), default=0.0
+    )
+    if outage_seconds <= 0:
         return ""
-    if count_at(measured.get(WORKER_LOSS), "loss.undetected"):
+    if count_at(by_part.get(WORKER_LOSS), "loss.undetected"):
         return "the build did not mark a dead worker down"
-    detection = value_at(measured.get(WORKER_LOSS), "loss.detection.low") or 0.0
-    if detection > held:
-        return f"it lasted {held:.0f} s, but the build took {detection:.0f} s to mark a worker down"
+    detection = value_at(by_part.get(WORKER_LOSS), "loss.detection.low") or 0.0
+    if detection > outage_seconds:
+        return f"it lasted {outage_seconds:.0f} s, but the build took {detection:.0f} s to mark a worker down"
     return ""
 
 

@@ -41,8 +41,10 @@ def planned_variables(playbook: str, variables: Variables) -> dict[str, object]:
 class Children:
     """The playbooks that a series starts. The constructor raises ResultsError if they cannot get its settings."""
 
-    def __init__(self, cluster: Settings, play_vars: Variables, seen: tuple[Variables, Templar, DataLoader]) -> None:
-        self._parent, self._templar, self._loader = seen
+    def __init__(
+        self, cluster: Settings, play_vars: Variables, lookup_context: tuple[Variables, Templar, DataLoader]
+    ) -> None:
+        self._parent, self._templar, self._loader = lookup_context
         if not cluster["sandbox"]:  # each run adds the sandbox's hosts itself
             inheritance.check_hosts(self._parent)
         typed = load_extra_vars(self._loader)
@@ -63,8 +65,8 @@ class Children:
 
     def mismatch(self, playbook: str, variables: Variables, results: Results) -> str:
         """Return an error if a run's recorded settings are not the planned ones, or else ""."""
-        seen = (self.plan(playbook, variables), self._templar, self._loader)
-        planned = recorded.settings_and_digests(*seen, cluster_lookup.derive(*seen))
+        lookup_context = (self.plan(playbook, variables), self._templar, self._loader)
+        planned = recorded.settings_and_digests(*lookup_context, cluster_lookup.derive(*lookup_context))
         forced = self._forced | set(map(setting_of, variables))
         lost = [
             PREFIX + name

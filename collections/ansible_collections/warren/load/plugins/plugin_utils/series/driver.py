@@ -98,8 +98,8 @@ class InProcess:
         self._queue.append((starts, progress))
 
     def wait(self) -> tuple[Progress, int]:
-        starts, progress = self._queue.pop(0)
-        return progress, self._play(starts, progress)
+        specs, progress = self._queue.pop(0)
+        return progress, self._play(specs, progress)
 
 
 class _InFlight(t.NamedTuple):
@@ -133,7 +133,7 @@ class Driver:
     def run(self) -> str:
         """Execute the runs. Return the reason if the series stopped early, else ""."""
         series = self.series
-        failed = dict.fromkeys(series.order(), 0)
+        error_streaks = dict.fromkeys(series.order(), 0)
         last_end = 0.0
         while True:
             while sides := self._next_sides():
@@ -152,16 +152,18 @@ class Driver:
             # The time up to the previous end has been counted already.
             series.overlap += round(max(0.0, last_end - progress.begun), 1)
             last_end = time.monotonic()
-            ended = self._read_outcomes(self._in_flight.pop(progress), code, last_end - progress.begun)
-            series.attempts += [attempt for attempt, _text in ended]
+            outcomes = self._read_outcomes(self._in_flight.pop(progress), code, last_end - progress.begun)
+            series.attempts += [attempt for attempt, _text in outcomes]
             series.save()
-            self._announce(progress, ended)
-            for attempt in (attempt for attempt, _text in ended if attempt.run or attempt.error):
+            self._announce(progress, outcomes)
+            for attempt in (attempt for attempt, _text in outcomes if attempt.run or attempt.error):
                 side = attempt.side
-                failed[side] = failed[side] + 1 if attempt.error else 0
-                worked = any(earlier.side == side and earlier.run and not earlier.error for earlier in series.attempts)
-                if failed[side] >= MAX_CONSECUTIVE_ERRORS - (not worked) and not self.is_decided():
-                    return STOPPED.format(failed[side])
+                error_streaks[side] = error_streaks[side] + 1 if attempt.error else 0
+                has_worked = any(
+                    earlier.side == side and earlier.run and not earlier.error for earlier in series.attempts
+                )
+                if error_streaks[side] >= MAX_CONSECUTIVE_ERRORS - (not has_worked) and not self.is_decided():
+                    return STOPPED.format(error_streaks[side])
 
     def _next_sides(self) -> list[str]:
         """Return the sides of the run or round that can start now, if there is one."""
@@ -180,7 +182,7 @@ class Driver:
         return ""
 
     def _start(self, sides: list[str]) -> None:
-        series, starts = self.series, []
+        series, specs = self.series, []
         for side in sides:
             variables: dict[str, object] = {
                 "warren_load_results_dir": str(series.folder / side),
@@ -188,38 +190,38 @@ class Driver:
                 "load_series": True,
             }
             variables |= self.programs[side].variables() if side in self.programs else {}
-            starts.append(RunSpec(side, variables, series.log(len(series.attempts), side)))
+            specs.append(RunSpec(side, variables, series.log(len(series.attempts), side)))
         prepare(series.folder / "logs")
         progress = self._progress(sides[0])
-        self._in_flight[progress] = _InFlight(starts, {side: runs_in(series.folder / side) for side in sides})
-        self.runner.start(starts, progress)
+        self._in_flight[progress] = _InFlight(specs, {side: runs_in(series.folder / side) for side in sides})
+        self.runner.start(specs, progress)
 
     def _read_outcomes(self, flight: _InFlight, code: int, seconds: float) -> list[tuple[Attempt, str]]:
         """Return an (Attempt, verdict or error message) pair for each side of a run or round that has ended."""
-        runs = {
+        run_ids = {
             side: next((name for name in runs_in(self.series.folder / side) if name not in earlier), "")
             for side, earlier in flight.earlier_runs.items()
         }
-        ended = []
+        outcomes = []
         for spec in flight.starts:
             side, log = spec.side, spec.log
             verdict, error = "stopped", ""
             # If a round exits with 0, a side has no results only because the other side aborted.
-            if runs[side] or code or not any(runs.values()):
-                verdict, error = _outcome(self.series.folder / side, runs[side], code, log)
-            if self.verify and runs[side] and not error:
-                error = self.verify(spec, load(self.series.folder / side / runs[side] / "results.json"))
-                runs[side] = "" if error else runs[side]
+            if run_ids[side] or code or not any(run_ids.values()):
+                verdict, error = _outcome(self.series.folder / side, run_ids[side], code, log)
+            if self.verify and run_ids[side] and not error:
+                error = self.verify(spec, load(self.series.folder / side / run_ids[side] / "results.json"))
+                run_ids[side] = "" if error else run_ids[side]
             text = f"error: {shell.split_error(error)[0]}" if error else verdict
             if error and (repeats := sum(attempt.error == error for attempt in self.series.attempts)):
                 text = f"error, as before ({repeats + 1} times now)"
-            ended.append((Attempt(side, runs[side], error, round(seconds / len(runs), 1)), text))
-        return ended
+            outcomes.append((Attempt(side, run_ids[side], error, round(seconds / len(run_ids), 1)), text))
+        return outcomes
 
-    def _announce(self, progress: Progress, ended: list[tuple[Attempt, str]]) -> None:
-        name = progress._replace(total=len(self.series.order()) // len(ended)).name()
-        ended = [(attempt, self.judge(attempt) if self.judge else text) for attempt, text in ended]
-        texts = sorted(f"{attempt.side} {text}" if len(ended) > 1 else text for attempt, text in ended)
+    def _announce(self, progress: Progress, outcomes: list[tuple[Attempt, str]]) -> None:
+        name = progress._replace(total=len(self.series.order()) // len(outcomes)).name()
+        outcomes = [(attempt, self.judge(attempt) if self.judge else text) for attempt, text in outcomes]
+        texts = sorted(f"{attempt.side} {text}" if len(outcomes) > 1 else text for attempt, text in outcomes)
         line = f"{name}: {', '.join(texts).rstrip('.')}"
         if self._in_flight:
             line += f"; {len(self._in_flight)} still running"
@@ -241,8 +243,8 @@ class Driver:
 def _outcome(folder: Path, run: str, code: int, log: Path) -> tuple[str, str]:
     """Return (verdict, "") for a run that reached a verdict, or ("", error message) for one that did not."""
     if not run:
-        last = "".join(log_tail(str(log))[-1:]).rstrip(".")
-        reason = f"The run ended with exit code {code} and no results{f' ({last})' if last else ''}."
+        last_line = "".join(log_tail(str(log))[-1:]).rstrip(".")
+        reason = f"The run ended with exit code {code} and no results{f' ({last_line})' if last_line else ''}."
         return "", _junit_error(folder / "junit.xml") or reason
     try:
         run_set = read_set([folder / run / "results.json"])

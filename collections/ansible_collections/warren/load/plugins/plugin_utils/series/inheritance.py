@@ -65,23 +65,27 @@ def missing_variables(variables: Variables, play_vars: Variables, loader: DataLo
     groups = (magic["groups"].get(group, ()) for group in ("generators", "managers", "workers", HOLLOW_GROUP))
     names = dict.fromkeys(name for group in groups for name in group)
     hosts = [_Host(magic["hostvars"], name, play_vars, loader) for name in names]
-    connection = {name for name in play_vars if name.startswith("ansible_")}
+    connection_names = {name for name in play_vars if name.startswith("ansible_")}
     settings = {name for host in hosts for name in host.variables if name.startswith(PREFIX)}
     missing = {}
-    for name in sorted(settings | connection):
-        readers = [host for host in (hosts if name in _PER_NODE | connection else hosts[:1]) if name in host.variables]
-        wanted = [host.value(name, host.variables) for host in readers]
-        if wanted != [host.value(name, host.inherited) for host in readers]:
-            missing[name] = _extra_variable(name, readers, wanted, play_vars)
+    for name in sorted(settings | connection_names):
+        readers = [
+            host for host in (hosts if name in _PER_NODE | connection_names else hosts[:1]) if name in host.variables
+        ]
+        parent_values = [host.value(name, host.variables) for host in readers]
+        if parent_values != [host.value(name, host.inherited) for host in readers]:
+            missing[name] = _extra_variable(name, readers, parent_values, play_vars)
     if missing.get(PYTHON, magic["ansible_playbook_python"]) != magic["ansible_playbook_python"]:
         raise _refusal(PYTHON, "it would also replace the load engine's Python")
     return missing
 
 
-def _extra_variable(name: str, hosts: Sequence[_Host], wanted: Sequence[object], play_vars: Variables) -> object:
-    if wanted[0] is not _UNRESOLVED and all(value == wanted[0] for value in wanted):
-        return wanted[0]
-    if name in play_vars and wanted == [host.value(name, {**host.inherited, name: play_vars[name]}) for host in hosts]:
+def _extra_variable(name: str, hosts: Sequence[_Host], parent_values: Sequence[object], play_vars: Variables) -> object:
+    if parent_values[0] is not _UNRESOLVED and all(value == parent_values[0] for value in parent_values):
+        return parent_values[0]
+    if name in play_vars and parent_values == [
+        host.value(name, {**host.inherited, name: play_vars[name]}) for host in hosts
+    ]:
         return Untemplated(play_vars[name])
     raise _refusal(name, "your playbook gives it a different value on each host")
 
@@ -135,4 +139,4 @@ def _plain(value: object, *, is_final: bool) -> object:
     if isinstance(value, (int, float)):
         return int(value) if isinstance(value, int) else float(value)
     text = "".join(str(value))  # without Ansible's data tags
-    return _Tagged("!unsafe", text) if is_final and any(mark in text for mark in ("{{", "{%", "{#")) else text
+    return _Tagged("!unsafe", text) if is_final and any(opener in text for opener in ("{{", "{%", "{#")) else text

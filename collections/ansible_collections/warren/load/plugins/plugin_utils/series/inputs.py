@@ -101,9 +101,11 @@ def lost_settings(planned: Mapping[str, t.Any], run: Mapping[str, t.Any]) -> lis
 
     ``planned`` is a result of settings_and_digests().
     """
-    wanted, got = (plain(recorded.given_values(side)) for side in (planned, run))
+    expected, actual = (plain(recorded.given_values(side)) for side in (planned, run))
     # A value that contains a secret is recorded without it.
-    differing = [name for name in _differing(wanted, got) if name not in wanted or REMOVED not in str(got.get(name))]
+    differing = [
+        name for name in _differing(expected, actual) if name not in expected or REMOVED not in str(actual.get(name))
+    ]
     differing += _differing(planned["digests"], run.get("digests", {}))
     return [name for name in dict.fromkeys(differing) if name not in _OF_EACH_RUN]
 
@@ -114,8 +116,8 @@ def _is_setting(name: str) -> bool:
 
 def _with_defaults(identity: Mapping[str, object]) -> dict[str, object]:
     explicit = recorded.given_values({"explicit_defaults": texts_at(identity, EXPLICIT_DEFAULTS)})
-    others = {name: value for name, value in identity.items() if name != EXPLICIT_DEFAULTS}
-    return {PREFIX + name: value for name, value in plain(explicit).items()} | others
+    other_inputs = {name: value for name, value in identity.items() if name != EXPLICIT_DEFAULTS}
+    return {PREFIX + name: value for name, value in plain(explicit).items()} | other_inputs
 
 
 def _differing(first: Mapping[str, object], second: Mapping[str, object]) -> list[str]:

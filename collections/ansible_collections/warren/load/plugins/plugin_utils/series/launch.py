@@ -54,17 +54,19 @@ def inherited_arguments(options: Mapping[str, object]) -> list[str]:
 
     Raises ResultsError if an option would prompt the user, for example for a password.
     """
-    prompts = [instead for key, instead in _PROMPTS.items() if options.get(key)]
-    prompts += [
+    alternatives = [option for key, option in _PROMPTS.items() if options.get(key)]
+    alternatives += [
         "--vault-id NAME@FILE" for vault in texts_at(options, "vault_ids") if vault.rpartition("@")[2] == "prompt"
     ]
-    if prompts:
-        raise ResultsError(f"Each run is a new ansible-playbook, which cannot ask for a password: use {prompts[0]}.")
+    if alternatives:
+        raise ResultsError(
+            f"Each run is a new ansible-playbook, which cannot ask for a password: use {alternatives[0]}."
+        )
     for key in _PASSWORD_FILES:
         files = [options[key]] if isinstance(options.get(key), str) else texts_at(options, key)
         if stream := next((name for name in map(str, files) if _is_stream(name.rpartition("@")[2])), ""):
             raise ResultsError(f"Each run reads the password again, but {stream} can be read only once: give a file.")
-    extra_vars = [given for given in texts_at(options, "extra_vars") if not _is_streamed(given)]
+    extra_vars = [argument for argument in texts_at(options, "extra_vars") if not _is_streamed(argument)]
     return options_of({**options, "extra_vars": extra_vars})
 
 

@@ -37,8 +37,8 @@ def load_obstacles(playbook: str, cluster: Settings, public: Public) -> Iterator
     """Yield the reasons why the load that the user asked for cannot run side by side."""
     if cluster["container_hosts"] or (cluster["_embedded"] and public.given("worker_kind") == "real"):
         yield Obstacle("real workers need a full load test", f"set {PREFIX}worker_kind=hollow")
-    for name, given in (("playbook", playbook), ("scenario_file", cluster["scenario_file"])):
-        if given:
+    for name, value in (("playbook", playbook), ("scenario_file", cluster["scenario_file"])):
+        if value:
             yield Obstacle("only the default load can run side by side", f"leave out {name}")
     for name, setting in SETTINGS.items():
         if setting.section in _SECTIONS and name not in _HONOURED and public.given(name) is not None:
@@ -48,11 +48,11 @@ def load_obstacles(playbook: str, cluster: Settings, public: Public) -> Iterator
     if len(cluster["managers"]) > 1:
         yield Obstacle("the cluster has several managers", f"set {PREFIX}managers=1")
     if sizes := given_sizes(public):
-        load, smaller = RoundLoad.of(cluster, public), f"leave out {all_of(sizes)}"
+        load, size_remedy = RoundLoad.of(cluster, public), f"leave out {all_of(sizes)}"
         if load.services > QUICK_SERVICES or load.containers > MAX_CONTAINERS:
-            yield Obstacle(f"the load has over {QUICK_SERVICES} services or {MAX_CONTAINERS} containers", smaller)
+            yield Obstacle(f"the load has over {QUICK_SERVICES} services or {MAX_CONTAINERS} containers", size_remedy)
         if not 0 < load.workers <= MAX_WORKERS:
-            yield Obstacle(f"each side must have 1 to {MAX_WORKERS} workers", smaller)
+            yield Obstacle(f"each side must have 1 to {MAX_WORKERS} workers", size_remedy)
 
 
 def given_sizes(public: Public) -> list[str]:

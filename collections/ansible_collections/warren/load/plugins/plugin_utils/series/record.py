@@ -90,8 +90,10 @@ class Series:
     @classmethod
     def find(cls, home: Path, kind: str, name: str) -> Series:
         """Load a series by its id, its path, or ``latest``. Raises ResultsError."""
-        places = [series_folder(home, f"latest-{kind}")] if name == "latest" else [home / name, Path(name).expanduser()]
-        path = next((place / FILE for place in places if (place / FILE).is_file()), None)
+        folders = (
+            [series_folder(home, f"latest-{kind}")] if name == "latest" else [home / name, Path(name).expanduser()]
+        )
+        path = next((folder / FILE for folder in folders if (folder / FILE).is_file()), None)
         if path is None:
             recent = ", ".join(sorted((file.parent.name for file in home.glob(f"{kind}-*/{FILE}")), reverse=True)[:3])
             remedy = f"name one of {recent}" if recent else "leave it out"
@@ -108,16 +110,16 @@ class Series:
                     "that started it."
                 )
             attempts = [Attempt(**fields) for fields in saved["attempts"]]
-            numbers = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
-            method = str(saved.get("method", "")), str(saved.get("reason", ""))
+            runs_and_seed = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
+            method_and_reason = str(saved.get("method", "")), str(saved.get("reason", ""))
             sizes = list(map(str, saved.get("sizes", ())))
             return cls(
                 path.parent.resolve(),
                 kind,
-                *numbers,
+                *runs_and_seed,
                 dict(saved["identity"]),
                 attempts,
-                *method,
+                *method_and_reason,
                 sizes,
                 min_rounds=int(saved.get("min_rounds", _EARLIER_MIN_ROUNDS)),
                 overlap=float(saved.get("overlap", 0.0)),
@@ -154,10 +156,10 @@ class Series:
 
     def counted(self) -> list[Attempt]:
         """Return the runs that need no repeat. A comparison repeats each run or round that ended in an error."""
-        starts = (self.attempts[at : at + self.at_once] for at in range(0, len(self.attempts), self.at_once))
+        batches = (self.attempts[index : index + self.at_once] for index in range(0, len(self.attempts), self.at_once))
         return [
             attempt
-            for batch in starts
+            for batch in batches
             if self.kind != "ab" or not any(attempt.error for attempt in batch)
             for attempt in batch
         ]
@@ -184,15 +186,17 @@ class Series:
     @property
     def runs(self) -> int:
         """The number of runs per side. The default depends only on how long runs take, never on their results."""
-        rounds = self.method == SIDE_BY_SIDE
-        least, most, budget = (
-            (self.min_rounds, MAX_ROUNDS, ROUNDS_BUDGET) if rounds else (DEFAULT_RUNS, MAX_RUNS, BUDGET)
+        in_rounds = self.method == SIDE_BY_SIDE
+        min_runs, max_runs, budget = (
+            (self.min_rounds, MAX_ROUNDS, ROUNDS_BUDGET) if in_rounds else (DEFAULT_RUNS, MAX_RUNS, BUDGET)
         )
         if self.given_runs or self.kind != "ab" or not self.mean_run_seconds:
-            return self.given_runs or least
-        made = len(self.counted())
-        fit = made + max(0, int((budget - sum(attempt.seconds for attempt in self.attempts)) / self.mean_run_seconds))
-        return max(least, min(most, fit // 2), (made + 1) // 2)
+            return self.given_runs or min_runs
+        runs_done = len(self.counted())
+        runs_that_fit = runs_done + max(
+            0, int((budget - sum(attempt.seconds for attempt in self.attempts)) / self.mean_run_seconds)
+        )
+        return max(min_runs, min(max_runs, runs_that_fit // 2), (runs_done + 1) // 2)
 
     def order(self) -> list[str]:
         """Return the side (such as base or new) that each run tests, in execution order.
@@ -203,10 +207,10 @@ class Series:
         sides = SIDES[self.kind]
         if not sides:
             return list(texts_at(self.identity, PARTS))
-        chance = random.Random(self.seed)
+        rng = random.Random(self.seed)
         order: list[str] = []
         while len(order) < self.runs * len(sides):
-            pair = chance.sample(sides, len(sides))
+            pair = rng.sample(sides, len(sides))
             order += [*pair, *reversed(pair)]
         return order[: self.runs * len(sides)]
 

@@ -74,18 +74,18 @@ def manager_count_override(
     ``fixed`` says nothing about the base, and several managers would prevent rounds, so it never adds any. Return {}
     if the user chose the number of managers, that is, if ``user_managers`` is not None.
     """
-    limited = [
+    is_limited = [
         program_sources.dialect_of(program.source, program.sha256, downloads) == "containers" for program in programs
     ]
-    unfit = any(limited) if MANAGER_JOIN.id in fixed else len(set(limited)) > 1
-    return {"warren_load_managers": 1} if user_managers is None and unfit else {}
+    needs_limit = any(is_limited) if MANAGER_JOIN.id in fixed else len(set(is_limited)) > 1
+    return {"warren_load_managers": 1} if user_managers is None and needs_limit else {}
 
 
-def parse_runs(given: object) -> int | None:
+def parse_runs(value: object) -> int | None:
     """Parse the number of runs, or return None if it was not given. Raises ResultsError."""
-    if given in (None, ""):
+    if value in (None, ""):
         return None
-    text = str(given).strip()
+    text = str(value).strip()
     if not (text.isascii() and text.isdigit() and MIN_RUNS <= int(text) <= MAX_RUNS):
         raise ResultsError(
             f"runs is {untrusted.sanitise_text(text)[:40]!r}: give a whole number from {MIN_RUNS} to {MAX_RUNS}."
@@ -101,15 +101,15 @@ def resolve_playbook(playbook: str, cluster: Settings) -> tuple[str, dict[str, o
     path = Path(playbook).expanduser()
     if path.is_file():
         return str(path.resolve()), {}
-    known = sorted(
+    known_names = sorted(
         file.stem.replace("_", "-")
         for file in Path(COLLECTION, "playbooks").glob("*.yml")
         if file.stem.replace("_", "-") in (*built_in_names(), "scenario") or file.stem.startswith("load_")
     )
     name = playbook.removeprefix("warren.load.").removesuffix(".yml").replace("_", "-")
-    if name not in known:
+    if name not in known_names:
         raise ResultsError(
-            f"playbook is {playbook!r}: give the path of a load test, or one of {truncate_list(known, 20)}."
+            f"playbook is {playbook!r}: give the path of a load test, or one of {truncate_list(known_names, 20)}."
         )
     return f"warren.load.{name.replace('-', '_')}", {}
 
@@ -126,9 +126,10 @@ def check_cluster(kind: str, cluster: Settings, running: Sequence[RunningNode]) 
             if kind == "ab" or cluster["endpoint"]
             else "give the program in warren_load_binary"
         )
-        other = "repeat.yml and compare.yml" if kind == "ab" else "load-small.yml"
+        playbooks = "repeat.yml and compare.yml" if kind == "ab" else "load-small.yml"
         raise ResultsError(
-            f"{kind}.yml starts a new cluster for each run, so it cannot test a running one: {remedy}, or use {other}."
+            f"{kind}.yml starts a new cluster for each run, so it cannot test a running one: {remedy}, or use "
+            f"{playbooks}."
         )
     if any(node.get("labels", {}).get("run") != "yes" for node in running):
         raise ResultsError(

@@ -108,12 +108,12 @@ class RoundHost:
         default, cluster = role_defaults("generator", self._cluster, self._context), self._cluster
         if "generator_python" in self._context[0]:
             return str(default("generator_python"))
-        given = {"wheels": cluster["wheels"], "python": default("generator_base_python")}
+        optional = {"wheels": cluster["wheels"], "python": default("generator_base_python")}
         arguments = {
             "requirements": default("generator_requirements"),
             "dest": cluster["libraries_dir"],
             "cache": cluster["packed_dir"],
-            **{name: value for name, value in given.items() if value},
+            **{name: value for name, value in optional.items() if value},
         }
         return str(self._require("python_libraries", arguments)["python"])
 

@@ -60,45 +60,48 @@ class Known(t.NamedTuple):
     reads_back: bool  # whether the round was asked to read creates back
 
 
-def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], secrets: Secrets) -> Results:
+def judge(side: SideResult, run_facts: Known, objectives: Sequence[Measurements], secrets: Secrets) -> Results:
     """Return the content of a side's results.json."""
-    host = text_at(known.environment, "generator")
+    host = text_at(run_facts.environment, "generator")
     samplers = [{**side["sampler"], "item": {"host": host}}] if side["sampler"] else []
-    seen = Observations(
+    observations = Observations(
         resources=process_figures.merge_sampler_results(samplers, managers=1),
         hollow=fleet_stats.merge_stats(rows_at(side["sampler"], "hollow")),
         profiles={"profiles": side["profiles"]},
-        hosts=rows_at(known.environment, "hosts"),
+        hosts=rows_at(run_facts.environment, "hosts"),
         generator=host,
         has_hollow_workers=True,
         managers=1,
-        simulated="simulator" in known.marks,
+        simulated="simulator" in run_facts.marks,
         cost=side["cost"],
-        fixed=texts_at(known.run, "fixed"),
+        fixed=texts_at(run_facts.run, "fixed"),
     )
     records = t.cast("dict[str, Record]", side["records"])
     # A manager that did not start has no sampler to measure the disk, but a round has only one host.
-    start = {ROUND: {"_full_disk": True}} if not samplers and _NO_SPACE in side["error"].lower() else {}
+    full_disk_record = {ROUND: {"_full_disk": True}} if not samplers and _NO_SPACE in side["error"].lower() else {}
     folded = fold.fold(
-        _STEPS, records | t.cast("dict[str, Record]", start), {ROUND: side["error"]} if side["error"] else {}, seen
+        _STEPS,
+        records | t.cast("dict[str, Record]", full_disk_record),
+        {ROUND: side["error"]} if side["error"] else {},
+        observations,
     )
     folded["measurements"] |= side["start_up"]
-    applying = rows.load_rows([row for row in objectives if row["id"] in OBJECTIVES])
+    applicable = rows.load_rows([row for row in objectives if row["id"] in OBJECTIVES])
     judged = judging.judge(
         folded["measurements"],
         folded["audit"],
-        applying,
-        scale=text_at(known.run, "scale"),
-        fail_at=text_at(known.run, "fail_at"),
-        marks=known.marks,
+        applicable,
+        scale=text_at(run_facts.run, "scale"),
+        fail_at=text_at(run_facts.run, "fail_at"),
+        marks=run_facts.marks,
     )
     return assemble(
         {
-            "run": known.run,
-            "marks": known.marks,
+            "run": run_facts.run,
+            "marks": run_facts.marks,
             "phases": [row for row in folded["phases"] if row["name"] in (ROUND, *records)],
-            "environment": known.environment,
-            "plan": {"owed": _owed(applying, known)} if records else {},
+            "environment": run_facts.environment,
+            "plan": {"owed": _owed(applicable, run_facts)} if records else {},
             "measurements": folded["measurements"],
             "audit": folded["audit"],
             "judgement": {"judgements": judged["judgements"]},
@@ -110,14 +113,14 @@ def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], se
     )
 
 
-def _owed(objectives: Sequence[rows.Row], known: Known) -> list[Owed]:
+def _owed(objectives: Sequence[rows.Row], run_facts: Known) -> list[Owed]:
     """Return the verdicts that a round owes: all of them, unless its services have no containers."""
-    excused = () if known.run.get("containers") else ("containers-stable",)
+    excused = () if run_facts.run.get("containers") else ("containers-stable",)
     judged = (
         row for row in per_step.applicable_objectives(objectives, "load", ()) if not (row.disabled or row.advisory)
     )
     owed = {row.id: Owed(id=row.id, label=row.label) for row in judged if row.id not in excused}
-    if "wrong-replies" in owed and known.reads_back:
+    if "wrong-replies" in owed and run_facts.reads_back:
         owed["wrong-replies"]["needs"] = ["replies.read_back"]
     return list(owed.values())
 

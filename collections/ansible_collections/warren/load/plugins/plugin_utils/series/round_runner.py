@@ -98,9 +98,9 @@ class Rounds:
         objectives = self._context[2].load_from_file(f"{COLLECTION}/roles/load/files/objectives.yml", unsafe=True)
         documents = {}
         for side in (side for side in spec["sides"] if side["name"] in sides):
-            known = self._known(batch, side, reads_back=bool(spec["read_back"]))
-            known.run.update(started=started, finished=_now().isoformat(), seed=spec["seed"])
-            documents[side["name"]] = round_results.judge(sides[side["name"]], known, objectives, self._secrets)
+            run_facts = self._known(batch, side, reads_back=bool(spec["read_back"]))
+            run_facts.run.update(started=started, finished=_now().isoformat(), seed=spec["seed"])
+            documents[side["name"]] = round_results.judge(sides[side["name"]], run_facts, objectives, self._secrets)
         _check_test_bed(list(documents.values()))
         for name, document in documents.items():
             folder = batch.series.folder / name / document["run"]["id"]
@@ -118,8 +118,8 @@ class Rounds:
     def _run(self, spec: Spec, log: Path, on_output: Callable[[str], None]) -> dict[str, SideResult]:
         lines: list[str] = []
 
-        def show(*more: str) -> None:
-            lines.extend(plain(line, secrets=self._secrets) for line in more)
+        def show(*new_lines: str) -> None:
+            lines.extend(plain(line, secrets=self._secrets) for line in new_lines)
             write(log, "".join(f"{line}\n" for line in lines).encode())
 
         def on_status(status: dict[str, object]) -> None:
@@ -170,8 +170,8 @@ class Rounds:
         return side_spec(name, f"{_now():%Y%m%d-%H%M%S}-{secrets.token_hex(2)}", settings, program, self._context)
 
     def _known(self, batch: Batch, side: SideSpec, *, reads_back: bool) -> round_results.Known:
-        cluster, load, which = self._cluster, batch.load, batch.program_of(side["name"])
-        program, given = self._host.installed.programs[which], self._recorded
+        cluster, load, program_side = self._cluster, batch.load, batch.program_of(side["name"])
+        program, recorded_inputs = self._host.installed.programs[program_side], self._recorded
         run: Measurements = {
             "id": side["id"],
             "cluster": cluster["name"],
@@ -183,14 +183,14 @@ class Rounds:
             "image": cluster["image"],
             "dialect": side["dialect"],
             "fail_at": cluster["fail_at"],
-            "fixed": cluster["fixed"] if which == "new" else [],
+            "fixed": cluster["fixed"] if program_side == "new" else [],
             "profiling": bool(self._settings["profile"] and program),
             # A round always has one manager, whether or not ab.yml had to set that.
-            "settings": {name: value for name, value in given["settings"].items() if name != "managers"}
+            "settings": {name: value for name, value in recorded_inputs["settings"].items() if name != "managers"}
             | self._settings,
-            "digests": given["digests"],
+            "digests": recorded_inputs["digests"],
         }
-        name = os.path.basename(displayable_url(self._programs[which].source))
+        name = os.path.basename(displayable_url(self._programs[program_side].source))
         identity = {key: program[key] for key in ("path", "sha256", "version") if program}
         environment: Measurements = {
             "program": {"name": name, "simulator": not program, **identity},

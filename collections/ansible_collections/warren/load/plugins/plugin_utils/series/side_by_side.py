@@ -49,25 +49,25 @@ class SideBySide:
         series, small = self.series, Batch(self.series, self.rounds.load)
         with reporting_damaged_results(series.folder):
             # A finished comparison that is green must be reported again without the host.
-            with_gains = has_pending_rounds(series, self.threshold)
-        if stopped := self._drive(small):
-            return stopped
+            trace_gains = has_pending_rounds(series, self.threshold)
+        if stop_reason := self._drive(small):
+            return stop_reason
         with reporting_damaged_results(series.folder):
             decision = gate.decide(series.results("base"), series.results("new"), self.threshold)
-        self._trace(small, [change for change in decision.changes if with_gains or change.verdict == SLOWER])
+        self._trace(small, [change for change in decision.changes if trace_gains or change.verdict == SLOWER])
         for size in LargeRounds.of(series) if decision.green else ():
             for batch, label, is_decided in size.pending(self.threshold):
-                if stopped := self._drive(batch, label, is_decided):
-                    return stopped
+                if stop_reason := self._drive(batch, label, is_decided):
+                    return stop_reason
             if not (size.batch.series.folder / TRACES).exists():
                 changes = size.results().changes(self.threshold)
                 loss = sizes.main_loss(changes)
-                self._trace(size.batch, [loss] if loss else sizes.improvements(changes)[:1] if with_gains else [])
+                self._trace(size.batch, [loss] if loss else sizes.improvements(changes)[:1] if trace_gains else [])
         return ""
 
     def _drive(self, batch: Batch, label: str = "", is_decided: Callable[[], bool] = lambda: False) -> str:
-        def play(starts: list[RunSpec], progress: Progress) -> int:
-            self.rounds.play(batch, starts[0].log, functools.partial(self.display.on_output, progress))
+        def play(specs: list[RunSpec], progress: Progress) -> int:
+            self.rounds.play(batch, specs[0].log, functools.partial(self.display.on_output, progress))
             self.display.on_end(progress)
             return 0
 

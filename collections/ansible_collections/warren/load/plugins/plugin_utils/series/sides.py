@@ -52,17 +52,17 @@ class RoundLoad:
 
     @property
     def containers(self) -> int:
-        work = workload(self.kinds, "", self.replicas)
-        return sum(work.of(number + 1).containers(self.workers) for number in range(self.services))
+        services = workload(self.kinds, "", self.replicas)
+        return sum(services.of(number + 1).containers(self.workers) for number in range(self.services))
 
 
-def role_defaults(role: str, cluster: Settings, context: Context, **more: object) -> Callable[[str], t.Any]:
+def role_defaults(role: str, cluster: Settings, context: Context, **extra_vars: object) -> Callable[[str], t.Any]:
     """Return a function that gives the value of one of a role's defaults, or of the variable that overrides it."""
     variables, templar, loader = context
     defaults = loader.load_from_file(f"{COLLECTION}/roles/{role}/defaults/main.yml", trusted_as_template=True)
-    known = {**defaults, **variables, f"{role}_cluster": cluster, **more}
-    template = templar.copy_with_new_env(available_variables=known).template
-    return lambda name: template(known[name])
+    scope = {**defaults, **variables, f"{role}_cluster": cluster, **extra_vars}
+    template = templar.copy_with_new_env(available_variables=scope).template
+    return lambda name: template(scope[name])
 
 
 def side_settings(name: str, folder: str, program: Mapping[str, t.Any], workers: int, cluster: Settings) -> Settings:
@@ -70,8 +70,8 @@ def side_settings(name: str, folder: str, program: Mapping[str, t.Any], workers:
 
     ``program`` is the result of the module `program`, or {} for the simulator.
     """
-    asked = cluster["dialect"] if cluster["dialect"] != "auto" else SCALES[cluster["scale"]]["dialect"]
-    dialect = program.get("dialect", asked)
+    default_dialect = cluster["dialect"] if cluster["dialect"] != "auto" else SCALES[cluster["scale"]]["dialect"]
+    dialect = program.get("dialect", default_dialect)
     tls = "tls" if dialect == "containers" else "plaintext"
     addresses = {"api_address": f"{ADDRESSES[name]}:8080", "raft_address": "127.0.0.1:7946"}
     manager = {"name": MANAGER, **addresses, "http_address": "127.0.0.1:9090"}
@@ -93,8 +93,8 @@ def side_settings(name: str, folder: str, program: Mapping[str, t.Any], workers:
         "fleet_hosts": [],
     }
     if not cluster["client_cert_file"] or is_issued_certificate(cluster["client_cert_file"]):
-        issued = f"{folder}/{ISSUED_CERTIFICATE}" if tls == "tls" else ""
-        changes |= {"client_cert_file": issued, "client_key_file": issued}
+        issued_path = f"{folder}/{ISSUED_CERTIFICATE}" if tls == "tls" else ""
+        changes |= {"client_cert_file": issued_path, "client_key_file": issued_path}
     settings = t.cast("Settings", {**cluster, **changes})
     settings["_flags"] = node_flags(settings)
     return settings
@@ -102,9 +102,9 @@ def side_settings(name: str, folder: str, program: Mapping[str, t.Any], workers:
 
 def side_spec(name: str, run_id: str, settings: Settings, program: Mapping[str, t.Any], context: Context) -> SideSpec:
     """Describe a side. ``settings`` come from side_settings()."""
-    copy = f"{settings['dir']}/bin/warren" if program else ""
-    manager = role_defaults(
-        "manager", settings, context, inventory_hostname=MANAGER, binary_program={**program, "path": copy}
+    binary_copy_path = f"{settings['dir']}/bin/warren" if program else ""
+    manager_default = role_defaults(
+        "manager", settings, context, inventory_hostname=MANAGER, binary_program={**program, "path": binary_copy_path}
     )
     workers = _workers(role_defaults("hollow_workers", settings, context))
     return {
@@ -112,8 +112,8 @@ def side_spec(name: str, run_id: str, settings: Settings, program: Mapping[str, 
         "id": run_id,
         "folder": settings["dir"],
         "binary": settings["binary"],
-        "copy": copy,
-        "manager": _manager(manager, settings),
+        "copy": binary_copy_path,
+        "manager": _manager(manager_default, settings),
         "workers": workers,
         "stats_file": f"{workers['chdir']}/stats.json",
         "api_address": settings["me"]["api_address"],

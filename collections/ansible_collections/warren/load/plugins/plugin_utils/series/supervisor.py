@@ -78,8 +78,8 @@ def _served(variables: str) -> t.Iterator[list[str]]:
         def serve() -> None:
             with contextlib.suppress(OSError):  # the folder is removed when the job ends
                 while True:
-                    with contextlib.suppress(BrokenPipeError), open(os.open(pipe, os.O_WRONLY), "wb") as reader:
-                        reader.write(variables.encode())
+                    with contextlib.suppress(BrokenPipeError), open(os.open(pipe, os.O_WRONLY), "wb") as stream:
+                        stream.write(variables.encode())
                         # The next reader gets a new pipe, so that this one sees the end of the text.
                         pipe.unlink()
                         os.mkfifo(pipe, 0o600)
@@ -101,7 +101,7 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
         env={**os.environ, "NO_COLOR": "1", "ANSIBLE_FORCE_COLOR": "0", "TERM": "dumb"},
         start_new_session=True,
     ) as process:
-        output, partial = t.cast("t.IO[bytes]", process.stdout).fileno(), b""
+        output, unfinished_line = t.cast("t.IO[bytes]", process.stdout).fileno(), b""
         while True:
             # Do not wait for EOF: a background process, such as an SSH master, can keep the pipe open.
             exited = process.poll() is not None
@@ -110,13 +110,13 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
                 with contextlib.suppress(ProcessLookupError, PermissionError):
                     os.killpg(process.pid, signal.SIGKILL)
             if select.select([output], [], [], 0 if exited else _POLL_SECONDS)[0] and (chunk := os.read(output, 65536)):
-                *lines, partial = (partial + chunk).split(b"\n")
+                *lines, unfinished_line = (unfinished_line + chunk).split(b"\n")
                 for line in lines:
                     relay(line.decode("utf-8", "replace"))
             elif exited:
                 break
-        if partial:
-            relay(partial.decode("utf-8", "replace"))
+        if unfinished_line:
+            relay(unfinished_line.decode("utf-8", "replace"))
     return process.returncode if process.returncode >= 0 else 128 - process.returncode
 
 

@@ -36,9 +36,12 @@ def is_static(program: bytes) -> bool:
     """Return whether ``program`` is a statically linked 64-bit little-endian ELF binary. The image has no libraries."""
     if len(program) < 64 or program[:6] != b"\x7fELF\x02\x01":
         return False
-    (table,) = struct.unpack_from("<Q", program, 32)
-    size, count = struct.unpack_from("<HH", program, 54)
-    return all(struct.unpack_from("<I", program, table + size * index)[0] != PT_INTERP for index in range(count))
+    (headers_offset,) = struct.unpack_from("<Q", program, 32)
+    header_size, count = struct.unpack_from("<HH", program, 54)
+    return all(
+        struct.unpack_from("<I", program, headers_offset + header_size * index)[0] != PT_INTERP
+        for index in range(count)
+    )
 
 
 def write_image(path: str, command: str = COMMAND, program: str = PROGRAM) -> None:

@@ -112,8 +112,8 @@ class Images:
             if "manifest.json" in members and (incomplete or not self.names):
                 self.names.clear()
                 self._read_docker(members)
-                saved = {prefix + name for name in self.names for prefix in IMPLIED_PREFIXES}
-                incomplete = [name for name in incomplete if name not in saved and not name.startswith("sha256:")]
+                saved_names = {prefix + name for name in self.names for prefix in IMPLIED_PREFIXES}
+                incomplete = [name for name in incomplete if name not in saved_names and not name.startswith("sha256:")]
         except OSError as error:
             raise ArchiveError(f"{path} cannot be read: {error.strerror}.") from error
         except RecursionError:
@@ -134,18 +134,18 @@ class Images:
         if ":" in reference:
             return reference if reference in self._manifests else ""
         if reference.endswith(UPDATE_SUFFIX):
-            other = reference.removesuffix(UPDATE_SUFFIX)
+            twin_tag = reference.removesuffix(UPDATE_SUFFIX)
         else:
-            other = reference + UPDATE_SUFFIX
-        return self._tagged(repository, reference) or self._tagged(repository, other)
+            twin_tag = reference + UPDATE_SUFFIX
+        return self._tagged(repository, reference) or self._tagged(repository, twin_tag)
 
     def _tagged(self, repository: str, reference: str) -> str:
-        wanted = f"{repository}:{reference}"
+        full_name = f"{repository}:{reference}"
         candidates = (
-            *([prefix + wanted] for prefix in IMPLIED_PREFIXES),
-            [re.sub(r"^(docker\.io/)?(library/)?", "", wanted)],  # as Docker lists its own names
-            [name for name in self.names if name.partition("/")[2] == wanted and re.match(r"[^/]*[.:]", name)],
-            [name for name in self.names if name.endswith(f"/{wanted}")],
+            *([prefix + full_name] for prefix in IMPLIED_PREFIXES),
+            [re.sub(r"^(docker\.io/)?(library/)?", "", full_name)],  # as Docker lists its own names
+            [name for name in self.names if name.partition("/")[2] == full_name and re.match(r"[^/]*[.:]", name)],
+            [name for name in self.names if name.endswith(f"/{full_name}")],
             [reference],  # an OCI layout may name its images by tag alone
             self.names,
         )
@@ -183,12 +183,14 @@ class Images:
             if match and member.isfile():
                 self.blobs[f"{match[1]}:{match[2]}"] = _blob(member, "application/octet-stream")
         images: dict[str, dict[str, Descriptor]] = {}
-        listed = []
+        listed_names = []
         for descriptor in self._json(_blob(members["index.json"]))["manifests"]:
             image = self._pullable_part(descriptor)
             if not self._is_attachment(descriptor):
                 annotations = descriptor.get("annotations") or {}
-                listed.append(name := str(annotations.get(FULL_NAME) or annotations.get(NAME) or descriptor["digest"]))
+                listed_names.append(
+                    name := str(annotations.get(FULL_NAME) or annotations.get(NAME) or descriptor["digest"])
+                )
                 if image:
                     images.setdefault(name, {})[image["digest"]] = image
         for name, variants in images.items():
@@ -197,7 +199,7 @@ class Images:
             if len(entries) > 1:
                 entries = [self._add_manifest({"manifests": list(map(self._with_platform, entries))}, "index")]
             self.names[name] = entries[0]["digest"]
-        return [name for name in listed if name not in images]
+        return [name for name in listed_names if name not in images]
 
     def _pullable_part(self, descriptor: Descriptor, depth: int = MAX_INDEX_DEPTH) -> Descriptor | None:
         """Return the descriptor to serve in place of ``descriptor``, or None if the archive lacks a part of the image.
@@ -238,9 +240,9 @@ class Images:
 
     def _has_layers(self, manifest: dict[str, Any]) -> bool:
         layers = manifest.get("layers") or []
-        unpacked = (self._config(manifest).get("rootfs") or {}).get("diff_ids") or []
+        diff_ids = (self._config(manifest).get("rootfs") or {}).get("diff_ids") or []
         present = all(descriptor["digest"] in self.blobs for descriptor in [manifest["config"], *layers])
-        return present and len(layers) >= len(unpacked)
+        return present and len(layers) >= len(diff_ids)
 
     def _is_attachment(self, descriptor: Descriptor) -> bool:
         """Return whether a manifest is an attestation or a signature, which describes an image and cannot be run."""
@@ -275,14 +277,14 @@ class Images:
 
     def _add_blob(self, member: tarfile.TarInfo, media_type: str) -> Descriptor:
         blob = _blob(member)
-        hashed = hashlib.sha256()
+        hasher = hashlib.sha256()
         position = 0
         while position < blob.size:
             part = self.read_blob(blob, position)
-            media_type += next((packed for begin, packed in PACKED if not position and part.startswith(begin)), "")
-            hashed.update(part)
+            media_type += next((suffix for magic, suffix in PACKED if not position and part.startswith(magic)), "")
+            hasher.update(part)
             position += len(part)
-        digest = f"sha256:{hashed.hexdigest()}"
+        digest = f"sha256:{hasher.hexdigest()}"
         self.blobs[digest] = Blob(media_type, blob.size, blob.offset)
         return {"mediaType": media_type, "digest": digest, "size": blob.size}
 
@@ -355,30 +357,32 @@ class Handler(BoundedHandler):
 def _decompressed(stream: IO[bytes], path: str) -> IO[bytes]:
     """Return ``stream`` if it is not compressed, or else an unnamed temporary file with its content."""
     head = os.pread(stream.fileno(), 10, 0)
-    tools = next((tools for pattern, tools in COMPRESSIONS.items() if re.match(pattern, head)), None)
-    if tools is None:
+    module_and_program = next(
+        (module_and_program for pattern, module_and_program in COMPRESSIONS.items() if re.match(pattern, head)), None
+    )
+    if module_and_program is None:
         return stream
     # Prefer /var/tmp, because /tmp is often in memory, which the containers need.
     folder = os.environ.get("TMPDIR") or ("/var/tmp" if os.access("/var/tmp", os.W_OK) else tempfile.gettempdir())
-    room = shutil.disk_usage(folder).free // 2  # containerd needs as much again
+    max_bytes = shutil.disk_usage(folder).free // 2  # containerd needs as much again
     with contextlib.ExitStack() as on_failure:
-        copy = on_failure.enter_context(tempfile.TemporaryFile(dir=folder))
+        tar_file = on_failure.enter_context(tempfile.TemporaryFile(dir=folder))
         try:
-            with _decompressor(stream, path, *tools) as content:
+            with _decompressor(stream, path, *module_and_program) as content:
                 while part := content.read(1 << 20):
-                    if copy.tell() + len(part) > room:
+                    if tar_file.tell() + len(part) > max_bytes:
                         raise ArchiveError(
                             f"{path} would fill more than half of the free space in {folder}: save fewer images in "
                             "one archive, or give the host a larger disk."
                         )
-                    copy.write(part)
+                    tar_file.write(part)
         except ArchiveError:
             raise
         except Exception as error:  # each compression module has its own exceptions
             raise ArchiveError(f"{path} cannot be decompressed ({error}): save the image again.") from error
-        copy.seek(0)
+        tar_file.seek(0)
         on_failure.pop_all()
-    return copy
+    return tar_file
 
 
 @contextlib.contextmanager

@@ -80,7 +80,7 @@ def _overview(group: str | None = None) -> str:
     return "\n".join(lines)
 
 
-def _run_command(words: tuple[str, ...], rest: list[str]) -> int:
+def _run_command(words: tuple[str, ...], argv: list[str]) -> int:
     command = COMMANDS[words]
     try:
         module = importlib.import_module(f"{__package__}.{command.module}")
@@ -96,32 +96,32 @@ def _run_command(words: tuple[str, ...], rest: list[str]) -> int:
     )
     getattr(module, command.add_flags)(parser)
     _add_global_flags(parser)
-    return int(getattr(module, command.run)(parser.parse_args(rest)))
+    return int(getattr(module, command.run)(parser.parse_args(argv)))
 
 
 def main(argv: list[str]) -> int:
     """Run the command in ``argv`` and return the exit code that Warren would."""
-    globals_first = _Parser(prog=PROGRAM, add_help=False, allow_abbrev=False)
-    _add_global_flags(globals_first)
-    globals_first.add_argument("--version", action="store_true")
-    globals_first.add_argument("-h", "--help", action="store_true")
-    globals_first.add_argument("words", nargs=argparse.REMAINDER)
-    first = globals_first.parse_args(argv)
-    before = argv[: len(argv) - len(first.words)]
-    words = first.words
-    if first.version:
+    global_parser = _Parser(prog=PROGRAM, add_help=False, allow_abbrev=False)
+    _add_global_flags(global_parser)
+    global_parser.add_argument("--version", action="store_true")
+    global_parser.add_argument("-h", "--help", action="store_true")
+    global_parser.add_argument("words", nargs=argparse.REMAINDER)
+    global_options = global_parser.parse_args(argv)
+    global_flags = argv[: len(argv) - len(global_options.words)]
+    words = global_options.words
+    if global_options.version:
         print(VERSION)
         return 0
-    if first.help or not words:
+    if global_options.help or not words:
         print(_overview())
         return 0
     if (words[0],) in COMMANDS:
-        return _run_command((words[0],), before + words[1:])
+        return _run_command((words[0],), global_flags + words[1:])
     if words[0] not in GROUPS:
         print(f'Error: unknown command "{words[0]}" for "warren" (simulator)', file=sys.stderr)
         return 1
     if tuple(words[:2]) in COMMANDS:
-        return _run_command((words[0], words[1]), before + words[2:])
+        return _run_command((words[0], words[1]), global_flags + words[2:])
     unknown = [word for word in words[1:] if word.startswith("-") and word not in {"-h", "--help"}]
     if unknown:
         print(f"Error: unknown flag: {unknown[0]}", file=sys.stderr)

@@ -48,11 +48,11 @@ async def _call(
 
 
 def _command(
-    work: t.Callable[[argparse.Namespace], t.Coroutine[t.Any, t.Any, None]],
+    handler: t.Callable[[argparse.Namespace], t.Coroutine[t.Any, t.Any, None]],
 ) -> t.Callable[[argparse.Namespace], int]:
     def run(arguments: argparse.Namespace) -> int:
         try:
-            asyncio.run(work(arguments))
+            asyncio.run(handler(arguments))
         except (_CommandError, ValueError, OSError) as error:
             print(f"Error: {error}", file=sys.stderr)
             return 1

@@ -31,8 +31,8 @@ class Clock:
         """
         loop = asyncio.get_running_loop()
         step = self.real(period)
-        due = loop.time() + step
+        next_tick = loop.time() + step
         while True:
-            await asyncio.sleep(max(0.0, due - loop.time()))
+            await asyncio.sleep(max(0.0, next_tick - loop.time()))
             await work()
-            due = max(due + step, loop.time())
+            next_tick = max(next_tick + step, loop.time())

@@ -46,12 +46,12 @@ class Containerd:
         # Spawning a process blocks the event loop, so spawn one at a time to let heartbeats be sent in between.
         self._spawning = asyncio.Lock()
 
-    async def run_ctr(self, *words: str) -> str:
+    async def run_ctr(self, *arguments: str) -> str:
         """Run `ctr` with the given arguments and return its output. Raises CtrError if the command fails."""
         try:
             async with self._spawning:
                 process = await asyncio.create_subprocess_exec(
-                    *("ctr", "--address", self.socket, "--namespace", "warren", *words),
+                    *("ctr", "--address", self.socket, "--namespace", "warren", *arguments),
                     stdin=asyncio.subprocess.DEVNULL,
                     stdout=asyncio.subprocess.PIPE,
                     stderr=asyncio.subprocess.PIPE,
@@ -119,8 +119,8 @@ class ContainerWorker(HollowWorker):
     def _begin_stop(self, container_id: str, now: float) -> None:
         self._spawn(self._stop_container(container_id, now))
 
-    def _spawn(self, work: t.Coroutine[t.Any, t.Any, None]) -> None:
-        task = asyncio.get_running_loop().create_task(work)
+    def _spawn(self, coroutine: t.Coroutine[t.Any, t.Any, None]) -> None:
+        task = asyncio.get_running_loop().create_task(coroutine)
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)
 
@@ -156,15 +156,15 @@ class ContainerWorker(HollowWorker):
         if "unnoticed-death" in self.behaviour.defects:
             return
         # List the running containers first, so that one that starts during the query is not mistaken for exited.
-        running = [container_id for container_id, held in self.held.items() if held.state == RUNNING]
+        running = [container_id for container_id, container in self.held.items() if container.state == RUNNING]
         try:
             states = await self._containerd.states()
         except CtrError as error:
             self._say(f"Failed to get container status: {error}")
             return
         for container_id in running:
-            held = self.held.get(container_id)
-            if held is not None and not held.stopping and states.get(container_id) != "RUNNING":
+            container = self.held.get(container_id)
+            if container is not None and not container.stopping and states.get(container_id) != "RUNNING":
                 self._set_state(container_id, COMPLETE)
                 if "left-tasks" not in self.behaviour.defects:
                     with contextlib.suppress(CtrError):

@@ -82,10 +82,10 @@ class MeasuredCosts:
     def slowdown_factor(self) -> float:
         """Return how many times slower commits and table scans currently are, due to CPU use by recent table scans."""
         now = asyncio.get_running_loop().time()
-        memory = self._clock.real(LOAD_TIME_CONSTANT)
-        self._scanned *= math.exp((self._scanned_at - now) / memory)
+        time_constant = self._clock.real(LOAD_TIME_CONSTANT)
+        self._scanned *= math.exp((self._scanned_at - now) / time_constant)
         self._scanned_at = now
-        return 1 + CONTENTION * min(1.0, self._scanned / memory) ** 2
+        return 1 + CONTENTION * min(1.0, self._scanned / time_constant) ** 2
 
     async def commit(self, submit: Callable[[], Awaitable[t.Any]]) -> t.Any:
         """Wait for earlier commits and for the simulated disk write, then submit the commit."""

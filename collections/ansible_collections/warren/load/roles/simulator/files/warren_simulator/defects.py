@@ -123,6 +123,6 @@ def parse_defects(texts: list[str], repairs: list[str]) -> Defects:
             raise ValueError(f"--defect {text}: the period must be more than 0")
     unknown = sorted(set(repairs) - set(OF_THE_SIMULATOR))
     if unknown:
-        known = ", ".join(sorted(OF_THE_SIMULATOR))
-        raise ValueError(f"--repair {unknown[0]}: there is no such repair; choose from {known}")
+        choices = ", ".join(sorted(OF_THE_SIMULATOR))
+        raise ValueError(f"--repair {unknown[0]}: there is no such repair; choose from {choices}")
     return Defects(switches, frozenset(repairs))

@@ -199,13 +199,13 @@ class Fleet:
             if not self._stop.is_set():
                 tasks += self._start_timers()
                 tasks += [asyncio.create_task(self._follow_leader())] if self._follows else []
-                running = f"Hollow workers are running: {len(self.registered)} registered with {self._address}."
-                for line in (self.options.ready_text or running).splitlines():
+                summary = f"Hollow workers are running: {len(self.registered)} registered with {self._address}."
+                for line in (self.options.ready_text or summary).splitlines():
                     self.say(line)
             tasks.append(asyncio.create_task(self._wait_for_stop()))
             # Wait for stop(), or for a background task to fail (on a full disk, for example) and raise its error.
-            ended, _running = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
-            for task in ended:
+            ended_tasks, _running = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+            for task in ended_tasks:
                 task.result()
         finally:
             for task in tasks:
@@ -278,8 +278,8 @@ class Fleet:
                     self._count_error(error)
                     if not isinstance(error, DeadlineExceeded):
                         self._refusal = error
-                    named = error.raft_address if isinstance(error, NotLeader) else None
-                    await self._switch_to_leader(address, named)
+                    leader_raft_address = error.raft_address if isinstance(error, NotLeader) else None
+                    await self._switch_to_leader(address, leader_raft_address)
                     await asyncio.sleep(REGISTER_PAUSE)
                 else:
                     self._refusal, self._last_registration = None, time.monotonic()
@@ -295,10 +295,10 @@ class Fleet:
         self._connections[worker.node_id] = connection
         await connection.connect()
 
-    async def _switch_to_leader(self, failed: str, raft_address: str | None = None) -> None:
-        """Switch from the manager ``failed`` to the leader, if any. ``raft_address`` is the leader that it named."""
+    async def _switch_to_leader(self, failed_address: str, raft_address: str | None = None) -> None:
+        """Switch from ``failed_address`` to the leader, if any. ``raft_address`` is the leader that it named."""
         async with self._switch_lock:
-            if not self._has_choice or self._address != failed or time.monotonic() < self._next_search:
+            if not self._has_choice or self._address != failed_address or time.monotonic() < self._next_search:
                 return
             if leader := self.options.managers.get(raft_address or "") or await self._search.find():
                 try:
@@ -313,11 +313,11 @@ class Fleet:
             with contextlib.suppress(TimeoutError):
                 async with asyncio_compat.timeout(HEARTBEAT / self.options.clock_factor):
                     await self._call_failed.wait()
-            before = self._address
-            if self._call_failed.is_set() or not await self._search.find(before):
-                await self._switch_to_leader(before)
+            old_address = self._address
+            if self._call_failed.is_set() or not await self._search.find(old_address):
+                await self._switch_to_leader(old_address)
             self._call_failed.clear()
-            if self._address != before:
+            if self._address != old_address:
                 self.say(f"Hollow workers follow the leader to {self._address}.")
             await asyncio.sleep(SEARCH_PAUSE)
 
@@ -345,19 +345,19 @@ class Fleet:
     ) -> None:
         """Call ``tick`` every ``interval``. As with a Go ticker, ticks missed during a slow call merge into one."""
         interval /= self.options.clock_factor
-        due = time.monotonic() + offset * interval
+        next_tick = time.monotonic() + offset * interval
         while True:
-            pause = due - time.monotonic()
+            pause = next_tick - time.monotonic()
             if pause > 0:
                 await asyncio.sleep(pause)
                 # Count a tick as late only if our sleep overran, not if a slow reply from the manager delayed it.
-                if time.monotonic() - due > LATE_FRACTION * interval:
+                if time.monotonic() - next_tick > LATE_FRACTION * interval:
                     counts.late += 1
             await tick(worker)
-            due += interval
-            behind = time.monotonic() - due
-            if behind > interval:
-                due += behind // interval * interval
+            next_tick += interval
+            lag = time.monotonic() - next_tick
+            if lag > interval:
+                next_tick += lag // interval * interval
 
     async def _call(self, method: str, request: bytes, kind: str, node_id: str) -> bytes | None:
         counts: Counts = getattr(self, kind)

@@ -139,27 +139,27 @@ class HollowWorker:
             records = message("ListContainersResponse").FromString(reply).containers
             self.foreign = []
             for record in records:
-                held = self.held.get(record.id)
+                container = self.held.get(record.id)
                 if record.runtime_container_id == PURGE_MARK:
                     self._purge(record.id, record.desired_state, now)
-                elif held is None and self._is_foreign(record):
+                elif container is None and self._is_foreign(record):
                     self._note_foreign(record)
-                elif record.desired_state == "running" and held is None:
+                elif record.desired_state == "running" and container is None:
                     exits = run_id_of_failing(record.service_name) is not None
                     self._hold(record.id, LocalContainer(PENDING, record.image, exits=exits))
                     self._start(record.id, record.image, now)
                 elif record.desired_state == "shutdown":
-                    self._stop(record.id, held, record.actual_state, now)
+                    self._stop(record.id, container, record.actual_state, now)
             for container_id in self.held.keys() - {record.id for record in records}:
                 self._lose_record(container_id, sweep=sweep)
         self.advance(now)
 
     def _lose_record(self, container_id: str, *, sweep: bool) -> None:
-        held = self.held[container_id]
+        container = self.held[container_id]
         if sweep or ORPHANS.id in self.behaviour.repairs:
             self._forget(container_id)
-        elif held.state == RUNNING and not (held.stopping or held.unlisted):
-            held.unlisted = True
+        elif container.state == RUNNING and not (container.stopping or container.unlisted):
+            container.unlisted = True
             self.kept_without_record += 1
 
     def reject(self, reply: bytes, now: float) -> None:
@@ -188,12 +188,12 @@ class HollowWorker:
     def _start(self, container_id: str, _image: str, now: float) -> None:
         self._schedule(container_id, now + self.behaviour.start_delay)
 
-    def _stop(self, container_id: str, held: LocalContainer | None, actual: str, now: float) -> None:
-        if held is None:
+    def _stop(self, container_id: str, container: LocalContainer | None, actual: str, now: float) -> None:
+        if container is None:
             if not self._leaks_shutdowns and actual != COMPLETE:
                 self._hold(container_id, LocalContainer(COMPLETE, stopped=True))
-        elif not (held.stopping or held.stopped):
-            held.stopping = True
+        elif not (container.stopping or container.stopped):
+            container.stopping = True
             self._begin_stop(container_id, now)
 
     def _begin_stop(self, container_id: str, now: float) -> None:
@@ -213,28 +213,28 @@ class HollowWorker:
         """Advance to time ``now``: start, fail, stop and forget the containers that are due."""
         while self._due and self._due[0][0] <= now:
             due, container_id = heapq.heappop(self._due)
-            held = self.held.get(container_id)
-            if held is None or held.due != due:
+            container = self.held.get(container_id)
+            if container is None or container.due != due:
                 continue
-            held.due = None
-            if held.stopped:
-                self.forgotten_stops += not held.sent
+            container.due = None
+            if container.stopped:
+                self.forgotten_stops += not container.sent
                 self._forget(container_id)
-            elif held.stopping:
+            elif container.stopping:
                 self._finish_stop(container_id, due)
-            elif held.state == PENDING:
-                self._set_state(container_id, state := self._state_after_start(held.image))
-                if held.exits and state == RUNNING:
+            elif container.state == PENDING:
+                self._set_state(container_id, state := self._state_after_start(container.image))
+                if container.exits and state == RUNNING:
                     self._exit(container_id, due)
             else:
-                self._set_state(container_id, COMPLETE if held.succeeds else FAILED)
+                self._set_state(container_id, COMPLETE if container.succeeds else FAILED)
 
     def kill(self, container_id: str, now: float, *, succeeds: bool = False) -> None:
         """End a container, if it runs on this worker."""
         self.advance(now)
-        held = self.held.get(container_id)
-        if held is not None and held.state == RUNNING and not (held.stopping or held.exits):
-            held.exits, held.succeeds = True, succeeds
+        container = self.held.get(container_id)
+        if container is not None and container.state == RUNNING and not (container.stopping or container.exits):
+            container.exits, container.succeeds = True, succeeds
             self._exit(container_id, now)
 
     def _exit(self, container_id: str, now: float) -> None:
@@ -245,9 +245,9 @@ class HollowWorker:
 
     def _set_state(self, container_id: str, state: str) -> None:
         """Set a container's state, unless the container has been stopped or forgotten."""
-        held = self.held.get(container_id)
-        if held is not None and not held.stopped:
-            self._hold(container_id, dataclasses.replace(held, state=state, sent=False, reported=False))
+        container = self.held.get(container_id)
+        if container is not None and not container.stopped:
+            self._hold(container_id, dataclasses.replace(container, state=state, sent=False, reported=False))
 
     def _state_after_start(self, image: str) -> str:
         if "pull-failure" in self.behaviour.defects and not has_registry(image):
@@ -257,13 +257,13 @@ class HollowWorker:
             return COMPLETE
         return FAILED if self._random.random() < self.behaviour.fail_fraction else RUNNING
 
-    def _hold(self, container_id: str, held: LocalContainer) -> None:
+    def _hold(self, container_id: str, container: LocalContainer) -> None:
         if before := self.held.get(container_id):
             self.states[before.state] -= 1
-        self.states[held.state] += 1
-        self.held[container_id] = held
+        self.states[container.state] += 1
+        self.held[container_id] = container
         self._full_beat = None
-        self._notify(container_id, before, runs=held.state == RUNNING)
+        self._notify(container_id, before, runs=container.state == RUNNING)
 
     def _notify(self, container_id: str, before: LocalContainer | None, *, runs: bool) -> None:
         if self.on_change and runs != (before is not None and before.state == RUNNING):
@@ -291,12 +291,14 @@ class HollowWorker:
         if not self.held:
             return [self._empty_beat]
         if quiet:
-            return [self._encode_beat(name for name, held in self.held.items() if held.exits or held.stopped)]
+            return [
+                self._encode_beat(name for name, container in self.held.items() if container.exits or container.stopped)
+            ]
         if self.behaviour.heartbeats == "full":
             if self._full_beat is None:
                 self._full_beat = self._encode_beat(self.held)
             return [self._full_beat]
-        changed = [container_id for container_id, held in self.held.items() if not held.reported]
+        changed = [container_id for container_id, container in self.held.items() if not container.reported]
         return [
             self._encode_beat(changed[start : start + MAX_STATUSES]) for start in range(0, len(changed), MAX_STATUSES)
         ] or [self._empty_beat]
@@ -319,9 +321,9 @@ class HollowWorker:
             return
         self._acknowledged = beat
         for container_id, state in beat.states.items():
-            held = self.held.get(container_id)
-            if held is None or held.state != state:
+            container = self.held.get(container_id)
+            if container is None or container.state != state:
                 continue
-            held.reported = True
-            if held.stopped and not self._leaks_shutdowns:
+            container.reported = True
+            if container.stopped and not self._leaks_shutdowns:
                 self._forget(container_id)

@@ -61,8 +61,8 @@ class Health:
         states = {
             name: f"unhealthy: {problem}" if problem else "healthy" for name, problem in sorted(self._problems.items())
         }
-        bad = any(self._problems.values())
-        return (503 if bad else 200), self._body("unhealthy" if bad else "healthy", states)
+        is_unhealthy = any(self._problems.values())
+        return (503 if is_unhealthy else 200), self._body("unhealthy" if is_unhealthy else "healthy", states)
 
     def ready(self) -> tuple[int, dict[str, t.Any]]:
         """Return the status code and body for /ready."""
@@ -90,9 +90,9 @@ class _Handler(BoundedHandler):
         answer = self._profile(url.path, parse_qs(url.query)) if url.path.startswith(_PPROF) else self._page(url.path)
         if answer is None:
             answer = 404, "text/plain; charset=utf-8", b"404 page not found\n"
-        status, kind, body = answer
+        status, content_type, body = answer
         self.send_response(status)
-        self.send_header("Content-Type", kind)
+        self.send_header("Content-Type", content_type)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         if self.command != "HEAD":

@@ -58,11 +58,13 @@ class LeaderSearch:
             return None
         if info.leader_addr in self._managers:
             return address if self._managers[info.leader_addr] == address else None
-        listed = [
+        listed_managers = [
             members.Listed(api, api, raft, self._resolved.get(api, PLAINTEXT).certificate)
             for raft, api in self._managers.items()
         ]
-        ids = await asyncio.to_thread(members.match, listed, {server.id: server.address for server in info.servers})
+        ids = await asyncio.to_thread(
+            members.match, listed_managers, {server.id: server.address for server in info.servers}
+        )
         return address if ids.get(address) == info.leader_id else None
 
     async def close(self) -> None:

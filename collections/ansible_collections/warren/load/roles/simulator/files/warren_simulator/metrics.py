@@ -28,8 +28,8 @@ def _format_number(value: float) -> str:
 
 
 def _format_series(name: str, labels: Labels, value: float) -> str:
-    inner = ",".join(f'{key}="{text}"' for key, text in labels)
-    return f"{name}{{{inner}}} {_format_number(value)}" if inner else f"{name} {_format_number(value)}"
+    label_text = ",".join(f'{key}="{text}"' for key, text in labels)
+    return f"{name}{{{label_text}}} {_format_number(value)}" if label_text else f"{name} {_format_number(value)}"
 
 
 class Histogram:
@@ -177,16 +177,16 @@ def resident_bytes() -> int:
 def collect(metrics: Metrics, manager: t.Any) -> None:
     """Refresh the gauges from the state of a ``manager.Manager``, as Warren does every 15 s."""
     store = manager.store
-    nodes: dict[tuple[str, str], int] = {}
+    node_counts: dict[tuple[str, str], int] = {}
     for node in store.nodes:
-        nodes[node.role, node.status] = nodes.get((node.role, node.status), 0) + 1
-    for (role, status), number in nodes.items():
+        node_counts[node.role, node.status] = node_counts.get((node.role, node.status), 0) + 1
+    for (role, status), number in node_counts.items():
         metrics.set("warren_nodes_total", number, role=role, status=status)
-    states: dict[str, int] = {}
+    state_counts: dict[str, int] = {}
     for service in store.services:  # containers of deleted services are not counted
         for container in store.containers.of_service(service.id):
-            states[container.actual_state] = states.get(container.actual_state, 0) + 1
-    for state, number in states.items():
+            state_counts[container.actual_state] = state_counts.get(container.actual_state, 0) + 1
+    for state, number in state_counts.items():
         metrics.set(f"warren_{metrics.noun}_total", number, state=state)
     for kind in ("services", "secrets", "volumes"):
         metrics.set(f"warren_{kind}_total", len(store.table(kind)))

@@ -49,39 +49,39 @@ def encode(
     out = bytearray()
     tables = bytearray()
 
-    def text(string: str) -> int:
+    def string_id(string: str) -> int:
         return strings.setdefault(string, len(strings))
 
-    def location(frame: tuple[str, str, int]) -> int:
-        known = locations.get(frame)
-        if known is not None:
-            return known
+    def location_id(frame: tuple[str, str, int]) -> int:
+        known_id = locations.get(frame)
+        if known_id is not None:
+            return known_id
         name, file, line = frame
-        function = functions.get((name, file))
-        if function is None:
-            function = functions[name, file] = len(functions) + 1
+        function_id = functions.get((name, file))
+        if function_id is None:
+            function_id = functions[name, file] = len(functions) + 1
             body = (
-                _int_field(1, function)
-                + _int_field(2, text(name))
-                + _int_field(3, text(name))
-                + _int_field(4, text(file))
+                _int_field(1, function_id)
+                + _int_field(2, string_id(name))
+                + _int_field(3, string_id(name))
+                + _int_field(4, string_id(file))
             )
             tables.extend(_bytes_field(5, body))
-        number = locations[frame] = len(locations) + 1
+        new_id = locations[frame] = len(locations) + 1
         tables.extend(
-            _bytes_field(4, _int_field(1, number) + _bytes_field(4, _int_field(1, function) + _int_field(2, line)))
+            _bytes_field(4, _int_field(1, new_id) + _bytes_field(4, _int_field(1, function_id) + _int_field(2, line)))
         )
-        return number
+        return new_id
 
     for kind, unit in types_and_units:
-        out += _bytes_field(1, _int_field(1, text(kind)) + _int_field(2, text(unit)))
+        out += _bytes_field(1, _int_field(1, string_id(kind)) + _int_field(2, string_id(unit)))
     for stack, values in samples:
-        where = b"".join(varint(location(frame)) for frame in stack)
+        location_ids = b"".join(varint(location_id(frame)) for frame in stack)
         numbers = b"".join(map(varint, values))
-        out += _bytes_field(2, _bytes_field(1, where) + _bytes_field(2, numbers))
-    kind, unit, every = period
-    period_type = _bytes_field(11, _int_field(1, text(kind)) + _int_field(2, text(unit)))
-    comment = _int_field(13, text("simulator: not Warren"))
+        out += _bytes_field(2, _bytes_field(1, location_ids) + _bytes_field(2, numbers))
+    kind, unit, period_length = period
+    period_type = _bytes_field(11, _int_field(1, string_id(kind)) + _int_field(2, string_id(unit)))
+    comment = _int_field(13, string_id("simulator: not Warren"))
     out += tables
     for string in strings:
         out += _bytes_field(6, string.encode())
@@ -89,7 +89,7 @@ def encode(
         _int_field(9, time.time_ns())
         + _int_field(10, int(seconds * 1e9))
         + period_type
-        + _int_field(12, every)
+        + _int_field(12, period_length)
         + comment
     )
     return gzip.compress(bytes(out))
@@ -102,12 +102,12 @@ def _objects_by_type() -> tuple[dict[str, int], dict[str, int]]:
     """
     counts: dict[str, int] = {}
     sizes: dict[str, int] = {}
-    seen: set[int] = set()
+    seen_ids: set[int] = set()
 
     def add(obj: t.Any) -> None:
-        if id(obj) in seen:
+        if id(obj) in seen_ids:
             return
-        seen.add(id(obj))
+        seen_ids.add(id(obj))
         kind = type(obj)
         name = f"{kind.__module__}.{kind.__qualname__}"
         counts[name] = counts.get(name, 0) + 1
@@ -127,10 +127,10 @@ def _objects_by_type() -> tuple[dict[str, int], dict[str, int]]:
 def heap() -> bytes:
     """Return a heap profile grouped by Python type, with one extra entry for memory outside Python objects."""
     counts, sizes = _objects_by_type()
-    native = resident_bytes() - sum(sizes.values())
-    if native > 0:
+    native_bytes = resident_bytes() - sum(sizes.values())
+    if native_bytes > 0:
         counts["(memory outside of Python objects)"] = 1
-        sizes["(memory outside of Python objects)"] = native
+        sizes["(memory outside of Python objects)"] = native_bytes
     samples = [(((name, "", 0),), (counts[name], sizes[name], counts[name], sizes[name])) for name in counts]
     kinds = [
         ("alloc_objects", "count"),
@@ -180,8 +180,8 @@ def cpu(seconds: float) -> bytes:
 
     Each sampled stack is charged the CPU time that its thread used since the previous sample.
     """
-    spent: dict[Stack, list[int]] = {}
-    last: dict[int, float] = {}
+    totals_by_stack: dict[Stack, list[int]] = {}
+    last_cpu_times: dict[int, float] = {}
     own_thread_id = threading.get_ident()
     end = time.monotonic() + seconds
     while time.monotonic() < end:
@@ -189,16 +189,16 @@ def cpu(seconds: float) -> bytes:
         for thread_id, frame in sys._current_frames().items():
             if thread_id == own_thread_id:
                 continue
-            now = _thread_cpu(thread_id)
+            cpu_time = _thread_cpu(thread_id)
             # Without per-thread CPU clocks (macOS), treat every thread as running.
-            used = SAMPLE_PERIOD if now is None else now - last.get(thread_id, now)
-            if now is not None:
-                last[thread_id] = now
-            if used > 0:
-                values = spent.setdefault(_stack(frame), [0, 0])
+            used_seconds = SAMPLE_PERIOD if cpu_time is None else cpu_time - last_cpu_times.get(thread_id, cpu_time)
+            if cpu_time is not None:
+                last_cpu_times[thread_id] = cpu_time
+            if used_seconds > 0:
+                values = totals_by_stack.setdefault(_stack(frame), [0, 0])
                 values[0] += 1
-                values[1] += int(used * 1e9)
-    samples = [(stack, (count, nanoseconds)) for stack, (count, nanoseconds) in spent.items()]
+                values[1] += int(used_seconds * 1e9)
+    samples = [(stack, (count, nanoseconds)) for stack, (count, nanoseconds) in totals_by_stack.items()]
     kinds = [("samples", "count"), ("cpu", "nanoseconds")]
     return encode(kinds, samples, period=("cpu", "nanoseconds", int(SAMPLE_PERIOD * 1e9)), seconds=seconds)
 

@@ -20,9 +20,11 @@ if t.TYPE_CHECKING:
 
 def plan_nodes(store: Store, now: int, down_after: float) -> list[Command]:
     """Return commands that mark nodes down after ``down_after`` seconds without a heartbeat. ``now`` is in ns."""
-    limit = now - int(down_after * SECOND)
-    late = [node for node in store.nodes if node.status != "down" and timestamp_to_ns(node.last_heartbeat) < limit]
-    return [("node_status", node.id, "down") for node in late]
+    cutoff = now - int(down_after * SECOND)
+    silent_nodes = [
+        node for node in store.nodes if node.status != "down" and timestamp_to_ns(node.last_heartbeat) < cutoff
+    ]
+    return [("node_status", node.id, "down") for node in silent_nodes]
 
 
 def plan_containers(store: Store, *, stranded: bool = False) -> list[Command]:
@@ -31,20 +33,20 @@ def plan_containers(store: Store, *, stranded: bool = False) -> list[Command]:
     The commands shut down containers that have failed or whose node is down, and delete the records of stopped
     containers. If ``stranded`` is true (a simulated bug), containers on down nodes are left unchanged.
     """
-    down = set() if stranded else {node.id for node in store.nodes if node.status == "down"}
+    down_node_ids = set() if stranded else {node.id for node in store.nodes if node.status == "down"}
     commands: list[Command] = []
     for container in store.containers:
         desired, actual = container.desired_state, container.actual_state
         if actual == "failed" and desired == "running":
             desired = "shutdown"
             commands.append(("steer", container.id, desired, "", ""))
-        text = store.unhealthy.get(container.id)
-        if text is not None and actual == desired == "running":
+        health_error = store.unhealthy.get(container.id)
+        if health_error is not None and actual == desired == "running":
             actual = "failed"
-            commands.append(("steer", container.id, "", actual, f"health check failed: {text}"))
+            commands.append(("steer", container.id, "", actual, f"health check failed: {health_error}"))
         if container.node_id not in store.nodes.records:
             continue  # Warren never cleans up the containers of a removed node
-        if container.node_id in down and desired == "running":
+        if container.node_id in down_node_ids and desired == "running":
             commands.append(("steer", container.id, "shutdown", "failed", ""))
         elif desired == "shutdown" and actual == "complete":
             commands.append(("delete", "containers", container.id))
@@ -75,11 +77,11 @@ class Reconciler:
         manager = self._manager
         if "collect" not in manager.defects:
             return []
-        limit = time.time_ns() - int(manager.clock.real(manager.defects.number("collect")) * SECOND)
+        cutoff = time.time_ns() - int(manager.clock.real(manager.defects.number("collect")) * SECOND)
         for container in manager.store.containers:
             if (
                 container.actual_state == "running"
-                and timestamp_to_ns(container.created_at) < limit
+                and timestamp_to_ns(container.created_at) < cutoff
                 and manager.store.services.get(container.service_id)
             ):
                 return [("delete", "containers", container.id)]

@@ -66,12 +66,12 @@ def plan_global(service: t.Any, node_ids: list[str], containers: list[t.Any]) ->
     """Return commands that keep one container on each of ``node_ids``, and shut down containers on other nodes."""
     covered = {container.node_id for container in containers if _is_active(container)}
     commands = [new_container(service, node_id) for node_id in node_ids if node_id not in covered]
-    gone = [
+    misplaced = [
         container
         for container in containers
         if container.desired_state == "running" and container.node_id not in node_ids
     ]
-    return commands + [("steer", container.id, "shutdown", "", "") for container in gone]
+    return commands + [("steer", container.id, "shutdown", "", "") for container in misplaced]
 
 
 def plan_replicated(
@@ -86,8 +86,8 @@ def plan_replicated(
     """
     missing = service.replicas - withheld - sum(map(_is_active, containers))
     if missing < 0:
-        surplus = [container for container in containers if container.desired_state == "running"]
-        return [("steer", container.id, "shutdown", "", "") for container in surplus[:-missing]]
+        candidates = [container for container in containers if container.desired_state == "running"]
+        return [("steer", container.id, "shutdown", "", "") for container in candidates[:-missing]]
     if not missing:
         return []
     load = Counter(container.node_id for container in containers if container.desired_state == "running")
@@ -142,12 +142,12 @@ class Scheduler:
                 commands = plan_global(service, node_ids, containers)
             else:
                 spread = "placement" in manager.defects.repairs
-                fewer = int(self._is_older(service, "short-handed"))
-                fewer -= int(manager.defects.switches.get("extra-replica", 0))
+                withheld = int(self._is_older(service, "short-handed"))
+                withheld -= int(manager.defects.switches.get("extra-replica", 0))
                 if "stuck-scale" in manager.defects:
-                    fewer += service.replicas - self._initial_replicas.setdefault(service.id, service.replicas)
+                    withheld += service.replicas - self._initial_replicas.setdefault(service.id, service.replicas)
                 commands = plan_replicated(
-                    service, node_ids, containers, spread=spread, withheld=fewer, turn=self._turn
+                    service, node_ids, containers, spread=spread, withheld=withheld, turn=self._turn
                 )
                 self._turn += len(commands) if spread else 0
             if manager.costs.batches:

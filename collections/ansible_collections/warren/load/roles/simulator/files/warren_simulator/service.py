@@ -147,10 +147,10 @@ class Service:
                     or stored.runtime_container_id != status.runtime_container_id
                 ):
                     changes.append((status.container_id, status.actual_state, status.runtime_container_id))
-            first, rest = changes[:MAX_STATES_PER_ENTRY], changes[MAX_STATES_PER_ENTRY:]
-            await self._commit(("batch", [beat, ("states", first)]) if first else beat, "update node")
-            for start in range(0, len(rest), MAX_STATES_PER_ENTRY):
-                await self._commit(("states", rest[start : start + MAX_STATES_PER_ENTRY]), "update node")
+            first_changes, later_changes = changes[:MAX_STATES_PER_ENTRY], changes[MAX_STATES_PER_ENTRY:]
+            await self._commit(("batch", [beat, ("states", first_changes)]) if first_changes else beat, "update node")
+            for start in range(0, len(later_changes), MAX_STATES_PER_ENTRY):
+                await self._commit(("states", later_changes[start : start + MAX_STATES_PER_ENTRY]), "update node")
             return _status_response("ok")
         await self._commit(beat, "update node")
         for status in request.container_statuses:
@@ -301,8 +301,8 @@ class Service:
         await asyncio.sleep(REAPPEAR_DELAY)
         await self.manager.try_commit_all([("put", "services", service.SerializeToString())])
 
-    def _spawn(self, work: t.Coroutine[t.Any, t.Any, None]) -> None:
-        task = asyncio.create_task(work)
+    def _spawn(self, coroutine: t.Coroutine[t.Any, t.Any, None]) -> None:
+        task = asyncio.create_task(coroutine)
         self._background.add(task)
         task.add_done_callback(self._background.discard)
 
@@ -340,8 +340,8 @@ class Service:
         if defects.triggers("short-list", self.lists):
             return services.join(list(services)[:-1])
         if defects.triggers("twice-listed", self.lists):
-            listed = list(services)
-            return services.join(listed[:-1] + listed[:1])
+            records = list(services)
+            return services.join(records[:-1] + records[:1])
         if defects.triggers("wrong-field", self.lists):
             reply = message("ListServicesResponse")(services=list(services))
             for service in reply.services:
@@ -370,33 +370,35 @@ class Service:
         if strategy != "rolling":
             await self._deploy_side_by_side(service, image)
             return
-        old = [
+        old_containers = [
             container
             for container in self.store.containers.of_service(service_id)
             if container.desired_state == "running"
         ]
-        if old:
+        if old_containers:
             updated = message("Service")()
             updated.CopyFrom(service)
             updated.image = image
             set_time(updated.updated_at, time.time_ns())
             await self.manager.try_commit_all([("put", "services", updated.SerializeToString())])
-            step = max(1, service.update_config.parallelism)
-            for first in range(0, len(old), step):
-                batch = old[first : first + step]
+            batch_size = max(1, service.update_config.parallelism)
+            for offset in range(0, len(old_containers), batch_size):
+                batch = old_containers[offset : offset + batch_size]
                 await self.manager.try_commit_all([("steer", container.id, "shutdown", "", "") for container in batch])
                 if "rolling-update" in self.manager.defects.repairs:
                     await self._await_replicas(service_id)
-                if first + step < len(old):
+                if offset + batch_size < len(old_containers):
                     await asyncio.sleep(self.manager.clock.real(service.update_config.delay_seconds))
-        self.manager.metrics.observe_deployment(strategy, "success" if old else "failed", time.perf_counter() - start)
+        self.manager.metrics.observe_deployment(
+            strategy, "success" if old_containers else "failed", time.perf_counter() - start
+        )
 
     async def _await_replicas(self, service_id: str) -> None:
         """Wait until all of the service's containers are running, or the service is deleted."""
         while (service := self.store.services.get(service_id)) is not None:
             records = self.store.containers.of_service(service_id)
-            wanted = len(schedulable_nodes(self.manager)) if service.mode == "global" else service.replicas
-            if sum(record.desired_state == record.actual_state == "running" for record in records) >= wanted:
+            replica_count = len(schedulable_nodes(self.manager)) if service.mode == "global" else service.replicas
+            if sum(record.desired_state == record.actual_state == "running" for record in records) >= replica_count:
                 return
             await asyncio.sleep(self.manager.clock.real(1.0))
 
@@ -473,12 +475,12 @@ class Service:
         secret.ClearField("data")
         return wrap_as_field_one(secret.SerializeToString())
 
-    def _encrypt(self, plain: bytes) -> bytes:
+    def _encrypt(self, plaintext: bytes) -> bytes:
         from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
         nonce = random_bytes.token_bytes(12)
         key = hashlib.sha256(self.manager.options.node_id.encode()).digest()
-        return nonce + AESGCM(key).encrypt(nonce, plain, None)
+        return nonce + AESGCM(key).encrypt(nonce, plaintext, None)
 
     async def get_secret_by_name(self, request: t.Any) -> bytes:
         secret = self.store.secrets.named(request.name)
@@ -570,13 +572,13 @@ class Service:
 
     # -- ingresses and TLS certificates
 
-    def _by_id_or_name(self, table: Table, request: t.Any, noun: str, missing: str) -> t.Any:
+    def _by_id_or_name(self, table: Table, request: t.Any, noun: str, no_key_error: str) -> t.Any:
         if not (request.id or request.name):
-            raise Refused(missing)
+            raise Refused(no_key_error)
         record = table.get(request.id) if request.id else table.named(request.name)
         if record is None:
-            which = "" if noun == "certificate" else f": {request.id or request.name}"
-            raise Refused(f"{noun} not found: {noun} not found{which}")
+            key_text = "" if noun == "certificate" else f": {request.id or request.name}"
+            raise Refused(f"{noun} not found: {noun} not found{key_text}")
         return record
 
     def _check_backends(self, rules: t.Any) -> None:
@@ -728,9 +730,9 @@ class Api(grpc.GenericRpcHandler):
 
     def service(self, handler_call_details: t.Any) -> t.Any:
         path = handler_call_details.method
-        known = self._routes.get(path)
-        if known is not None:
-            return known
+        handler = self._routes.get(path)
+        if handler is not None:
+            return handler
         service, _slash, method = path.lstrip("/").rpartition("/")
         text = f"unknown method {method} for service {service}" if service == SERVICE else f"unknown service {service}"
         return grpc.unary_unary_rpc_method_handler(_unimplemented(text))

@@ -64,7 +64,7 @@ class Core:
     """
 
     def __init__(
-        self, name: str, members: Iterable[str], state: Callable[[], bytes], chance: random.Random, now: float
+        self, name: str, members: Iterable[str], state: Callable[[], bytes], rng: random.Random, now: float
     ) -> None:
         self.name = name
         self.role = FOLLOWER
@@ -77,7 +77,7 @@ class Core:
         self.outbox: list[tuple[str, Message]] = []
         self.restored: bytes | None = None  # a snapshot that the caller must load before calling committed()
         self._state = state
-        self._random = chance
+        self._random = rng
         self._applied_members = self.members  # the membership as of the last applied entry
         self._voted_for = ""
         self._votes: set[str] = set()
@@ -85,7 +85,7 @@ class Core:
         self._leader_heard_at = -math.inf  # when the last message from a leader arrived
         self._peers: dict[str, _Peer] = {}
         self._message_number = 0
-        self.wake_at = now if self.members == {name} else now + chance.uniform(*ELECTION_TIMEOUT)
+        self.wake_at = now if self.members == {name} else now + rng.uniform(*ELECTION_TIMEOUT)
 
     @property
     def ready(self) -> bool:
@@ -128,10 +128,10 @@ class Core:
         else:
             self._follow(message.term, sender, now)
             self._leader_heard_at = now
-            good, last = (
+            matches, last_index = (
                 self._append_entries(message) if isinstance(message, Append) else self._install_snapshot(message)
             )
-            self.outbox.append((sender, AppendReply(self.term, message.number, good, last)))
+            self.outbox.append((sender, AppendReply(self.term, message.number, matches, last_index)))
 
     def propose(self, data: bytes, kind: str = "command") -> int:
         """Append an entry to the leader's log and return its index. Call ``replicate`` to send it."""
@@ -180,8 +180,8 @@ class Core:
 
     # -- elections
 
-    def _has_majority(self, others: Iterable[str]) -> bool:
-        return 2 * len(self.members & {self.name, *others}) > len(self.members)
+    def _has_majority(self, supporters: Iterable[str]) -> bool:
+        return 2 * len(self.members & {self.name, *supporters}) > len(self.members)
 
     def _follow(self, term: int, leader: str, now: float) -> None:
         """Become a follower in ``term``; ``leader`` is "" if unknown."""
@@ -247,8 +247,8 @@ class Core:
     def _set_members(self, members: frozenset[str], now: float) -> None:
         self.members = members
         if self.role == LEADER:
-            others = sorted(members - {self.name})
-            self._peers = {name: self._peers.get(name) or _Peer(self.log.last + 1, now) for name in others}
+            peer_names = sorted(members - {self.name})
+            self._peers = {name: self._peers.get(name) or _Peer(self.log.last + 1, now) for name in peer_names}
 
     def _send(self, name: str, peer: _Peer, *, heartbeat: bool = False) -> None:
         self._message_number += 1
@@ -285,10 +285,10 @@ class Core:
 
     def _advance_commit(self) -> None:
         """Advance the commit index to the last entry that a majority holds, if that entry is from the current term."""
-        ends = [self.log.last if name == self.name else self._peers[name].match for name in self.members]
-        common = sorted(ends)[(len(ends) - 1) // 2]
-        if common > self.commit and self.log.term(common) == self.term:
-            self.commit = common
+        last_indexes = [self.log.last if name == self.name else self._peers[name].match for name in self.members]
+        majority_index = sorted(last_indexes)[(len(last_indexes) - 1) // 2]
+        if majority_index > self.commit and self.log.term(majority_index) == self.term:
+            self.commit = majority_index
 
     # -- log replication: follower side
 
@@ -300,19 +300,19 @@ class Core:
         elif log.term(previous) != message.previous_term:
             return False, min(self.commit, previous)  # retry from a committed entry, which is sure to match
         for index, entry in enumerate(entries, start=previous + 1):
-            known = log.term(index)
-            if known is not None and known != entry.term:
+            local_term = log.term(index)
+            if local_term is not None and local_term != entry.term:
                 assert index > self.commit
                 log.truncate(index)
                 self._restore_members()
-                known = None
-            if known is None:
+                local_term = None
+            if local_term is None:
                 log.append(entry)
                 if entry.kind == "members":
                     self.members = frozenset(json.loads(entry.data))
-        last = previous + len(entries)
-        self.commit = max(self.commit, min(message.commit, last))
-        return True, last
+        last_index = previous + len(entries)
+        self.commit = max(self.commit, min(message.commit, last_index))
+        return True, last_index
 
     def _install_snapshot(self, message: Snapshot) -> tuple[bool, int]:
         if message.last <= self.commit:

@@ -85,15 +85,15 @@ class _Connection(asyncio.Protocol):
         raise NotImplementedError
 
     def _take(self, size: int) -> bytes:
-        taken = bytes(self._buffer[:size])
+        data = bytes(self._buffer[:size])
         del self._buffer[:size]
-        return taken
+        return data
 
-    def _derive_key(self, caller: bytes, listener: bytes, life: bytes, address: str) -> None:
-        self._key = _hmac(self._network.key, caller, listener, life, address.encode())
+    def _derive_key(self, caller_nonce: bytes, listener_nonce: bytes, process_id: bytes, address: str) -> None:
+        self._key = _hmac(self._network.key, caller_nonce, listener_nonce, process_id, address.encode())
 
-    def _proof(self, who: bytes) -> bytes:
-        return _hmac(self._key, who)
+    def _proof(self, role: bytes) -> bytes:
+        return _hmac(self._key, role)
 
     def _frame_hmac(self, sender: type[_Connection], number: int, data: bytes) -> bytes:
         return _hmac(self._key, b"L" if sender is _Listener else b"C", number.to_bytes(8, "big"), data)
@@ -116,10 +116,10 @@ class _Connection(asyncio.Protocol):
             self.abort()
         if len(self._buffer) < start + size:
             return False
-        code, data = self._take(start)[HEAD.size :], self._take(size)
+        signature, data = self._take(start)[HEAD.size :], self._take(size)
         self._received += 1
-        other = _Dialer if isinstance(self, _Listener) else _Listener
-        if not hmac.compare_digest(code, self._frame_hmac(other, self._received, data)):
+        sender = _Dialer if isinstance(self, _Listener) else _Listener
+        if not hmac.compare_digest(signature, self._frame_hmac(sender, self._received, data)):
             self.abort()
             return False
         self._network.on_frame(data, self.send)
@@ -171,15 +171,15 @@ class _Dialer(_Connection):
         if len(self._buffer) < ANSWER:
             return
         answer = self._take(ANSWER)
-        life = answer[NONCE:-CODE]
-        self._derive_key(self._nonce, answer[:NONCE], life, self._address)
+        process_id = answer[NONCE:-CODE]
+        self._derive_key(self._nonce, answer[:NONCE], process_id, self._address)
         if not hmac.compare_digest(answer[-CODE:], self._proof(b"listener")):
             self.abort()
             return
         self._transport.write(self._proof(b"caller"))
         self.open = True
         if not self.life.done():
-            self.life.set_result(life.hex())
+            self.life.set_result(process_id.hex())
 
 
 class Network:
@@ -211,8 +211,8 @@ class Network:
         """Stop listening and abort all connections."""
         if self._server:
             self._server.close()
-        for call in self._dial_tasks.values():
-            call.cancel()
+        for task in self._dial_tasks.values():
+            task.cancel()
         for connection in (*self._unauthenticated, *self._authenticated, *self._outgoing.values()):
             connection.abort()
 

@@ -106,9 +106,9 @@ class Replica:
     def _on_frame(self, data: bytes, answer: Callable[[bytes], None]) -> None:
         if self._closed:
             return
-        sender, _newline, rest = data.partition(b"\n")
+        sender, _newline, encoded = data.partition(b"\n")
         try:
-            name, message = sender.decode(), decode(rest)
+            name, message = sender.decode(), decode(encoded)
         except ValueError:
             return  # ignore undecodable messages, which come from a manager of another version
         self._core.receive(self._loop.time(), name, message)
