@@ -69,11 +69,11 @@ class Joins:
             progress["seconds"], progress["timeouts"] = [], 0
         if not seconds:
             return ""
-        took = quantity(statistics.median(seconds), "s")
+        duration_text = quantity(statistics.median(seconds), "s")
         if len(seconds) > 1:
-            took += f" (median), and {quantity(max(seconds), 's')} at most"
-        retried = f" {pluralize(timeouts, 'attempt')} timed out." if timeouts else ""
-        return f"A join took {took}; Warren promises {PROMISED:g} s.{retried}"
+            duration_text += f" (median), and {quantity(max(seconds), 's')} at most"
+        timeouts_note = f" {pluralize(timeouts, 'attempt')} timed out." if timeouts else ""
+        return f"A join took {duration_text}; Warren promises {PROMISED:g} s.{timeouts_note}"
 
     def _wait_for_room(self) -> None:
         while True:
@@ -101,11 +101,11 @@ class Joins:
         with self._path.open("a+", encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             file.seek(0)
-            stored = file.read()
+            stored_text = file.read()
             progress = Progress(window=FIRST_WINDOW, halved=0.0, running=[], seconds=[], timeouts=0)
-            progress = json.loads(stored) if stored else progress
+            progress = json.loads(stored_text) if stored_text else progress
             yield progress
-            if (text := json.dumps(progress)) != stored:
+            if (text := json.dumps(progress)) != stored_text:
                 file.truncate(0)
                 file.write(text)
 

@@ -64,21 +64,21 @@ def find(
     ``source`` is a path or a URL, as documented in the `program_source` module. If ``skip_download`` is true, nothing
     is downloaded.
     """
-    known = _parse_digests(source, digests)
+    expected_digests = _parse_digests(source, digests)
     if is_url(source):
-        return _download_all(source, known, folder, opener, skip_download)
+        return _download_all(source, expected_digests, folder, opener, skip_download)
     binaries = {}
-    for name in ARCHITECTURES if ARCH_PLACEHOLDER in source else [ANY]:
-        path = _local_path(source, name)
+    for architecture in ARCHITECTURES if ARCH_PLACEHOLDER in source else [ANY]:
+        path = _local_path(source, architecture)
         if not path.is_file():
             continue
-        built, digest = binary_architecture(str(path)), sha256(str(path))
-        if built not in (ANY, name) and name != ANY:
+        built_for, digest = binary_architecture(str(path)), sha256(str(path))
+        if built_for not in (ANY, architecture) and architecture != ANY:
             raise SourceError(
-                f"warren_load_binary: {path} was built for {built}, but its name says {name}: check how it was built."
+                f"warren_load_binary: {path} was built for {built_for}, but its name says {architecture}: check how it was built."
             )
-        _verify_digest(str(path), digest, known.get(name) or known.get(ANY))
-        binaries[built if name == ANY else name] = {"path": str(path), "sha256": digest}
+        _verify_digest(str(path), digest, expected_digests.get(architecture) or expected_digests.get(ANY))
+        binaries[built_for if architecture == ANY else architecture] = {"path": str(path), "sha256": digest}
     if not binaries:
         raise SourceError(
             f"warren_load_binary is {untrusted.displayable_url(source)!r}, which is not a file on the controller: "
@@ -111,7 +111,7 @@ def _readable_copy(source: str, digests: object, folder: Path | None) -> tuple[P
     """Return (path, dialect) of a local copy of the binary whose dialect can be detected, or None."""
     with contextlib.suppress(SourceError, OSError):  # find() reports these errors
         if not is_url(source):
-            paths = [_local_path(source, name) for name in ARCHITECTURES]
+            paths = [_local_path(source, architecture) for architecture in ARCHITECTURES]
         elif folder:
             paths = [_download_path(folder, digest) for digest in _parse_digests(source, digests).values()]
         else:
@@ -127,46 +127,48 @@ def _cached_dialect(path: Path, _modified: int) -> str:
     return detect_dialect(str(path))
 
 
-def _local_path(source: str, name: str) -> Path:
-    return Path(os.path.abspath(os.path.expanduser(source.replace(ARCH_PLACEHOLDER, name))))
+def _local_path(source: str, architecture: str) -> Path:
+    return Path(os.path.abspath(os.path.expanduser(source.replace(ARCH_PLACEHOLDER, architecture))))
 
 
 def _download_path(folder: Path, digest: str) -> Path:
     return folder / digest[:16] / "warren"
 
 
-def _parse_digests(source: str, given: object) -> dict[str, str]:
+def _parse_digests(source: str, digests: object) -> dict[str, str]:
     """Validate the expected checksums and return them by architecture.
 
     A checksum that is given without an architecture is stored under the key "any".
     """
-    raw = given if isinstance(given, dict) else ({ANY: given} if given not in (None, "") else {})
-    named = {str(name): str(value).strip().lower().removeprefix("sha256:") for name, value in raw.items()}
-    for name, value in named.items():
+    raw = digests if isinstance(digests, dict) else ({ANY: digests} if digests not in (None, "") else {})
+    by_architecture = {
+        str(architecture): str(value).strip().lower().removeprefix("sha256:") for architecture, value in raw.items()
+    }
+    for architecture, value in by_architecture.items():
         if not DIGEST.fullmatch(value):
             raise SourceError(f"warren_load_binary_sha256 is {value!r}: a SHA-256 has 64 hexadecimal digits.")
-        if name not in (*ARCHITECTURES, ANY):
+        if architecture not in (*ARCHITECTURES, ANY):
             raise SourceError(
-                f"warren_load_binary_sha256 has {name!r}, which is not an architecture: use "
+                f"warren_load_binary_sha256 has {architecture!r}, which is not an architecture: use "
                 f"{' or '.join(ARCHITECTURES)}."
             )
-    if is_url(source) and not named:
+    if is_url(source) and not by_architecture:
         raise SourceError(
             "warren_load_binary is a URL, and a download must be verified before it runs: set "
             "warren_load_binary_sha256 to the file's SHA-256."
         )
-    if is_url(source) and ARCH_PLACEHOLDER in source and ANY in named:
+    if is_url(source) and ARCH_PLACEHOLDER in source and ANY in by_architecture:
         raise SourceError(
             "warren_load_binary names a file for each architecture, so warren_load_binary_sha256 needs one SHA-256 "
             "for each: write {amd64: …, arm64: …} with the architectures that you use."
         )
-    return named
+    return by_architecture
 
 
-def _verify_digest(what: str, digest: str, wanted: str | None) -> None:
-    if wanted and digest != wanted:
+def _verify_digest(file_label: str, digest: str, expected_digest: str | None) -> None:
+    if expected_digest and digest != expected_digest:
         raise SourceError(
-            f"warren_load_binary: {what} has sha256:{digest}, but warren_load_binary_sha256 expects sha256:{wanted}: "
+            f"warren_load_binary: {file_label} has sha256:{digest}, but warren_load_binary_sha256 expects sha256:{expected_digest}: "
             "the file is not used; check its source."
         )
 
@@ -179,82 +181,82 @@ def _download_all(
         folder_exists = state_folder.check(str(folder))
     except state_folder.StateFolderError as error:
         raise SourceError(str(error)) from error
-    for name, wanted in digests.items():
-        url = source.replace(ARCH_PLACEHOLDER, name)
-        shown = untrusted.displayable_url(url)  # hide the query, which may hold a signature that grants access
-        path = _download_path(folder, wanted)
+    for architecture, expected_digest in digests.items():
+        url = source.replace(ARCH_PLACEHOLDER, architecture)
+        display_url = untrusted.displayable_url(url)  # hide the query, which may hold a signature that grants access
+        path = _download_path(folder, expected_digest)
         if not (folder_exists and path.is_file()):
             if skip_download:
                 continue
             state_folder.make(str(folder))
-            with locked(folder / f"{wanted[:16]}.lock"):  # two playbooks may download the same file at once
+            with locked(folder / f"{expected_digest[:16]}.lock"):  # two playbooks may download the same file at once
                 if not path.is_file():
-                    _download(url, shown, wanted, path, opener)
-        built = binary_architecture(str(path))
-        if built not in (ANY, name) and name != ANY:
+                    _download(url, display_url, expected_digest, path, opener)
+        built_for = binary_architecture(str(path))
+        if built_for not in (ANY, architecture) and architecture != ANY:
             raise SourceError(
-                f"warren_load_binary: {shown} was built for {built}, not for {name}: check the path or URL."
+                f"warren_load_binary: {display_url} was built for {built_for}, not for {architecture}: check the path or URL."
             )
-        binaries[built if name == ANY else name] = {"path": str(path), "sha256": sha256(str(path))}
+        binaries[built_for if architecture == ANY else architecture] = {"path": str(path), "sha256": sha256(str(path))}
     return binaries
 
 
-def _download(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> None:
+def _download(url: str, display_url: str, expected_digest: str, path: Path, opener: Opener) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
-    part = path.with_name("loaded")
+    partial_path = path.with_name("loaded")
     try:
         try:
-            with opener(url) as stream, open(part, "wb") as target:
-                _copy_limited(stream, target, shown)
+            with opener(url) as stream, open(partial_path, "wb") as target:
+                _copy_limited(stream, target, display_url)
         except (OSError, ValueError, HTTPException) as error:
             # The error may quote the URL's password or query, so sanitise it before showing it.
             cause = getattr(error, "reason", error) if isinstance(error, OSError) else MALFORMED
             reason = untrusted.sanitise_line(re.sub(r"\?\S+", "", " ".join(str(cause).split())))
             raise SourceError(
-                f"warren_load_binary: {shown} cannot be downloaded ({reason}): check that the URL is correct and "
+                f"warren_load_binary: {display_url} cannot be downloaded ({reason}): check that the URL is correct and "
                 "reachable from this machine."
             ) from None
-        _verify_digest(shown, sha256(str(part)), wanted)
-        if tarfile.is_tarfile(part):
+        _verify_digest(display_url, sha256(str(partial_path)), expected_digest)
+        if tarfile.is_tarfile(partial_path):
             try:
-                _unpack(part, path.with_name("unpacked"), shown)
+                _unpack(partial_path, path.with_name("unpacked"), display_url)
             except (tarfile.TarError, zlib.error, lzma.LZMAError, EOFError, OSError) as error:
                 raise SourceError(
-                    f"warren_load_binary: {shown} cannot be unpacked ({untrusted.sanitise_line(str(error))}): "
+                    f"warren_load_binary: {display_url} cannot be unpacked ({untrusted.sanitise_line(str(error))}): "
                     "compare its "
                     "SHA-256 with that of the release, and check that the disk has free space."
                 ) from error
-            part.unlink()
-            part = path.with_name("unpacked")
-        part.chmod(0o755)
-        part.replace(path)
+            partial_path.unlink()
+            partial_path = path.with_name("unpacked")
+        partial_path.chmod(0o755)
+        partial_path.replace(path)
     finally:
-        for leftover in (part, path.with_name("unpacked")):
+        for leftover in (partial_path, path.with_name("unpacked")):
             leftover.unlink(missing_ok=True)
 
 
-def _copy_limited(source: t.IO[bytes], target: t.IO[bytes], what: str) -> None:
+def _copy_limited(source: t.IO[bytes], target: t.IO[bytes], display_url: str) -> None:
     """Copy ``source`` to ``target``. Raises SourceError if there are more than MAX_RELEASE_BYTES bytes."""
     remaining = MAX_RELEASE_BYTES
-    while part := source.read(untrusted.MEGABYTE):
-        remaining -= len(part)
+    while chunk := source.read(untrusted.MEGABYTE):
+        remaining -= len(chunk)
         if remaining < 0:
             raise SourceError(
-                f"warren_load_binary: {what} has more than {untrusted.megabytes(MAX_RELEASE_BYTES)}, which is too "
+                f"warren_load_binary: {display_url} has more than {untrusted.megabytes(MAX_RELEASE_BYTES)}, which is too "
                 "large for Warren: check that the setting names the program or its release archive."
             )
-        target.write(part)
+        target.write(chunk)
 
 
-def _unpack(archive: Path, target: Path, what: str) -> None:
+def _unpack(archive: Path, target: Path, display_url: str) -> None:
     """Extract the archive's only executable whose name starts with `warren` to ``target``."""
     with tarfile.open(archive) as stream:
-        members, total = [], 0
+        members, total_bytes = [], 0
         for number, member in enumerate(stream):
-            total += member.size
-            if number >= MAX_ARCHIVE_FILES or total > MAX_RELEASE_BYTES:
+            total_bytes += member.size
+            if number >= MAX_ARCHIVE_FILES or total_bytes > MAX_RELEASE_BYTES:
                 raise SourceError(
-                    f"warren_load_binary: {what} unpacks to more than {untrusted.megabytes(MAX_RELEASE_BYTES)} or "
+                    f"warren_load_binary: {display_url} unpacks to more than {untrusted.megabytes(MAX_RELEASE_BYTES)} or "
                     f"{MAX_ARCHIVE_FILES} files: check that it is a Warren release."
                 )
             if member.isfile() and Path(member.name).name.startswith("warren"):
@@ -265,9 +267,9 @@ def _unpack(archive: Path, target: Path, what: str) -> None:
         if len(programs) != 1:
             names = ", ".join(untrusted.sanitise_line(member.name) for member in programs) or "none"
             raise SourceError(
-                f"warren_load_binary: {what} must contain one program called warren, but contains {names}."
+                f"warren_load_binary: {display_url} must contain one program called warren, but contains {names}."
             )
         content = stream.extractfile(programs[0])
         if content is not None:
             with content, open(target, "wb") as out:
-                _copy_limited(content, out, what)
+                _copy_limited(content, out, display_url)

@@ -54,15 +54,15 @@ def _package_name(requirement: str) -> str:
     return requirement.partition(">=")[0]
 
 
-def _meets_requirements(versions: t.Callable[[str], str], requirements: t.Iterable[str]) -> bool:
+def _meets_requirements(version_of: t.Callable[[str], str], requirements: t.Iterable[str]) -> bool:
     """Return whether all requirements are met.
 
-    ``versions`` is a function that returns a package's version, or "" if the package is missing.
+    ``version_of`` is a function that returns a package's version, or "" if the package is missing.
     """
-    for wanted in requirements:
-        name, _separator, oldest = wanted.partition(">=")  # requirements.txt has only lower bounds
-        version = versions(name)
-        if not version or LooseVersion(version) < LooseVersion(oldest or "0"):
+    for requirement in requirements:
+        name, _separator, minimum = requirement.partition(">=")  # requirements.txt has only lower bounds
+        version = version_of(name)
+        if not version or LooseVersion(version) < LooseVersion(minimum or "0"):
             return False
     return True
 
@@ -111,12 +111,12 @@ class Platform:
     def pip_options(self) -> list[str]:
         """Return the pip options for this platform. Older platform tags are listed too, as pip does not imply them."""
         if self.system == "glibc":
-            names = [f"manylinux_2_{minor}" for minor in range(self.release, 4, -1)] + ["manylinux2014", "linux"]
+            tags = [f"manylinux_2_{minor}" for minor in range(self.release, 4, -1)] + ["manylinux2014", "linux"]
         elif self.system == "musl":
-            names = ["musllinux_1_2", "musllinux_1_1", "linux"]
+            tags = ["musllinux_1_2", "musllinux_1_1", "linux"]
         else:
-            names = [f"macosx_{self.release}_0"]
-        return ["--implementation", "cp", *(f"--platform={name}_{self.machine}" for name in names)]
+            tags = [f"macosx_{self.release}_0"]
+        return ["--implementation", "cp", *(f"--platform={tag}_{self.machine}" for tag in tags)]
 
     def uv_options(self) -> list[str]:
         """Return the uv options for this platform."""
@@ -145,23 +145,23 @@ class Source:
         """The cache key for the libraries. It changes with the requirements, the wheel files or the tested versions."""
         wheels = self.wheels.glob("*.whl") if self.wheels else ()
         files = [[path.name, path.stat().st_size, path.stat().st_mtime_ns] for path in wheels]
-        asked = [sorted(self.requirements), sorted(files), "" if self.wheels else programs.sha256(str(self.tested))]
-        return hashlib.sha256(json.dumps(asked).encode()).hexdigest()[:16]
+        key_parts = [sorted(self.requirements), sorted(files), "" if self.wheels else programs.sha256(str(self.tested))]
+        return hashlib.sha256(json.dumps(key_parts).encode()).hexdigest()[:16]
 
     def get_archive(self, target: str) -> tuple[Path, str]:
         """Return the library archive for the platform ``target`` and its SHA-256, building the archive if needed.
 
         Raises WheelsError or StateFolderError.
         """
-        kind = Platform.of(target)
-        name = f"{self.digest}-{kind.python}-{kind.machine}-{kind.system}-{kind.release}"
+        platform = Platform.of(target)
+        name = f"{self.digest}-{platform.python}-{platform.machine}-{platform.system}-{platform.release}"
         path = self.cache / f"{name}.zip"
         try:
             state_folder.make(str(self.cache))
             with locked(self.cache / f"{name}.guard"):  # hosts of one platform request this archive concurrently
                 if not path.is_file():
                     with tempfile.TemporaryDirectory(dir=self.cache) as folder:
-                        self._fetch(kind, Path(folder, "libraries"))
+                        self._fetch(platform, Path(folder, "libraries"))
                         pack(Path(folder, "libraries"), Path(folder, "packed"))
                         Path(folder, "packed").replace(path)
             return path, programs.sha256(str(path))
@@ -171,7 +171,7 @@ class Source:
                 "there, or set warren_load_state_dir to another folder."
             ) from error
 
-    def _fetch(self, kind: Platform, folder: Path) -> None:
+    def _fetch(self, platform: Platform, folder: Path) -> None:
         """Resolve the wheels with pip or uv, and install them into ``folder``."""
         attempts = [self.requirements]
         if self.wheels:
@@ -180,28 +180,28 @@ class Source:
             # Fall back to unpinned versions: the index may lack the tested ones, or a newer Python may need newer ones.
             attempts = [["--require-hashes", "--requirement", str(self.tested)], self.requirements]
         for arguments in attempts:
-            output = self._install(kind, folder, arguments)
+            output = self._install(platform, folder, arguments)
             if not output:
                 if arguments is not attempts[0]:
                     Display().warning(
-                        f"The package index lacks the tested libraries for {kind}, so hosts get the newest ones, which "
+                        f"The package index lacks the tested libraries for {platform}, so hosts get the newest ones, which "
                         "are not checked by hash. To choose them yourself, set warren_load_wheels."
                     )
                 return
             if SILENT.search(output) or OTHER_FILE.search(output):
                 break
-        raise WheelsError(self._error_message(output, kind))
+        raise WheelsError(self._error_message(output, platform))
 
     def _tested_meet_requirements(self) -> bool:
         versions = dict(PINNED.findall(self.tested.read_text(encoding="utf-8")))
         return _meets_requirements(lambda name: versions.get(name, ""), self.requirements)
 
-    def _install(self, kind: Platform, folder: Path, arguments: list[str]) -> str:
+    def _install(self, platform: Platform, folder: Path, arguments: list[str]) -> str:
         """Run pip or uv. Return its output if it fails, or "" on success."""
-        words = [*install_command(kind), "--quiet", "--target", str(folder), "--python-version", kind.python]
+        command = [*install_command(platform), "--quiet", "--target", str(folder), "--python-version", platform.python]
         try:
             process = subprocess.run(
-                [*words, "--only-binary", ":all:", *arguments],
+                [*command, "--only-binary", ":all:", *arguments],
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
@@ -215,7 +215,7 @@ class Source:
             raise WheelsError(_unreachable_message()) from error
         return (process.stdout or "no reason was given") if process.returncode else ""
 
-    def _error_message(self, output: str, kind: Platform) -> str:
+    def _error_message(self, output: str, platform: Platform) -> str:
         """Turn the output of a failed pip or uv run into a one-sentence error message."""
         if SILENT.search(output):
             return _unreachable_message()
@@ -228,9 +228,9 @@ class Source:
         match = NO_WHEEL.search(output)
         if match or "--python-platform" in output:  # uv supports only a few platforms
             package = next(filter(None, match.groups()), "") if match else _package_name(self.requirements[0])
-            place = f" in {self.wheels}" if self.wheels else ""
+            in_folder = f" in {self.wheels}" if self.wheels else ""
             return (
-                f"There is no wheel of {package} for {kind}{place}: build one on such a host (pip wheel --wheel-dir "
+                f"There is no wheel of {package} for {platform}{in_folder}: build one on such a host (pip wheel --wheel-dir "
                 f"wheels {' '.join(_package_name(requirement) for requirement in self.requirements)}), and name the "
                 "folder in warren_load_wheels."
             )

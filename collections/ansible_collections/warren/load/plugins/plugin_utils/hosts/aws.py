@@ -147,8 +147,8 @@ class Aws(Provider):
         limits = _typed(facts["capacity"])
         if not limits:
             return findings
-        new = [facts["types"][role] for role in ROLES for _host in range(missing[role])]
-        unavailable = sorted({name for name in new if not limits["types"].get(name, {}).get("zones")})
+        new_host_types = [facts["types"][role] for role in ROLES for _host in range(missing[role])]
+        unavailable = sorted({name for name in new_host_types if not limits["types"].get(name, {}).get("zones")})
         if unavailable:
             findings.errors.append(
                 f"warren_load_machine_types: {facts['place']} does not offer {', '.join(unavailable)}: choose "
@@ -156,12 +156,12 @@ class Aws(Provider):
             )
             return findings
         if limits.get("images"):
-            needed = {role: facts["types"][role] for role in ROLES if missing[role]}
-            _choose_images(facts, needed, self.machine_types(limits), findings)
-        _check_quota(facts, new + [row["type"] for row in mine if row["state"] in ASLEEP], findings)
-        zone = _choose_zone(facts, mine, set(new), findings)
+            type_by_role = {role: facts["types"][role] for role in ROLES if missing[role]}
+            _choose_images(facts, type_by_role, self.machine_types(limits), findings)
+        _check_quota(facts, new_host_types + [row["type"] for row in mine if row["state"] in ASLEEP], findings)
+        zone = _choose_zone(facts, mine, set(new_host_types), findings)
         if zone:
-            _choose_subnet(facts, zone, len(new), findings)
+            _choose_subnet(facts, zone, len(new_host_types), findings)
         return findings
 
 
@@ -183,9 +183,13 @@ def user_data(expires: str) -> str:
 
 def _volumes(facts: Facts) -> dict[str, dict[str, object]]:
     """Return the root volume of each host role, as the option ``ebs`` of the module ec2_instance takes it."""
-    usual: dict[str, object] = {"volume_size": facts["disk_gb"], "volume_type": "gp3", "delete_on_termination": True}
-    faster = {"volume_type": "io2", "iops": IO2_IOPS} if facts["manager_disk_type"] == "io2" else {}
-    return {role: {**usual, **(faster if role == "manager" else {})} for role in ROLES}
+    gp3_volume: dict[str, object] = {
+        "volume_size": facts["disk_gb"],
+        "volume_type": "gp3",
+        "delete_on_termination": True,
+    }
+    manager_overrides = {"volume_type": "io2", "iops": IO2_IOPS} if facts["manager_disk_type"] == "io2" else {}
+    return {role: {**gp3_volume, **(manager_overrides if role == "manager" else {})} for role in ROLES}
 
 
 def _typed(limits: t.Mapping[str, object]) -> _Limits:
@@ -193,67 +197,71 @@ def _typed(limits: t.Mapping[str, object]) -> _Limits:
 
 
 def _choose_images(
-    facts: Facts, types: t.Mapping[str, str], known: t.Mapping[str, MachineType], findings: Findings
+    facts: Facts, types: t.Mapping[str, str], machine_types: t.Mapping[str, MachineType], findings: Findings
 ) -> None:
     """Choose a machine image for each host role: the newest one that matches the machine type's architecture."""
     oldest_first = sorted(_typed(facts["capacity"])["images"], key=lambda image: image["creation_date"])
     newest = {image["architecture"].replace("x86_64", "amd64"): image for image in oldest_first}
-    if unfit := sorted({name for name in types.values() if known[name].architecture not in newest}):
+    if imageless_types := sorted({name for name in types.values() if machine_types[name].architecture not in newest}):
         findings.errors.append(
-            f"warren_load_machine_image: {facts['image']} is for {' and '.join(sorted(newest))}, but {unfit[0]} needs "
-            f"{known[unfit[0]].architecture}: choose another image or other warren_load_machine_types."
+            f"warren_load_machine_image: {facts['image']} is for {' and '.join(sorted(newest))}, but {imageless_types[0]} needs "
+            f"{machine_types[imageless_types[0]].architecture}: choose another image or other warren_load_machine_types."
         )
         return
-    images = {role: newest[known[name].architecture] for role, name in types.items()}
+    images = {role: newest[machine_types[name].architecture] for role, name in types.items()}
     names = dict.fromkeys(f"{image['image_id']} {image.get('name', '')}".strip() for image in images.values())
     findings.values |= {"images": images, "image": ", ".join(names)}
 
 
-def _check_quota(facts: Facts, starting: t.Sequence[str], findings: Findings) -> None:
+def _check_quota(facts: Facts, starting_types: t.Sequence[str], findings: Findings) -> None:
     limits = _typed(facts["capacity"])
 
     def vcpus(types: t.Iterable[str]) -> int:
         return sum(limits["types"].get(name, {}).get("vcpus", 0) for name in types if STANDARD.match(name))
 
-    needed, used, quota = vcpus(starting), vcpus(limits["running"]), limits["quota"]
+    needed, used_vcpus, quota = vcpus(starting_types), vcpus(limits["running"]), limits["quota"]
     if "error" in quota:
         findings.lines.append(("quota", f"not checked ({quota['error']}); the new hosts need {needed} vCPUs"))
-    elif needed and used + needed > quota["vcpus"]:
+    elif needed and used_vcpus + needed > quota["vcpus"]:
         findings.errors.append(
-            f"The new hosts need {needed} vCPUs, but the quota in {facts['place']} is {quota['vcpus']} and {used} are "
-            f"in use: create fewer hosts, or raise EC2 quota {quota['code']} to {used + needed} in Service Quotas."
+            f"The new hosts need {needed} vCPUs, but the quota in {facts['place']} is {quota['vcpus']} and {used_vcpus} are "
+            f"in use: create fewer hosts, or raise EC2 quota {quota['code']} to {used_vcpus + needed} in Service Quotas."
         )
     else:
-        findings.lines.append(("quota", f"{needed} vCPUs needed, {max(0, quota['vcpus'] - used)} free"))
-    if others := sorted({name for name in starting if not STANDARD.match(name)}):
-        findings.lines.append(("quota", f"not checked for {', '.join(others)}"))
+        findings.lines.append(("quota", f"{needed} vCPUs needed, {max(0, quota['vcpus'] - used_vcpus)} free"))
+    if unchecked_types := sorted({name for name in starting_types if not STANDARD.match(name)}):
+        findings.lines.append(("quota", f"not checked for {', '.join(unchecked_types)}"))
 
 
-def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], findings: Findings) -> str:
+def _choose_zone(facts: Facts, cluster_hosts: t.Sequence[Row], types: t.Collection[str], findings: Findings) -> str:
     """Return the requested zone, or else choose one that offers all ``types``.
 
     Prefer the zone of the newest host, and then a zone that already has a subnet.
     """
     limits = _typed(facts["capacity"])
     usable = [zone for zone in limits["zones"] if all(zone in limits["types"][name]["zones"] for name in types)]
-    in_use = [row["place"] for row in sorted(mine, key=lambda row: row["made"], reverse=True)]
-    preferred = [facts["zone"]] if facts["zone"] else [*in_use, *(net["zone"] for net in limits["subnets"]), *usable]
+    zones_in_use = [row["place"] for row in sorted(cluster_hosts, key=lambda row: row["made"], reverse=True)]
+    preferred = (
+        [facts["zone"]] if facts["zone"] else [*zones_in_use, *(net["zone"] for net in limits["subnets"]), *usable]
+    )
     zone = next((zone for zone in preferred if zone in usable), "")
-    names = " and ".join(sorted(types)) or "hosts"
+    type_names = " and ".join(sorted(types)) or "hosts"
     if not usable:
-        findings.errors.append(f"No zone of {facts['place']} offers {names}: choose other warren_load_machine_types.")
+        findings.errors.append(
+            f"No zone of {facts['place']} offers {type_names}: choose other warren_load_machine_types."
+        )
     elif not zone:
         findings.errors.append(
-            f"warren_load_zone is {facts['zone']!r}, which does not offer {names}: choose one of {', '.join(usable)}."
+            f"warren_load_zone is {facts['zone']!r}, which does not offer {type_names}: choose one of {', '.join(usable)}."
         )
     else:
-        elsewhere = sorted(set(in_use) - {zone})
-        note = f"; traffic to the hosts in {', '.join(elsewhere)} is slower and costs extra" if elsewhere else ""
+        other_zones = sorted(set(zones_in_use) - {zone})
+        note = f"; traffic to the hosts in {', '.join(other_zones)} is slower and costs extra" if other_zones else ""
         findings.lines.append(("zone", zone + note))
     return zone
 
 
-def _choose_subnet(facts: Facts, zone: str, hosts: int, findings: Findings) -> None:
+def _choose_subnet(facts: Facts, zone: str, host_count: int, findings: Findings) -> None:
     """Choose a subnet, and check that it has enough free addresses for the hosts.
 
     Use the zone's existing subnet if there is one, or else the first free address range of the VPC.
@@ -261,19 +269,19 @@ def _choose_subnet(facts: Facts, zone: str, hosts: int, findings: Findings) -> N
     subnets, network = _typed(facts["capacity"])["subnets"], ipaddress.ip_network(facts["network"])
     subnet = next((existing for existing in subnets if existing["zone"] == zone), None)
     if subnet is None:
-        taken = [ipaddress.ip_network(existing["cidr"]) for existing in subnets]
+        used_ranges = [ipaddress.ip_network(existing["cidr"]) for existing in subnets]
         ranges = network.subnets(new_prefix=max(network.prefixlen, SUBNET_PREFIX))
-        free = next((cidr for cidr in ranges if not any(cidr.overlaps(other) for other in taken)), None)
-        if free is None:
+        free_range = next((cidr for cidr in ranges if not any(cidr.overlaps(other) for other in used_ranges)), None)
+        if free_range is None:
             findings.errors.append(
                 f"The network of {facts['name']} ({network}) has no room for a subnet in {zone}: set warren_load_zone "
                 f"to {subnets[0]['zone']}, or run hosts-down first."
             )
             return
-        subnet = {"cidr": str(free), "free": free.num_addresses - RESERVED_ADDRESSES}
-    if hosts > subnet["free"]:
+        subnet = {"cidr": str(free_range), "free": free_range.num_addresses - RESERVED_ADDRESSES}
+    if host_count > subnet["free"]:
         findings.errors.append(
-            f"Subnet {subnet['cidr']} in {zone} has {subnet['free']} free addresses for {hosts} new hosts: create "
+            f"Subnet {subnet['cidr']} in {zone} has {subnet['free']} free addresses for {host_count} new hosts: create "
             "fewer hosts."
         )
     findings.values |= {"zone": zone, "subnet": subnet["cidr"]}

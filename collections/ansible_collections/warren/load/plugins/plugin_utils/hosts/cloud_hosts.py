@@ -81,19 +81,19 @@ def derive(public: Public, inputs: ExternalInputs) -> Facts:
     cloud = CLOUDS.get(hosts["provider"], CLOUDS["aws"])
     errors = public.errors
     name, place = _from_inventory(public, cloud, inputs)
-    everywhere = public.get("all_regions")
-    missing = list(_missing_prerequisites(cloud, inputs))
-    access_errors = [*missing, *dict.fromkeys(errors)]
+    all_regions = public.get("all_regions")
+    prerequisite_errors = list(_missing_prerequisites(cloud, inputs))
+    access_errors = [*prerequisite_errors, *dict.fromkeys(errors)]
     types = _given_types(public)
     counts = {"manager": len(hosts["managers"]), "worker": len(hosts["workers"])}
     counts["generator"] = public.get("generator_hosts")
-    use = suitability.intended_use(public, inputs.services_file)
+    intended_use = suitability.intended_use(public, inputs.services_file)
     hours = public.get("expires_after")
     owner = to_tag_value(public.get("owner", inputs.owner))
     spot = public.get("spot")
     if spot and not cloud.has_spot:
         errors.append(f"warren_load_spot is set, but {cloud.title} has no spot instances: remove the setting.")
-    key = _public_key(public, cloud, inputs)
+    key_path = _public_key(public, cloud, inputs)
     expires = inputs.now + dt.timedelta(hours=hours)
     return {
         "provider": hosts["provider"],
@@ -110,21 +110,21 @@ def derive(public: Public, inputs: ExternalInputs) -> Facts:
         "disk_gb": public.get("machine_disk"),
         "manager_disk_type": public.get("manager_disk_type"),
         "spot": spot,
-        "everywhere": everywhere,
+        "everywhere": all_regions,
         "ssh_from": _ssh_networks(public),
-        "ssh_public_key": key,
+        "ssh_public_key": key_path,
         "hours": int(hours) if hours == int(hours) else hours,
         "expires": expires.strftime(EXPIRY_FORMAT),
         "tags": {f"{TAG}-run": name, f"{TAG}-owner": owner, f"{TAG}-expires": expires.strftime(EXPIRY_FORMAT)},
         "resource": f"{TAG}-{name}",
         "prices": {**cloud.prices, **_prices(public)},
-        "use": use,
+        "use": intended_use,
         "network": NETWORK,
         "capacity": {},
         "elsewhere": [],  # the hosts that were found in other AWS regions
         "unsearched": {},  # the error code of each AWS region that could not be searched
         "access_errors": access_errors,
-        "errors": [*missing, *dict.fromkeys(errors)],
+        "errors": [*prerequisite_errors, *dict.fromkeys(errors)],
     }
 
 
@@ -133,35 +133,35 @@ def to_tag_value(text: str) -> str:
     return re.sub(r"[^A-Za-z0-9_.-]+", "-", text).strip("-_.")[:60] or "unknown"
 
 
-def _missing_prerequisites(cloud: Provider, around: ExternalInputs) -> t.Iterator[str]:
+def _missing_prerequisites(cloud: Provider, inputs: ExternalInputs) -> t.Iterator[str]:
     """Yield an error for each collection, library or credential that the cloud's modules need and that is missing."""
-    lacks = [pip for module, pip in cloud.needs.items() if not around.installed(module)]
-    install = shell.ansible(
+    missing_packages = [package for module, package in cloud.needs.items() if not inputs.installed(module)]
+    install_command = shell.ansible(
         "galaxy", "collection", "install", "--upgrade", f"{cloud.collection}:>={cloud.minimum_version}"
     )
-    if not around.installed(f"ansible_collections.{cloud.collection}"):
-        yield f"The collection {cloud.collection} is not installed. Run: {install}"
-    elif (version := around.version(cloud.collection)) and LooseVersion(version) < LooseVersion(cloud.minimum_version):
-        yield f"The collection {cloud.collection} {version} is too old. Run: {install}"
-    if lacks:
-        yield f"Ansible's Python lacks {' and '.join(lacks)}. Run: {shell.pip_install(*lacks)}"
-    if cloud.secrets and not any(around.environment.get(name) for name in cloud.secrets):
+    if not inputs.installed(f"ansible_collections.{cloud.collection}"):
+        yield f"The collection {cloud.collection} is not installed. Run: {install_command}"
+    elif (version := inputs.version(cloud.collection)) and LooseVersion(version) < LooseVersion(cloud.minimum_version):
+        yield f"The collection {cloud.collection} {version} is too old. Run: {install_command}"
+    if missing_packages:
+        yield f"Ansible's Python lacks {' and '.join(missing_packages)}. Run: {shell.pip_install(*missing_packages)}"
+    if cloud.secrets and not any(inputs.environment.get(name) for name in cloud.secrets):
         yield (
             f"There are no credentials for {cloud.title}: set {' or '.join(cloud.secrets)} in the environment to an "
             "API token with read and write access."
         )
 
 
-def _from_inventory(public: Public, cloud: Provider, around: ExternalInputs) -> tuple[str, str]:
+def _from_inventory(public: Public, cloud: Provider, inputs: ExternalInputs) -> tuple[str, str]:
     """Return the cluster's name and its region or location, from the cloud's inventory file."""
-    path = next((file for source in around.sources for file in _inventory_files(source, cloud.file, around)), "")
+    path = next((file for source in inputs.sources for file in _inventory_files(source, cloud.file, inputs)), "")
     if not path:
         public.errors.append(
             f"The inventory has no file that ends in {cloud.file}. Such a file is needed to set the location and name "
             f"of the hosts: use -i inventories/{public.get('provider')}, or a copy of it."
         )
         return "", ""
-    content = around.read(path)
+    content = inputs.read(path)
     name = public.get("cluster") or cloud.run_name(content)
     if not NAME.fullmatch(name):
         public.errors.append(
@@ -177,75 +177,75 @@ def _from_inventory(public: Public, cloud: Provider, around: ExternalInputs) -> 
     return name, str(places[0])
 
 
-def _inventory_files(source: str, ending: str, around: ExternalInputs) -> t.Iterator[str]:
+def _inventory_files(source: str, ending: str, inputs: ExternalInputs) -> t.Iterator[str]:
     if source.endswith(ending):
         yield source
-    elif around.is_file(os.path.join(source, ending)):
+    elif inputs.is_file(os.path.join(source, ending)):
         yield os.path.join(source, ending)
 
 
 def _given_types(public: Public) -> dict[str, str]:
-    given = public.given("machine_types")
-    if given is None:
+    setting = public.given("machine_types")
+    if setting is None:
         return {}
-    if isinstance(given, str) and given.strip():
-        return dict.fromkeys(ROLES, given.strip())
-    if isinstance(given, t.Mapping) and set(given) <= {f"{role}s" for role in ROLES}:
-        return {role: str(given[f"{role}s"]) for role in ROLES if given.get(f"{role}s")}
+    if isinstance(setting, str) and setting.strip():
+        return dict.fromkeys(ROLES, setting.strip())
+    if isinstance(setting, t.Mapping) and set(setting) <= {f"{role}s" for role in ROLES}:
+        return {role: str(setting[f"{role}s"]) for role in ROLES if setting.get(f"{role}s")}
     public.errors.append(
-        f"warren_load_machine_types is {given!r}: give one type for all, or types for managers, workers and generators."
+        f"warren_load_machine_types is {setting!r}: give one type for all, or types for managers, workers and generators."
     )
     return {}
 
 
 def _prices(public: Public) -> dict[str, float]:
-    given = public.given("machine_prices") or {}
-    if isinstance(given, t.Mapping):
+    setting = public.given("machine_prices") or {}
+    if isinstance(setting, t.Mapping):
         with contextlib.suppress(TypeError, ValueError):
-            return {str(kind): float(price) for kind, price in given.items()}
+            return {str(machine_type): float(price) for machine_type, price in setting.items()}
     public.errors.append(
-        f"warren_load_machine_prices is {given!r}: give the hourly price of each type, such as {{c6i.large: 0.1}}."
+        f"warren_load_machine_prices is {setting!r}: give the hourly price of each type, such as {{c6i.large: 0.1}}."
     )
     return {}
 
 
 def _ssh_networks(public: Public) -> list[str]:
     networks = []
-    for word in public.get("ssh_from"):
+    for entry in public.get("ssh_from"):
         try:
-            network = ipaddress.ip_network(word, strict=False)
+            network = ipaddress.ip_network(entry, strict=False)
         except ValueError:
             public.errors.append(
-                f"warren_load_ssh_from is {word!r}: give the address or network that you log in from, such as "
+                f"warren_load_ssh_from is {entry!r}: give the address or network that you log in from, such as "
                 "203.0.113.7 or 203.0.113.0/24."
             )
             continue
         if network.prefixlen == 0:
             public.errors.append(
-                f"warren_load_ssh_from is {word}, which would open SSH to the whole internet: give the address or "
+                f"warren_load_ssh_from is {entry}, which would open SSH to the whole internet: give the address or "
                 "network that you log in from."
             )
         networks.append(str(network))
     return networks
 
 
-def _public_key(public: Public, cloud: Provider, around: ExternalInputs) -> str:
+def _public_key(public: Public, cloud: Provider, inputs: ExternalInputs) -> str:
     """Return the path of the SSH public key to upload, and record an error if the cloud cannot use that key."""
-    home = around.environment.get("HOME", "")
-    defaults = (f"{home}/.ssh/id_{kind}.pub" for kind in (*cloud.key_types, "ed25519", "ecdsa", "rsa"))
-    key = public.get("ssh_public_key") or next(filter(around.is_file, defaults), "")
-    key = os.path.abspath(os.path.expanduser(key)) if key else ""
-    if not key:
+    home = inputs.environment.get("HOME", "")
+    defaults = (f"{home}/.ssh/id_{key_type}.pub" for key_type in (*cloud.key_types, "ed25519", "ecdsa", "rsa"))
+    key_path = public.get("ssh_public_key") or next(filter(inputs.is_file, defaults), "")
+    key_path = os.path.abspath(os.path.expanduser(key_path)) if key_path else ""
+    if not key_path:
         problem = "There is no SSH key in ~/.ssh"
-    elif flaw := _key_problem(key, cloud) if around.is_file(key) else "is not a file on the controller":
-        problem = f"warren_load_ssh_public_key is {key!r}, which {flaw}"
+    elif flaw := _key_problem(key_path, cloud) if inputs.is_file(key_path) else "is not a file on the controller":
+        problem = f"warren_load_ssh_public_key is {key_path!r}, which {flaw}"
     else:
-        return key
+        return key_path
     public.errors.append(
         f"{problem}: give your SSH public key, such as -e warren_load_ssh_public_key=~/.ssh/id_ed25519.pub "
         "(ssh-keygen -t ed25519 makes one)."
     )
-    return key
+    return key_path
 
 
 def _key_problem(path: str, cloud: Provider) -> str:

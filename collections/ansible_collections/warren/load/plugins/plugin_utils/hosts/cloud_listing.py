@@ -25,38 +25,40 @@ def host_rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> li
 
 def is_expired(row: Row, now: dt.datetime) -> bool:
     """Return whether a host has expired. A host without a valid expiry tag counts as expired."""
-    end = parse_expiry(row["expires"])
-    return end is None or end <= now
+    expires = parse_expiry(row["expires"])
+    return expires is None or expires <= now
 
 
-def table(there: t.Sequence[Row], now: dt.datetime, where: str) -> str:
+def table(hosts: t.Sequence[Row], now: dt.datetime, scope: str) -> str:
     """Return a table of the hosts of all clusters, with expired hosts marked and counted."""
-    if not there:
-        return f"No warren.load hosts exist ({where})."
-    expired = [row for row in there if is_expired(row, now)]
-    head = ("name", "role", "host", "type", "state", "address", "place", "owner", "expires")
-    lines = [head, *(_cells(row, now) for row in there)]
-    widths = [max(len(line[column]) for line in lines) for column in range(len(head))]
-    text = ["  ".join(f"{cell:<{width}}" for cell, width in zip(line, widths, strict=True)).rstrip() for line in lines]
-    counted = f"{len(there)} host{'s' if len(there) != 1 else ''} ({where})"
+    if not hosts:
+        return f"No warren.load hosts exist ({scope})."
+    expired = [row for row in hosts if is_expired(row, now)]
+    header = ("name", "role", "host", "type", "state", "address", "place", "owner", "expires")
+    cell_rows = [header, *(_cells(row, now) for row in hosts)]
+    widths = [max(len(cells[column]) for cells in cell_rows) for column in range(len(header))]
+    lines = [
+        "  ".join(f"{cell:<{width}}" for cell, width in zip(cells, widths, strict=True)).rstrip() for cells in cell_rows
+    ]
+    summary = f"{len(hosts)} host{'s' if len(hosts) != 1 else ''} ({scope})"
     if expired:
-        counted += f", {len(expired)} of them expired"
-    if regions := sorted({row["region"] for row in there if row.get("region")}):
-        counted += f". hosts-down removes the hosts in {', '.join(regions)} only if aws_ec2.yml names their region"
+        summary += f", {len(expired)} of them expired"
+    if regions := sorted({row["region"] for row in hosts if row.get("region")}):
+        summary += f". hosts-down removes the hosts in {', '.join(regions)} only if aws_ec2.yml names their region"
     removals = [
         f"To remove the hosts of {name}, run: {follow_up('hosts-down').setting(warren_load_cluster=name).text()}"
         for name in sorted({row["run"] for row in expired})
     ]
-    return "\n".join([*text, f"{counted}.", *removals])
+    return "\n".join([*lines, f"{summary}.", *removals])
 
 
 def _cells(row: Row, now: dt.datetime) -> tuple[str, ...]:
     expires = parse_expiry(row["expires"])
     if expires is None:
-        end = "EXPIRED (no readable date)"
+        expiry_text = "EXPIRED (no readable date)"
     else:
-        end = f"{expires:%Y-%m-%d %H:%M} UTC"
+        expiry_text = f"{expires:%Y-%m-%d %H:%M} UTC"
         if expires <= now:
-            end = f"EXPIRED {end}"
+            expiry_text = f"EXPIRED {expiry_text}"
     cells = (row[key] for key in ("run", "role", "name", "type", "state", "address", "place", "owner"))
-    return (*(clean(cell) or "-" for cell in cells), end)
+    return (*(clean(cell) or "-" for cell in cells), expiry_text)

@@ -29,21 +29,21 @@ def expiry_error(variables: Variables, seconds: float, now: dt.datetime) -> str:
     Only AWS hosts terminate themselves. Their inventory exposes the expiry tag as a host variable.
     """
     groups = magic_variables(variables).get("groups") or {}
-    ends = []
+    expiries = []
     for host in (host for role in ROLES for host in groups.get(f"{role}s", [])):
         host_vars = magic_variables(variables)["hostvars"][host]
         tags = host_vars.get("aws_ec2_tags") or host_vars.get("aws_tags")
-        if isinstance(tags, t.Mapping) and (end := parse_expiry(str(tags.get(f"{TAG}-expires", "")))):
-            ends.append((end, host))
-    if not ends:
+        if isinstance(tags, t.Mapping) and (expires := parse_expiry(str(tags.get(f"{TAG}-expires", "")))):
+            expiries.append((expires, host))
+    if not expiries:
         return ""
-    end, host = min(ends)
-    left = (end - now).total_seconds()
-    if seconds + EXPIRY_MARGIN_SECONDS <= left:
+    expires, host = min(expiries)
+    seconds_left = (expires - now).total_seconds()
+    if seconds + EXPIRY_MARGIN_SECONDS <= seconds_left:
         return ""
     return (
         f"The run may take {math.ceil(seconds / 60)} min and needs {EXPIRY_MARGIN_SECONDS // 60} min to spare, "
         f"but {host} terminates "
-        f"in {max(0, int(left / 60))} min ({end:%Y-%m-%d %H:%M} UTC): shorten the run, or run hosts-down and then "
+        f"in {max(0, int(seconds_left / 60))} min ({expires:%Y-%m-%d %H:%M} UTC): shorten the run, or run hosts-down and then "
         f"hosts-up with -e warren_load_expires_after={hours_needed(seconds)}."
     )

@@ -96,20 +96,26 @@ def explain_api_error(provider: Provider, facts: Facts, api_message: str, existi
     ``existing`` lists the hosts that exist despite the error. It is None if the error came from listing the hosts.
     """
     message = _one_line(api_message)
-    code = re.search(r"An error occurred \((\w+)\)", message) or re.search(r"\b([a-z]+_[a-z_]+)\b", message)
-    known = next(((why, remedy) for pattern, why, remedy in REFUSALS if re.search(pattern, message)), None)
-    if known:
-        named = f" ({code[1]})" if code and re.search(r"LimitExceeded|Insufficient|_", code[1]) else ""
-        why, remedy = f"{known[0]}{named}", known[1].format(shortage=provider.shortage_remedy(facts))
+    code_match = re.search(r"An error occurred \((\w+)\)", message) or re.search(r"\b([a-z]+_[a-z_]+)\b", message)
+    refusal = next(((why, remedy) for pattern, why, remedy in REFUSALS if re.search(pattern, message)), None)
+    if refusal:
+        code_note = (
+            f" ({code_match[1]})" if code_match and re.search(r"LimitExceeded|Insufficient|_", code_match[1]) else ""
+        )
+        why, remedy = f"{refusal[0]}{code_note}", refusal[1].format(shortage=provider.shortage_remedy(facts))
     else:
         why, remedy = f"the API returned {message[:300].rstrip('.')!r}", "fix that error"
     if existing is None:
         return f"{facts['title']} could not list the hosts, because {why}: {remedy}."
-    mine = [row for row in existing if row["run"] == facts["name"]]
-    wanted = sum(facts["counts"].values())
-    made = f"{len(mine)} of {wanted} exist, are tagged and are being billed" if mine else f"none of the {wanted} exists"
+    cluster_hosts = [row for row in existing if row["run"] == facts["name"]]
+    host_count = sum(facts["counts"].values())
+    billing_note = (
+        f"{len(cluster_hosts)} of {host_count} exist, are tagged and are being billed"
+        if cluster_hosts
+        else f"none of the {host_count} exists"
+    )
     return (
-        f"{facts['title']} did not create all hosts of {facts['name']}, because {why}: {made}. Either run hosts-down "
+        f"{facts['title']} did not create all hosts of {facts['name']}, because {why}: {billing_note}. Either run hosts-down "
         f"to remove what was created, or {remedy}, and run hosts-up again to create the missing hosts."
     )
 
@@ -119,10 +125,10 @@ def login_failure(facts: Facts, login: FailedLogin) -> str:
     host, error = clean(login["host"]), _one_line(login["error"])
     key = facts["ssh_public_key"]
     if re.search(r"Permission denied \(|Too many authentication failures|Please login as", error):
-        private = private_key(key)
+        private_key_path = private_key(key)
         unlock = (
-            f"unlock the key with `{shell.join('ssh-add', private)}`"
-            if private
+            f"unlock the key with `{shell.join('ssh-add', private_key_path)}`"
+            if private_key_path
             else f"add the private key of {key} to ssh-agent"
         )
         cause = "it rejects the user or the SSH key"
@@ -139,13 +145,13 @@ def login_failure(facts: Facts, login: FailedLogin) -> str:
     else:
         cause = f"the attempt ended with {error.removeprefix('timed out waiting for ping module test: ')[:300]!r}"
         remedy = "fix that error"
-    user = f" as {clean(login['user'])}" if login["user"] else ""
-    others = int(login["running"]) - 1
-    billed = f"{host} and {pluralize(others, 'other host')} cost" if others else f"{host} costs"
-    pending = f"; {pluralize(int(login['pending']), 'more host')} will be created once the login works"
+    as_user = f" as {clean(login['user'])}" if login["user"] else ""
+    other_host_count = int(login["running"]) - 1
+    hosts_cost = f"{host} and {pluralize(other_host_count, 'other host')} cost" if other_host_count else f"{host} costs"
+    pending_note = f"; {pluralize(int(login['pending']), 'more host')} will be created once the login works"
     return (
-        f"Cannot log in to {host}{user}, because {cause}: {remedy}, then run hosts-up again. {billed} money until you "
-        f"run hosts-down{pending if int(login['pending']) else ''}."
+        f"Cannot log in to {host}{as_user}, because {cause}: {remedy}, then run hosts-up again. {hosts_cost} money until you "
+        f"run hosts-down{pending_note if int(login['pending']) else ''}."
     )
 
 
@@ -156,27 +162,31 @@ def removal_report(facts: Facts, existing: t.Sequence[Row] | None, removal: Remo
     """
     name, volumes = facts["name"], removal.get("volumes", [])
     errors = list(dict.fromkeys(_errors(removal["results"])))
-    billed = [f"host {row['name']} ({row['type']}, {row['state']})" for row in existing or [] if row["run"] == name]
-    billed += [f"volume {volume['id']} ({volume['size']} GB, not attached)" for volume in volumes or []]
-    unknown = existing is None or volumes is None
-    complete = not (errors or billed or unknown)
-    lines, elsewhere = [], other_regions.notes(facts)
+    billed_resources = [
+        f"host {row['name']} ({row['type']}, {row['state']})" for row in existing or [] if row["run"] == name
+    ]
+    billed_resources += [f"volume {volume['id']} ({volume['size']} GB, not attached)" for volume in volumes or []]
+    listing_failed = existing is None or volumes is None
+    complete = not (errors or billed_resources or listing_failed)
+    lines, region_notes = [], other_regions.notes(facts)
     if not complete:
         lines.append(f"{facts['title']} did not remove all of {name}: fix the cause and run hosts-down again.")
         lines += [f"  {error}" for error in errors]
-    if billed:
-        lines += ["Still costing money:", *(f"  {clean(line)}" for line in billed)]
-    if unknown:
+    if billed_resources:
+        lines += ["Still costing money:", *(f"  {clean(line)}" for line in billed_resources)]
+    if listing_failed:
         lines.append(
             f"Cannot list all resources that still cost money: look for {TAG}-run={name} in the provider's console."
         )
-    elif not billed:
-        scope = f" in {facts['place']}" if elsewhere or (facts["provider"] == "aws" and not facts["everywhere"]) else ""
+    elif not billed_resources:
+        scope = (
+            f" in {facts['place']}" if region_notes or (facts["provider"] == "aws" and not facts["everywhere"]) else ""
+        )
         lines.append(f"Nothing of {name}{scope} costs money any more.")
-    lines += elsewhere
-    others = [row["run"] for row in [*(existing or []), *facts["elsewhere"]] if row["run"] != name]
-    if others:
-        counts = ", ".join(f"{clean(run)} ({others.count(run)})" for run in sorted(set(others)))
+    lines += region_notes
+    other_clusters = [row["run"] for row in [*(existing or []), *facts["elsewhere"]] if row["run"] != name]
+    if other_clusters:
+        counts = ", ".join(f"{clean(run)} ({other_clusters.count(run)})" for run in sorted(set(other_clusters)))
         lines.append(f"Hosts of other clusters still cost money: {counts}. hosts-list shows them.")
     return {"complete": complete and not other_regions.own_hosts(facts), "text": "\n".join(lines)}
 
@@ -190,5 +200,5 @@ def _errors(results: t.Iterable[TaskResult]) -> t.Iterator[str]:
             yield _one_line(result.get("msg") or "no reason was given")[:400]
 
 
-def _one_line(words: str) -> str:
-    return " ".join(clean(words).split()).removeprefix("Task failed: ").removeprefix("Module failed: ")
+def _one_line(message: str) -> str:
+    return " ".join(clean(message).split()).removeprefix("Task failed: ").removeprefix("Module failed: ")

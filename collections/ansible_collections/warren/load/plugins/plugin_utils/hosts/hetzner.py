@@ -122,15 +122,17 @@ def _check_image(facts: Facts, roles: t.Sequence[str], findings: Findings) -> No
         findings.lines.append(("image", "not checked: Hetzner did not list it"))
         return
     types = t.cast("t.Mapping[str, str]", findings.values.get("_types", facts["types"]))
-    chosen = {types[role] for role in roles}
-    needed = {kind["architecture"] for kind in limits.get("types", []) if kind["name"] in chosen}
-    fitting = [image for image in images if not needed or image.get("architecture") in needed]
+    chosen_types = {types[role] for role in roles}
+    architectures = {
+        server_type["architecture"] for server_type in limits.get("types", []) if server_type["name"] in chosen_types
+    }
+    fitting_images = [image for image in images if not architectures or image.get("architecture") in architectures]
     remedy = "name a current Debian or Ubuntu image in warren_load_machine_image."
-    lacking = sorted(needed.difference(image.get("architecture") for image in images))
+    lacking = sorted(architectures.difference(image.get("architecture") for image in images))
     if lacking or not images:
-        which = f" for {lacking[0]}" if images else ""
-        findings.errors.append(f"Hetzner has no image {facts['image']}{which}: {remedy}")
-    elif any(image.get("deprecation") or image.get("deprecated") for image in fitting):
+        for_architecture = f" for {lacking[0]}" if images else ""
+        findings.errors.append(f"Hetzner has no image {facts['image']}{for_architecture}: {remedy}")
+    elif any(image.get("deprecation") or image.get("deprecated") for image in fitting_images):
         findings.errors.append(f"Hetzner has deprecated the image {facts['image']}: {remedy}")
 
 
@@ -138,11 +140,13 @@ def _check_location(facts: Facts, own_servers: t.Sequence[Row], findings: Findin
     """Reject a location that differs from the existing servers', because the inventory shows only one location."""
     place, limits = facts["place"], _typed(facts["capacity"])
     zones = {subnet["network_zone"] for network in limits.get("networks", []) for subnet in network["subnetworks"]}
-    if hidden := [row["place"] for row in own_servers if row["place"] != place]:
-        counts = " and ".join(f"{pluralize(hidden.count(name), 'server')} in {name}" for name in sorted(set(hidden)))
+    if other_places := [row["place"] for row in own_servers if row["place"] != place]:
+        counts = " and ".join(
+            f"{pluralize(other_places.count(name), 'server')} in {name}" for name in sorted(set(other_places))
+        )
         go_back = (
-            f"set locations in hcloud.yml back to {hidden[0]}, or "
-            if hidden.count(hidden[0]) == len(own_servers)
+            f"set locations in hcloud.yml back to {other_places[0]}, or "
+            if other_places.count(other_places[0]) == len(own_servers)
             else ""
         )
         findings.errors.append(
@@ -162,11 +166,11 @@ def prices(pricing: t.Mapping[str, list[_Product]], location: str) -> dict[str, 
     ``pricing`` is the response of the API's /pricing endpoint.
     """
 
-    def here(entry: _Product) -> float | None:
+    def local_price(entry: _Product) -> float | None:
         price = next((offer for offer in entry.get("prices") or [] if offer.get("location") == location), None)
         return float(price["price_hourly"]["gross"]) if price else None
 
-    addresses = [here(entry) for entry in pricing.get("primary_ips") or [] if entry.get("type") == "ipv4"]
-    address = next((price for price in addresses if price is not None), 0.0)
-    server_prices = {str(entry["name"]): here(entry) for entry in pricing.get("server_types") or []}
-    return {kind: price + address for kind, price in server_prices.items() if price is not None}
+    address_prices = [local_price(entry) for entry in pricing.get("primary_ips") or [] if entry.get("type") == "ipv4"]
+    address_price = next((price for price in address_prices if price is not None), 0.0)
+    server_prices = {str(entry["name"]): local_price(entry) for entry in pricing.get("server_types") or []}
+    return {name: price + address_price for name, price in server_prices.items() if price is not None}

@@ -48,47 +48,49 @@ def machine_type(server_type: ServerType) -> MachineType:
 
 def choose(
     facts: Facts,
-    listed: t.Sequence[ServerType] | None,
+    server_types: t.Sequence[ServerType] | None,
     roles: t.Sequence[str],
-    mine: t.Sequence[Row],
+    cluster_hosts: t.Sequence[Row],
     findings: Findings,
 ) -> None:
     """Choose a type for each of ``roles`` that has none, and refuse types that cannot be ordered in the location.
 
-    ``listed`` is None if Hetzner was not asked for its types, and empty if it did not answer.
+    ``server_types`` is None if Hetzner was not asked for its types, and empty if it did not answer.
     """
-    untyped = [role for role in roles if role in facts["_untyped_roles"]]
-    if not listed or not any(server_type.get("locations") for server_type in listed):
+    untyped_roles = [role for role in roles if role in facts["_untyped_roles"]]
+    if not server_types or not any(server_type.get("locations") for server_type in server_types):
         findings.lines.append(("stock", "not checked: Hetzner did not list its machine types"))
-        if untyped and listed is not None:
+        if untyped_roles and server_types is not None:
             findings.errors.append(
                 "Hetzner did not list its machine types, so none can be chosen: try again later, or set "
                 "warren_load_machine_types."
             )
         return
-    place, stock = facts["place"], {server_type["name"]: _in_stock(server_type) for server_type in listed}
+    place, stock = facts["place"], {server_type["name"]: _in_stock(server_type) for server_type in server_types}
     types = findings.values["_types"] = dict(facts["types"])
     places: dict[str, set[str]] = {}  # for each type or requirement, the locations that have it in stock
     for role in roles:
-        if role not in untyped:
+        if role not in untyped_roles:
             places[types[role]] = stock.get(types[role], set())
             continue
-        existing = {row["type"] for row in mine if row["role"] == role}
-        requirement, fitting = _fitting(facts, listed, role, existing)
-        places[requirement] = {location for server_type in fitting for location in stock[server_type["name"]]}
+        existing_types = {row["type"] for row in cluster_hosts if row["role"] == role}
+        requirement, fitting_types = _fitting(facts, server_types, role, existing_types)
+        places[requirement] = {location for server_type in fitting_types for location in stock[server_type["name"]]}
         # Hosts of one role keep one type if they can, so that their measurements are comparable.
-        fitting.sort(key=lambda server_type: (_price(facts, server_type), server_type["memory"], server_type["name"]))
-        names = [server_type["name"] for server_type in fitting]
+        fitting_types.sort(
+            key=lambda server_type: (_price(facts, server_type), server_type["memory"], server_type["name"])
+        )
+        names = [server_type["name"] for server_type in fitting_types]
         in_stock = [name for name in names if place in stock[name]]
-        types[role] = next(iter([name for name in in_stock if name in existing] + in_stock + names), types[role])
+        types[role] = next(iter([name for name in in_stock if name in existing_types] + in_stock + names), types[role])
         if in_stock:
-            why = "like the existing ones" if types[role] in existing else f"the cheapest {requirement} in stock"
+            why = "like the existing ones" if types[role] in existing_types else f"the cheapest {requirement} in stock"
             findings.lines.append(("type", f"{role}s: {types[role]}, {why}"))
     if lacking := sorted(name for name in places if place not in places[name]):
-        wanted = " or ".join(name if name in types.values() else f"any {name}" for name in lacking)
-        others = sorted(name for name in stock if place in stock[name])
-        remedy = _remedy(sorted(set.intersection(*places.values())), others, bool(mine))
-        findings.errors.append(f"Hetzner does not offer {wanted} in {place} at the moment: {remedy}.")
+        lacking_text = " or ".join(name if name in types.values() else f"any {name}" for name in lacking)
+        other_types = sorted(name for name in stock if place in stock[name])
+        remedy = _remedy(sorted(set.intersection(*places.values())), other_types, bool(cluster_hosts))
+        findings.errors.append(f"Hetzner does not offer {lacking_text} in {place} at the moment: {remedy}.")
 
 
 def _in_stock(server_type: ServerType) -> set[str]:
@@ -105,24 +107,28 @@ def _in_stock(server_type: ServerType) -> set[str]:
 
 
 def _fitting(
-    facts: Facts, listed: t.Sequence[ServerType], role: str, existing: t.Collection[str]
+    facts: Facts, server_types: t.Sequence[ServerType], role: str, existing_types: t.Collection[str]
 ) -> tuple[str, list[ServerType]]:
     """Return what a role's hosts need, as text, and the types that have it."""
     use = facts["use"]
     # A cheaper Arm type needs evidence, because the binary and the images that are given later must run on it.
     built_for = _built_for(use["binary"])
-    running = [machine_type(server_type).architecture for server_type in listed if server_type["name"] in existing]
-    architecture = built_for or min(running, default="amd64")
+    architectures_in_use = [
+        machine_type(server_type).architecture for server_type in server_types if server_type["name"] in existing_types
+    ]
+    architecture = built_for or min(architectures_in_use, default="amd64")
     usable = [
         server_type
-        for server_type in listed
+        for server_type in server_types
         if machine_type(server_type).architecture == architecture and server_type.get("cores", MIN_CORES) >= MIN_CORES
     ]
     memory: float = MIN_MEMORY_MB
     if role == "worker" and use["real_workers"]:
-        needed = memory_for(on_fullest_worker(use, facts["counts"]["worker"]), use["container_memory"])
+        needed_mb = memory_for(on_fullest_worker(use, facts["counts"]["worker"]), use["container_memory"])
         # A load that exceeds every type is refused by suitability.check, which has better advice.
-        memory = max(memory, min(needed, max((machine_type(server_type).memory for server_type in usable), default=0)))
+        memory = max(
+            memory, min(needed_mb, max((machine_type(server_type).memory for server_type in usable), default=0))
+        )
     requirement = f"{architecture} type with at least {MIN_CORES} vCPUs and {math.ceil(memory / 1024)} GB"
     return requirement, [server_type for server_type in usable if machine_type(server_type).memory >= memory]
 
@@ -146,8 +152,8 @@ def _price(facts: Facts, server_type: ServerType) -> float:
 def _remedy(other_places: t.Sequence[str], other_types: t.Sequence[str], has_servers: bool) -> str:
     remedies = []
     if other_places:
-        first = "run hosts-down and " if has_servers else ""
-        remedies.append(f"{first}set locations in hcloud.yml to {' or '.join(other_places)}")
+        removal_step = "run hosts-down and " if has_servers else ""
+        remedies.append(f"{removal_step}set locations in hcloud.yml to {' or '.join(other_places)}")
     if other_types:
         remedies.append(f"choose warren_load_machine_types from {', '.join(other_types)}")
     return ", or ".join(remedies) or "check locations in hcloud.yml and warren_load_machine_types, or try again later"

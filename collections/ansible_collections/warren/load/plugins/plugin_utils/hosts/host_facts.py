@@ -59,29 +59,29 @@ def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
     provider = public.get("provider")
     if provider not in PROVIDERS:
         inventories = [f"inventories/{name}" for name in PROVIDERS]
-        what = f"warren_load_provider is {provider!r}" if provider else "This inventory has no warren_load_provider"
+        problem = f"warren_load_provider is {provider!r}" if provider else "This inventory has no warren_load_provider"
         public.errors.append(
-            f"{what}, so its hosts cannot be created: use -i {', -i '.join(inventories[:-1])} or "
+            f"{problem}, so its hosts cannot be created: use -i {', -i '.join(inventories[:-1])} or "
             f"-i {inventories[-1]}, or set warren_load_provider to one of {', '.join(PROVIDERS)}."
         )
-    kind = public.get("worker_kind")
-    managers = 1 if defaults_to_one_manager(public) else public.get("manager_hosts")
-    generators = public.get("generator_hosts")
+    worker_kind = public.get("worker_kind")
+    manager_count = 1 if defaults_to_one_manager(public) else public.get("manager_hosts")
+    generator_count = public.get("generator_hosts")
     # By default, the first manager sends the load on Lima. In network namespaces, the controller is a single generator.
-    needs_no_host = public.given("generator_hosts") is None if provider == "lima" else generators == 1
+    needs_no_host = public.given("generator_hosts") is None if provider == "lima" else generator_count == 1
     if needs_no_host:
-        generators = 0
+        generator_count = 0
     return {
         "provider": provider,
-        "managers": [f"manager-{number}" for number in range(1, managers + 1)],
+        "managers": [f"manager-{number}" for number in range(1, manager_count + 1)],
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
-        "generators": [f"generator-{number}" for number in range(1, generators + 1)],
+        "generators": [f"generator-{number}" for number in range(1, generator_count + 1)],
         # "mark" identifies the hosts' owner: the cluster's name if set, or else the inventory's path.
         "mark": public.get("cluster") or (sources[0] if sources else ""),
         "latency": public.get("netns_latency"),
         "loss": public.get("netns_loss"),
         "answer_deadline": public.get("answer_deadline"),
-        "containers": kind == "real" and public.get("binary") != SIMULATOR,
+        "containers": worker_kind == "real" and public.get("binary") != SIMULATOR,
         "confirm": public.get("confirm"),
         "errors": list(dict.fromkeys(public.errors)),
     }

@@ -16,8 +16,8 @@ import typing as t
 
 def known_hosts_file(state_dir: str, owner_id: str) -> str:
     """Return the path of an inventory's known_hosts file. ``owner_id`` is the inventory's path or cluster name."""
-    words = re.sub(r"[^A-Za-z0-9.-]+", "_", os.path.basename(owner_id.rstrip("/"))) or "hosts"
-    return f"{state_dir}/known_hosts/{words}-{hashlib.sha256(owner_id.encode()).hexdigest()[:8]}"
+    readable_name = re.sub(r"[^A-Za-z0-9.-]+", "_", os.path.basename(owner_id.rstrip("/"))) or "hosts"
+    return f"{state_dir}/known_hosts/{readable_name}-{hashlib.sha256(owner_id.encode()).hexdigest()[:8]}"
 
 
 def logins_file(known_hosts: str) -> str:
@@ -44,11 +44,11 @@ def login_keys(known_hosts: str, public_key: str) -> list[str]:
 
 def ssh_arguments(path: str, host_id: str = "", identities: t.Iterable[str] = ()) -> str:
     """Return ``ansible_ssh_common_args``. With ``host_id``, the host key is pinned to the id instead of the address."""
-    words = ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={_quote_path(path)}"]
+    options = ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={_quote_path(path)}"]
     if host_id:
-        words.append(f"HostKeyAlias=warren-load-{host_id}")
-    words += [f"IdentityFile={_quote_path(key)}" for key in identities]
-    return " ".join(f"-o {shlex.quote(word)}" for word in words)
+        options.append(f"HostKeyAlias=warren-load-{host_id}")
+    options += [f"IdentityFile={_quote_path(key)}" for key in identities]
+    return " ".join(f"-o {shlex.quote(option)}" for option in options)
 
 
 def _quote_path(path: str) -> str:

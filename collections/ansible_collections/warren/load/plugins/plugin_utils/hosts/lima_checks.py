@@ -59,8 +59,8 @@ class Machine(t.NamedTuple):
             return f"only {gib(self.memory)} are free" if self.memory is not None and needed > self.memory else ""
         if not needed or needed + self.vm_memory <= self.total_memory:
             return ""
-        taken = f", and running VMs have {gib(self.vm_memory)}" if self.vm_memory else ""
-        return f"only {gib(self.total_memory)} are installed{taken}"
+        running_note = f", and running VMs have {gib(self.vm_memory)}" if self.vm_memory else ""
+        return f"only {gib(self.total_memory)} are installed{running_note}"
 
 
 def size(text: object) -> int:
@@ -119,7 +119,7 @@ def size_mismatch_warnings(
 
     ``limactl`` is how the user runs that program in a shell.
     """
-    commands, other_disk = {}, []
+    commands, disk_mismatches = {}, []
     for vm in (vm for vm in wanted if vm.name in there and there[vm.name]["config"]):
         name, instance = vm.name, there[vm.name]
         cpus, memory, disk = vm.sizes
@@ -130,7 +130,7 @@ def size_mismatch_warnings(
             edit = f"edit --tty=false --set {shlex.quote(' | '.join(changes))}"
             commands[name] = f"{limactl} stop {name}; {limactl} {edit} {name} && {limactl} start {name}"
         if disk != instance["disk"]:  # Lima 1.0 cannot resize a disk, and no version can shrink one
-            other_disk.append(name)
+            disk_mismatches.append(name)
     warnings = []
     if commands:
         them = "it" if len(commands) == 1 else "them"
@@ -138,9 +138,9 @@ def size_mismatch_warnings(
             f"{', '.join(commands)}: created with other memory or CPUs, and left unchanged. This command resizes and "
             f"reboots {them}, which stops Warren there: {'; '.join(commands.values())}"
         )
-    if other_disk:
+    if disk_mismatches:
         warnings.append(
-            f"{', '.join(other_disk)}: created with a disk size that differs from lima_hosts_disk, and left unchanged. "
+            f"{', '.join(disk_mismatches)}: created with a disk size that differs from lima_hosts_disk, and left unchanged. "
             "To recreate the VMs with the new size, run hosts-down, then hosts-up."
         )
     return warnings
@@ -203,7 +203,7 @@ def swap_warnings(needed: int, machine: Machine) -> list[str]:
 def this_machine(home: str) -> Machine:
     """Detect this machine's OS, architecture, KVM access, QEMU programs, memory, and free disk in ``home``."""
     arch = {"arm64": "aarch64", "amd64": "x86_64"}.get(platform.machine().lower(), platform.machine().lower())
-    total, free = host.memory()
+    total_mb, free_mb = host.memory()
     directory = home
     while not os.path.isdir(directory):
         directory = os.path.dirname(directory) or "/"
@@ -213,9 +213,9 @@ def this_machine(home: str) -> Machine:
         arch,
         os.access("/dev/kvm", os.R_OK | os.W_OK),
         frozenset(program for program in (*programs, "qemu-img") if shutil.which(program)),
-        None if free is None else free << 20,
+        None if free_mb is None else free_mb << 20,
         shutil.disk_usage(directory).free,
-        None if total is None else total << 20,
+        None if total_mb is None else total_mb << 20,
     )
 
 

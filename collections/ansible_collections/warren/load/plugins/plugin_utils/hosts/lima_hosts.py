@@ -165,46 +165,46 @@ class VmManager:
         change = Change()
         existing = self._instances_by_name()
         incomplete = self.notes.names()
-        refused = name_conflict_error(wanted, existing, self.mark, incomplete)
-        if refused:
-            raise LimactlError(refused)
+        conflict = name_conflict_error(wanted, existing, self.mark, incomplete)
+        if conflict:
+            raise LimactlError(conflict)
         change.warnings = size_mismatch_warnings(wanted, existing, self.limactl.shell_command())
-        new = [
+        new_vms = [
             vm for vm in wanted if vm.name not in existing or vm.name in incomplete or not existing[vm.name]["config"]
         ]
-        starting = [vm for vm in wanted if vm in new or existing[vm.name]["status"] != "Running"]
-        missing = before(new, starting)
-        if missing:
-            raise LimactlError("\n".join(missing))
+        starting = [vm for vm in wanted if vm in new_vms or existing[vm.name]["status"] != "Running"]
+        shortage_errors = before(new_vms, starting)
+        if shortage_errors:
+            raise LimactlError("\n".join(shortage_errors))
         if self.check:
-            change.done = [f"{vm.name} would be created and started" for vm in new]
-            change.done += [f"{vm.name} would be started" for vm in starting if vm not in new]
+            change.done = [f"{vm.name} would be created and started" for vm in new_vms]
+            change.done += [f"{vm.name} would be started" for vm in starting if vm not in new_vms]
             for line in change.done:
                 self.say(line)
             return change
         if not starting:
             return change
         with self.notes.locked():
-            for vm in (vm for vm in wanted if vm.name in existing and vm in new):
+            for vm in (vm for vm in wanted if vm.name in existing and vm in new_vms):
                 self._remove_incomplete(existing[vm.name], change)
-            self._create_all(new, existing, change)
+            self._create_all(new_vms, existing, change)
             for number, vm in enumerate(starting, 1):
                 position = f"({number} of {len(starting)})"
-                broken = vm not in new and existing[vm.name]["status"] == "Broken"
-                self._start(vm, change, position, broken=broken, fresh=vm in new)
+                broken = vm not in new_vms and existing[vm.name]["status"] == "Broken"
+                self._start(vm, change, position, broken=broken, fresh=vm in new_vms)
         return change
 
     def down(self) -> Change:
         """Remove all of this inventory's VMs."""
         change = Change()
-        mine = self.mine()
-        if self.check or not mine:
-            change.done = [f"{instance['name']} would be removed" for instance in mine]
+        own_instances = self.mine()
+        if self.check or not own_instances:
+            change.done = [f"{instance['name']} would be removed" for instance in own_instances]
             for line in change.done:
                 self.say(line)
             return change
         with self.notes.locked():
-            for number, instance in enumerate(mine, 1):
+            for number, instance in enumerate(own_instances, 1):
                 name = instance["name"]
                 try:
                     self._remove(instance)
@@ -217,7 +217,7 @@ class VmManager:
                     change.failed.append(f"{error}{hint}")
                     continue
                 change.done.append(f"{name} was removed")
-                self.say(f"{name} is removed ({number} of {len(mine)})")
+                self.say(f"{name} is removed ({number} of {len(own_instances)})")
         return change
 
     def all(self) -> list[records.Instance]:
@@ -243,24 +243,24 @@ class VmManager:
                     by_name[name] = records.normalise({"name": name, "status": "Broken"}, self.limactl.home)
         return by_name
 
-    def _run_mutating(self, *words: str, limit: float = SHORT_LIMIT) -> None:
+    def _run_mutating(self, *arguments: str, limit: float = SHORT_LIMIT) -> None:
         """Run a limactl command that changes VMs, after waiting for any others. Raises LimactlError on failure."""
         self._wait_for_others()
-        command = " ".join(word for word in words if not word.startswith("-"))
+        command = " ".join(argument for argument in arguments if not argument.startswith("-"))
         self.limactl.on_wait = lambda seconds: self.say(f"limactl {command} is still running, {seconds:.0f} s")
-        self.limactl.check(self.limactl.run(*words, timeout=limit))
+        self.limactl.check(self.limactl.run(*arguments, timeout=limit))
 
     def _wait_for_others(self) -> None:
         deadline = time.monotonic() + OTHER_COMMAND_TIMEOUT
-        reported = ""
-        while others := self.others():
+        reported_command = ""
+        while other_commands := self.others():
             if time.monotonic() > deadline:
                 raise LimactlError(
-                    f"`{others[0]}` is still running, and Lima allows only one change at a time: stop that command."
+                    f"`{other_commands[0]}` is still running, and Lima allows only one change at a time: stop that command."
                 )
-            if others[0] != reported:
-                reported = others[0]
-                self.say(f"waits for `{reported}`, since Lima allows one change at a time")
+            if other_commands[0] != reported_command:
+                reported_command = other_commands[0]
+                self.say(f"waits for `{reported_command}`, since Lima allows one change at a time")
             time.sleep(0.5)
 
     def _remove(self, instance: records.Instance) -> None:
@@ -276,10 +276,10 @@ class VmManager:
         self._remove(instance)
         change.done.append(f"{instance['name']} was incomplete and was removed")
 
-    def _create_all(self, new: list[Wanted], existing: t.Mapping[str, records.Instance], change: Change) -> None:
-        if self.clone_from and len(new) >= self.clone_from and self._can_clone():
-            self._prepare_golden(new[0], existing, change)
-            for number, vm in enumerate(new, 1):
+    def _create_all(self, new_vms: list[Wanted], existing: t.Mapping[str, records.Instance], change: Change) -> None:
+        if self.clone_from and len(new_vms) >= self.clone_from and self._can_clone():
+            self._prepare_golden(new_vms[0], existing, change)
+            for number, vm in enumerate(new_vms, 1):
                 cpus, memory, disk = (vm.definition[key] for key in ("cpus", "memory", "disk"))
                 values = {".cpus": cpus, ".memory": memory, ".disk": disk, f".env.{ROLE}": vm.role}
                 expression = " | ".join(f"{path} = {json.dumps(value)}" for path, value in values.items())
@@ -287,11 +287,11 @@ class VmManager:
                 self._run_mutating("clone", "--tty=false", self.golden, vm.name, f"--set={expression}")
                 self.notes.remove(vm.name)
                 change.done.append(f"{vm.name} was cloned")
-                self.say(f"{vm.name} is cloned ({number} of {len(new)})")
+                self.say(f"{vm.name} is cloned ({number} of {len(new_vms)})")
             return
-        for number, vm in enumerate(new, 1):
+        for number, vm in enumerate(new_vms, 1):
             self._create(vm, change)
-            self.say(f"{vm.name} is created ({number} of {len(new)})")
+            self.say(f"{vm.name} is created ({number} of {len(new_vms)})")
 
     def _can_clone(self) -> bool:
         version = records.version_in(self.limactl.check_version())
@@ -300,8 +300,8 @@ class VmManager:
     def _create(self, vm: Wanted, change: Change) -> None:
         self.notes.add(vm.name)
         env = records.mapping_of(vm.definition, "env") | {OWNER: self.mark, ROLE: vm.role}
-        ours = ({"mode": mode, "script": script} for script, mode in _SCRIPTS.items())
-        provision = [*ours, *_provision_of(vm.definition)]
+        own_steps = ({"mode": mode, "script": script} for script, mode in _SCRIPTS.items())
+        provision = [*own_steps, *_provision_of(vm.definition)]
         definition = vm.definition | {"env": env, "provision": provision}
         path = os.path.join(self.notes.folder, f"{vm.name}.yaml")
         with open(path, "w", encoding="utf-8") as stream:
@@ -320,9 +320,9 @@ class VmManager:
     def _prepare_golden(self, template: Wanted, existing: t.Mapping[str, records.Instance], change: Change) -> None:
         """Ensure that the template ("golden") VM for cloning exists, has booted once and is stopped."""
         golden = Wanted(self.golden, "", template.definition)
-        refused = name_conflict_error([golden], existing, self.mark, self.notes.names())
-        if refused:
-            raise LimactlError(refused)
+        conflict = name_conflict_error([golden], existing, self.mark, self.notes.names())
+        if conflict:
+            raise LimactlError(conflict)
         ready = golden.name in existing and existing[golden.name]["config"] and golden.name not in self.notes.names()
         # The clones of an earlier release's template would lack a boot script.
         if ready and any(script not in _scripts_of(existing[golden.name]) for script in _SCRIPTS):

@@ -80,9 +80,9 @@ def read_lines(text: str) -> tuple[list[dict[str, object]], list[str]]:
             unreadable.append(line)
             continue
         parts = parsed if isinstance(parsed, list) else [parsed]
-        good = [part for part in parts if isinstance(part, dict) and text_of(part, "name")]
-        objects += good
-        if len(good) < len(parts):
+        valid_records = [part for part in parts if isinstance(part, dict) and text_of(part, "name")]
+        objects += valid_records
+        if len(valid_records) < len(parts):
             unreadable.append(line)
     return objects, unreadable
 
@@ -157,9 +157,9 @@ def role_of(instance: Instance) -> str:
     The role comes from `env` or `param` in its lima.yaml, or else from an instance name like warren-manager-1.
     """
     declared = [instance["env"].get(name, "") for name in ROLE_VARIABLES] + [instance["param"].get("role", "")]
-    for word in declared:
-        if word:
-            return word if word in ROLES else ""
+    for role in declared:
+        if role:
+            return role if role in ROLES else ""
     match = re.fullmatch(r"(?:.*-)?warren-(manager|worker|generator)(?:-.*)?", instance["name"])
     return match[1] if match else ""
 
@@ -169,8 +169,8 @@ def reachable(instance: Instance) -> bool:
 
     An instance with the status Broken qualifies if its VM driver is running, because only Lima's host agent has died.
     """
-    runs = instance["status"] == "Running" or (instance["status"] == "Broken" and instance["driver_runs"])
-    return runs and instance["ssh_port"] is not None and bool(instance["user"])
+    is_running = instance["status"] == "Running" or (instance["status"] == "Broken" and instance["driver_runs"])
+    return is_running and instance["ssh_port"] is not None and bool(instance["user"])
 
 
 def internal_name(instance: Instance) -> str:
@@ -214,14 +214,14 @@ def is_loopback(address: str) -> bool:
 
 def host_variables(instance: Instance, prefix: str) -> dict[str, object]:
     """Return the instance's host variables. These exclude env, param and config, which may hold secrets."""
-    known: dict[str, object] = {name: instance[name] for name in _FACTS}  # type: ignore[literal-required]
-    known |= {
+    variables: dict[str, object] = {name: instance[name] for name in _FACTS}  # type: ignore[literal-required]
+    variables |= {
         "version": instance["lima_version"],
         "internal_name": internal_name(instance),
         "role": role_of(instance),
         "owner": instance["env"].get(OWNER),
     }
-    return {f"{prefix}{name}": value for name, value in known.items() if value not in (None, "")}
+    return {f"{prefix}{name}": value for name, value in variables.items() if value not in (None, "")}
 
 
 def expression_variables(instance: Instance, prefix: str) -> dict[str, object]:
@@ -246,7 +246,7 @@ def mac_address(machine_id: str, folder: str) -> str:
 def address_of(instance: Instance, machine_id: str, leases: t.Mapping[str, object]) -> str:
     """Return the instance's user-v2 IP address from ``leases`` (``{ip: mac}``), or "" if it has no lease."""
     mac = mac_address(machine_id, instance["dir"])
-    return next((ip for ip, owner in leases.items() if str(owner).lower() == mac and _is_address(ip)), "")
+    return next((ip for ip, lease_mac in leases.items() if str(lease_mac).lower() == mac and _is_address(ip)), "")
 
 
 def _is_address(text: str) -> bool:

@@ -49,24 +49,25 @@ class Sizing:
 
     def notes(self) -> list[str]:
         """Return a line for each memory size that was raised to fit the load."""
-        lines: dict[str, list[str]] = {}
+        names_by_need: dict[str, list[str]] = {}
         for vm in self.grown():
-            lines.setdefault(f"{gib(self._memory(vm))} of memory for {self._load_on(vm)}", []).append(vm.name)
+            names_by_need.setdefault(f"{gib(self._memory(vm))} of memory for {self._load_on(vm)}", []).append(vm.name)
         return [
-            f"{', '.join(names)} {'needs' if len(names) == 1 else 'each need'} {text}" for text, names in lines.items()
+            f"{', '.join(names)} {'needs' if len(names) == 1 else 'each need'} {need}"
+            for need, names in names_by_need.items()
         ]
 
     def warnings(self) -> list[str]:
         """Return a warning if the user gave a worker less memory than the load needs."""
-        small = [vm for vm in self.requested if self._memory(vm) < self._needed(vm)]
-        if not small:
+        undersized_vms = [vm for vm in self.requested if self._memory(vm) < self._needed(vm)]
+        if not undersized_vms:
             return []
-        fullest = max(small, key=self._needed)
+        fullest = max(undersized_vms, key=self._needed)
         memory = self._memory(fullest)
-        most = containers_in(memory / MIB, self.use["container_memory"])
+        capacity = containers_in(memory / MIB, self.use["container_memory"])
         return [
             f"The load will not fit: Warren places {self._load_on(fullest)} on {fullest.name}, and the {gib(memory)} "
-            f"that you gave it hold about {most}. Give it {gib(_whole_gib(self._needed(fullest)))}, or leave out the "
+            f"that you gave it hold about {capacity}. Give it {gib(_whole_gib(self._needed(fullest)))}, or leave out the "
             f"workers' memory (lima_hosts_memory, lima_hosts_worker), or use {HOLLOW}.{self._assumption}"
         ]
 
@@ -82,23 +83,25 @@ class Sizing:
 
     def shortage(self, machine: Machine) -> str:
         """Return an error message if the VMs do not fit on the machine once they are sized for the load."""
-        grown, limit = self.grown(), machine.memory_limit(self.added_memory)
-        if not (grown and limit):
+        grown_vms, limit = self.grown(), machine.memory_limit(self.added_memory)
+        if not (grown_vms and limit):
             return ""
-        free = machine.memory or 0  # advise a load that needs no swapping
+        free_memory = machine.memory or 0  # advise a load that needs no swapping
         if machine.total_memory is not None:
-            free = min(free, machine.total_memory - machine.vm_memory)
-        fullest = max(grown, key=self._needed)
+            free_memory = min(free_memory, machine.total_memory - machine.vm_memory)
+        fullest = max(grown_vms, key=self._needed)
         remedies = [f"use hollow workers ({HOLLOW})"]
-        others = self._to_allocate(vm for vm in self.requested if vm is not fullest)
-        room = (free - others + self._running(fullest)) // GIB * GIB
-        if len(grown) == 1 and room >= DEFAULT_MEMORY:
-            most = containers_in(room / MIB, self.use["container_memory"])
-            remedies.insert(0, f"choose a load of at most {pluralize(most, 'container')} (-e services=… -e replicas=…)")
+        other_vms_memory = self._to_allocate(vm for vm in self.requested if vm is not fullest)
+        room = (free_memory - other_vms_memory + self._running(fullest)) // GIB * GIB
+        if len(grown_vms) == 1 and room >= DEFAULT_MEMORY:
+            capacity = containers_in(room / MIB, self.use["container_memory"])
+            remedies.insert(
+                0, f"choose a load of at most {pluralize(capacity, 'container')} (-e services=… -e replicas=…)"
+            )
         else:
             remedies.insert(0, "choose a smaller load (-e services=… -e replicas=…)")
-        fewest = [*[vm for vm in self.requested if vm.role == "manager"][:1], fullest]
-        if not machine.memory_limit(self._to_allocate(fewest)) and PLACEMENT.id not in self.use["fixed"]:
+        minimal_vms = [*[vm for vm in self.requested if vm.role == "manager"][:1], fullest]
+        if not machine.memory_limit(self._to_allocate(minimal_vms)) and PLACEMENT.id not in self.use["fixed"]:
             generators = " -e generators=0" if any(vm.role == "generator" for vm in self.requested) else ""
             remedies.insert(0, f"ask for fewer VMs (-e managers=1 -e workers=1{generators})")
         return (
@@ -130,10 +133,12 @@ class Sizing:
         return math.ceil(memory_for(containers, self.use["container_memory"]) * MIB) if containers else 0
 
     def _memory(self, vm: Wanted) -> int:
-        if given := vm.definition.get("memory"):
-            return size(given)
-        present, needed = self._present(vm), self._needed(vm)
-        return present if present and present >= needed else max(DEFAULT_MEMORY, _whole_gib(needed))
+        if configured_size := vm.definition.get("memory"):
+            return size(configured_size)
+        current_memory, needed = self._present(vm), self._needed(vm)
+        return (
+            current_memory if current_memory and current_memory >= needed else max(DEFAULT_MEMORY, _whole_gib(needed))
+        )
 
     def _present(self, vm: Wanted) -> int:
         return (self.existing[vm.name]["memory"] or 0) if vm.name in self.existing else 0
@@ -145,9 +150,9 @@ class Sizing:
         return sum(max(0, self._memory(vm) - self._running(vm)) for vm in vms)
 
 
-def _whole_gib(count: int) -> int:
-    return math.ceil(count / GIB) * GIB
+def _whole_gib(byte_count: int) -> int:
+    return math.ceil(byte_count / GIB) * GIB
 
 
-def _size_text(count: int) -> str:
-    return f"{count / GIB}".removesuffix(".0") + "GiB"
+def _size_text(byte_count: int) -> str:
+    return f"{byte_count / GIB}".removesuffix(".0") + "GiB"

@@ -61,9 +61,13 @@ class CommandResult:
     def complaint(self) -> str:
         """The last error message in stderr, without the logrus timestamp and level."""
         lines = [line for line in self.stderr.splitlines() if line.strip()]
-        worst = [line for line in lines if re.search(r"level=(fatal|error)\b|^panic:", line)] or lines
-        match = re.search(r'\bmsg="((?:[^"\\]|\\.)*)"', worst[-1]) if worst else None
-        text = match[1].replace('\\"', '"') if match else (worst[-1].strip() if worst else "it printed no output")
+        error_lines = [line for line in lines if re.search(r"level=(fatal|error)\b|^panic:", line)] or lines
+        match = re.search(r'\bmsg="((?:[^"\\]|\\.)*)"', error_lines[-1]) if error_lines else None
+        text = (
+            match[1].replace('\\"', '"')
+            if match
+            else (error_lines[-1].strip() if error_lines else "it printed no output")
+        )
         return log_lines.format_line(text.removeprefix("panic: "))
 
 
@@ -104,12 +108,12 @@ class Limactl:
         started = time.monotonic()
         try:
             while True:
-                left = started + limit - time.monotonic()
+                seconds_left = started + limit - time.monotonic()
                 try:
-                    stdout, stderr = process.communicate(timeout=max(0.0, min(left, PROGRESS_INTERVAL)))
+                    stdout, stderr = process.communicate(timeout=max(0.0, min(seconds_left, PROGRESS_INTERVAL)))
                     return CommandResult(argv, process.returncode, stdout, stderr, limit)
                 except subprocess.TimeoutExpired:
-                    if left <= PROGRESS_INTERVAL:
+                    if seconds_left <= PROGRESS_INTERVAL:
                         return CommandResult(argv, None, *self._kill(process), limit)
                     self.on_wait(time.monotonic() - started)
         except BaseException:
@@ -149,28 +153,28 @@ class Limactl:
 
     def check_version(self, failed: CommandResult | None = None) -> str:
         """Return limactl's version string. Raises LimactlError if it is too old. An unparsable version is accepted."""
-        done = self.run("--version")
-        if done.code != 0 and failed is None:
-            self.check(done)
-        version = records.version_in(done.stdout)
+        result = self.run("--version")
+        if result.code != 0 and failed is None:
+            self.check(result)
+        version = records.version_in(result.stdout)
         if version is not None and version < OLDEST:
             raise LimactlError(
                 f"{self.program} is Lima {'.'.join(map(str, version))}, which is too old: install Lima 1.0 or later, "
                 "or give the path of a newer program in the option `limactl`.",
                 everywhere=True,
             )
-        return done.stdout.strip()
+        return result.stdout.strip()
 
     def instances(self) -> tuple[list[records.Instance], list[str]]:
         """Return the instances, and a warning for each unreadable one. A bad instance never hides the others."""
-        done = self.run("list", "--format", "json")
-        objects, unreadable = records.read_lines(done.stdout)
+        result = self.run("list", "--format", "json")
+        objects, unreadable = records.read_lines(result.stdout)
         warnings = [f"limactl printed a line that cannot be read: {log_lines.format_line(line)}" for line in unreadable]
-        if done.code != 0:
+        if result.code != 0:
             try:
-                self.check(done)
+                self.check(result)
             except LimactlError as error:
-                if error.everywhere or done.code is None:
+                if error.everywhere or result.code is None:
                     raise
                 objects, warnings = self._list_individually(objects, str(error))
         instances = [records.normalise(record, self.home) for record in objects]
@@ -179,7 +183,7 @@ class Limactl:
         return instances, warnings
 
     def _list_individually(
-        self, got: list[dict[str, object]], reason: str
+        self, objects: list[dict[str, object]], reason: str
     ) -> tuple[list[dict[str, object]], list[str]]:
         """Query each instance separately after the full listing failed. Return the records and warnings.
 
@@ -188,18 +192,18 @@ class Limactl:
         names = self.check(self.run("list", "-q")).stdout.split()
         if not names:
             raise LimactlError(reason)
-        have = {str(record["name"]) for record in got}
+        described_names = {str(record["name"]) for record in objects}
         warnings = []
-        for name in (listed for listed in names if listed not in have):
-            done = self.run("list", "--format", "json", name)
-            objects = [record for record in records.read_lines(done.stdout)[0] if record["name"] == name]
-            got += objects
-            if not objects:
+        for name in (candidate for candidate in names if candidate not in described_names):
+            result = self.run("list", "--format", "json", name)
+            matches = [record for record in records.read_lines(result.stdout)[0] if record["name"] == name]
+            objects += matches
+            if not matches:
                 warnings.append(
-                    f"Lima cannot describe instance {name} in {self.home} ({done.complaint}), so the instance was "
+                    f"Lima cannot describe instance {name} in {self.home} ({result.complaint}), so the instance was "
                     "skipped."
                 )
-        return sorted(got, key=lambda record: str(record["name"])), warnings
+        return sorted(objects, key=lambda record: str(record["name"])), warnings
 
     def last_error(self, name: str, since: float) -> str:
         """Return the last error in a VM's host agent log, or "" if there is none or the log predates ``since``."""
@@ -211,11 +215,11 @@ class Limactl:
 
     def leases(self, network: str) -> dict[str, str]:
         """Query a user-mode network's daemon for its DHCP leases, ``{address: MAC}``. Raises OSError on failure."""
-        with socket.socket(socket.AF_UNIX) as link:
-            link.settimeout(_LEASES_TIMEOUT)
-            link.connect(os.path.join(self.home, "_networks", network, f"{network}_ep.sock"))
+        with socket.socket(socket.AF_UNIX) as unix_socket:
+            unix_socket.settimeout(_LEASES_TIMEOUT)
+            unix_socket.connect(os.path.join(self.home, "_networks", network, f"{network}_ep.sock"))
             connection = http.client.HTTPConnection("lima", timeout=_LEASES_TIMEOUT)
-            connection.sock = link
+            connection.sock = unix_socket
             try:
                 connection.request("GET", "/services/dhcp/leases")
                 answer = json.loads(connection.getresponse().read())
@@ -229,7 +233,7 @@ def _last_error(log: str) -> str:
     if re.search(r"dhcp/leases\W+context deadline exceeded|usernet unable to resolve IP", log):
         # If the VM got no IP address, report that, because any later errors in the log are only consequences.
         return "the VM got no IP address in time (raise lima_hosts_start_timeout)"
-    ended = ""
+    stop_message = ""
     for line in reversed(log.splitlines()):
         try:
             entry = json.loads(line)
@@ -239,10 +243,10 @@ def _last_error(log: str) -> str:
         if level in ("error", "fatal", "panic"):
             return log_lines.format_line(f"{message}: {entry['error']}" if entry.get("error") else message)
         if message.startswith(_VM_ENDED):
-            ended = message
-        elif ended and (match := _QEMU_ERROR.fullmatch(message)):
+            stop_message = message
+        elif stop_message and (match := _QEMU_ERROR.fullmatch(message)):
             return log_lines.format_line(match[1])
-    return log_lines.format_line(ended)
+    return log_lines.format_line(stop_message)
 
 
 def find_limactl(program: str) -> str:

@@ -48,10 +48,10 @@ def notes(facts: Facts) -> list[str]:
 
 def unsearched_regions_note(facts: Facts) -> list[str]:
     """Return a list with one message naming the regions that could not be searched, or [] if all were searched."""
-    errors = facts["unsearched"]
+    error_codes = facts["unsearched"]
     groups = [
-        f"{', '.join(region for region in errors if errors[region] == code)} ({clean(code)})"
-        for code in sorted(set(errors.values()))
+        f"{', '.join(region for region in error_codes if error_codes[region] == code)} ({clean(code)})"
+        for code in sorted(set(error_codes.values()))
     ]
     return [f"Could not search for hosts in {'; '.join(groups)}."] if groups else []
 

@@ -77,7 +77,7 @@ def _sharing(use: IntendedUse, workers: int) -> int:
 def intended_use(public: Public, read_services: t.Callable[[str], str]) -> IntendedUse:
     """Return the planned cluster and load. The counts of containers are 0 if the settings specify no load."""
     binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
-    kind = public.get("worker_kind")
+    worker_kind = public.get("worker_kind")
     load = _services_by_kind(public, read_services)
     return {
         "binary": binary,
@@ -85,7 +85,7 @@ def intended_use(public: Public, read_services: t.Callable[[str], str]) -> Inten
         "fixed": fixed_defects(public),
         "dialect": public.get("dialect"),
         "managers": public.get("managers", 0),
-        "real_workers": kind == "real",
+        "real_workers": worker_kind == "real",
         "containers": sum(count * service.replicas for service, count in load if service.mode != GLOBAL),
         "per_node": sum(count for service, count in load if service.mode == GLOBAL),
         "container_memory": public.get("container_memory"),
@@ -114,14 +114,16 @@ def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], miss
     This covers the Warren binary, the manager count, the size of the load, the workers' memory and the hosts' lifetime.
     """
     findings = Findings()
-    known = provider.machine_types(facts["capacity"])
+    machine_types = provider.machine_types(facts["capacity"])
     types = {
         role: [row["type"] for row in cluster_hosts if row["role"] == role] + [facts["types"][role]] * missing[role]
         for role in ROLES
     }
     use = facts["use"]
-    nodes = types["manager"] + (types["worker"] if use["real_workers"] else [])
-    dialect = _inspect_binary(use["binary"], {known[name].architecture for name in nodes if name in known}, findings)
+    node_types = types["manager"] + (types["worker"] if use["real_workers"] else [])
+    dialect = _inspect_binary(
+        use["binary"], {machine_types[name].architecture for name in node_types if name in machine_types}, findings
+    )
     if use["one_manager"]:
         findings.lines.append(("Warren", f"1 manager. {MANAGER_JOIN.assumption}"))
     elif MANAGER_JOIN.id not in use["fixed"]:
@@ -129,7 +131,7 @@ def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], miss
     if HEARTBEATS.id not in use["fixed"]:
         _check_size(use, len(types["worker"]), findings)
     if use["real_workers"] and use["container_memory"] and types["worker"]:
-        _check_memory(use, types["worker"], known, findings)
+        _check_memory(use, types["worker"], machine_types, findings)
     if provider.terminates and use["seconds"] + EXPIRY_MARGIN_SECONDS > facts["hours"] * 3600:
         findings.errors.append(
             f"The hosts would terminate after {facts['hours']:.3g} h, before a run of {use['seconds'] / 3600:.3g} h "
@@ -171,7 +173,7 @@ def _check_managers(count: int, dialect: str, findings: Findings) -> None:
         )
 
 
-def _check_size(use: IntendedUse, workers: int, findings: Findings) -> None:
+def _check_size(use: IntendedUse, worker_count: int, findings: Findings) -> None:
     """Warn if the load has more containers than heartbeats can commit.
 
     If the settings do not specify a load, warn if the number of workers suggests that such a large load is planned.
@@ -180,7 +182,7 @@ def _check_size(use: IntendedUse, workers: int, findings: Findings) -> None:
         f"above about {HEAVY_NODE} containers, heartbeats may miss their deadline. Run load-{LARGEST_SCALE}.yml "
         f"({CONTAINERS[LARGEST_SCALE]} containers), then capacity.yml to find the limit."
     )
-    containers = use["containers"] + use["per_node"] * max(1, workers)
+    containers = use["containers"] + use["per_node"] * max(1, worker_count)
     if use["containers"] > HEAVY_NODE:
         findings.warnings.append(
             f"Warren is unlikely to hold {use['containers']} containers, however many workers you pay for: {reason} "
@@ -191,49 +193,49 @@ def _check_size(use: IntendedUse, workers: int, findings: Findings) -> None:
             f"Warren may not hold {containers} containers, even on many workers: run capacity.yml with fewer "
             f"services to find the limit. {HEARTBEATS.assumption}"
         )
-    elif not containers and workers > SCALES[LARGEST_SCALE]["workers"]:
+    elif not containers and worker_count > SCALES[LARGEST_SCALE]["workers"]:
         too_large = " or ".join(f"load-{name}.yml" for name, size in CONTAINERS.items() if size > HEAVY_NODE)
         findings.warnings.append(
-            f"Warren is unlikely to hold {too_large}, even with {workers} workers: {reason} To load every worker, add "
+            f"Warren is unlikely to hold {too_large}, even with {worker_count} workers: {reason} To load every worker, add "
             f"-e {shell.quote(shell.assignment('services_file', shell.starter_file(GLOBAL_EXAMPLE)))} "
-            f"-e services={max(1, CONTAINERS[LARGEST_SCALE] // workers)}. "
+            f"-e services={max(1, CONTAINERS[LARGEST_SCALE] // worker_count)}. "
             f"{HEARTBEATS.assumption}"
         )
 
 
 def _check_memory(
-    use: IntendedUse, types: t.Collection[str], known: t.Mapping[str, MachineType], findings: Findings
+    use: IntendedUse, types: t.Collection[str], machine_types: t.Mapping[str, MachineType], findings: Findings
 ) -> None:
     """Check that the smallest worker can hold the most that a worker gets. ``types`` has one entry per worker."""
-    if unknown := sorted(name for name in set(types) if name not in known):
+    if unknown := sorted(name for name in set(types) if name not in machine_types):
         findings.lines.append(("loads", f"not checked: the memory of {', '.join(unknown)} is unknown"))
         return
-    smallest = min(types, key=lambda name: known[name].memory)
+    smallest_type = min(types, key=lambda name: machine_types[name].memory)
     container_mb = use["container_memory"]
-    most = containers_in(known[smallest].memory, container_mb)
-    fullest, sharing = on_fullest_worker(use, len(types)), _sharing(use, len(types))
-    where = f"all {fullest} containers on one worker"
-    if use["per_node"] or sharing > 1:
-        where = (
-            f"{pluralize(fullest, 'container')} on {'the fullest' if use['containers'] and sharing == 1 else 'each'} "
+    capacity = containers_in(machine_types[smallest_type].memory, container_mb)
+    peak_containers, sharing_workers = on_fullest_worker(use, len(types)), _sharing(use, len(types))
+    placement = f"all {peak_containers} containers on one worker"
+    if use["per_node"] or sharing_workers > 1:
+        placement = (
+            f"{pluralize(peak_containers, 'container')} on {'the fullest' if use['containers'] and sharing_workers == 1 else 'each'} "
             "worker"
         )
-    if fullest > most:
-        needed = memory_for(fullest, container_mb) / 1024
+    if peak_containers > capacity:
+        needed_gb = memory_for(peak_containers, container_mb) / 1024
         findings.errors.append(
-            f"Warren places {where}, and {smallest} has memory for only about {most} containers of "
-            f"{container_mb:g} MB each: choose workers with at least {needed:.1f} GB (warren_load_machine_types), or "
+            f"Warren places {placement}, and {smallest_type} has memory for only about {capacity} containers of "
+            f"{container_mb:g} MB each: choose workers with at least {needed_gb:.1f} GB (warren_load_machine_types), or "
             f"use -e warren_load_worker_kind=hollow.{placement_assumption(use, len(types))}"
         )
     if use["per_node"]:
-        findings.lines.append(("loads", f"{where}; one {smallest} has memory for about {most}"))
+        findings.lines.append(("loads", f"{placement}; one {smallest_type} has memory for about {capacity}"))
         return
-    fitting = [name for name, size in CONTAINERS.items() if size <= most * sharing]
-    others = [name for name, size in CONTAINERS.items() if most * sharing < size <= HEAVY_NODE]
+    fitting_scales = [name for name, size in CONTAINERS.items() if size <= capacity * sharing_workers]
+    too_large = [name for name, size in CONTAINERS.items() if capacity * sharing_workers < size <= HEAVY_NODE]
     text = (
-        f"real workers have enough memory for {', '.join(fitting) or 'no scale'} (about {most} containers on one "
-        f"{smallest})"
+        f"real workers have enough memory for {', '.join(fitting_scales) or 'no scale'} (about {capacity} containers on one "
+        f"{smallest_type})"
     )
     findings.lines.append(
-        ("loads", text + (f"; use hollow or larger workers for {', '.join(others)}" if others else ""))
+        ("loads", text + (f"; use hollow or larger workers for {', '.join(too_large)}" if too_large else ""))
     )

@@ -19,23 +19,23 @@ def agreement_metrics(records: Iterable[Record]) -> Measurements:
     checks = [check for record in records if (check := tree_at(record, "measurements.agreement"))]
     if not checks:
         return {}
-    worst = max(checks, key=_differing)
-    compared = texts_at(worst, "compared")
-    count: Measurements = {
-        "value": _differing(worst),
+    worst_check = max(checks, key=_differing)
+    compared_managers = texts_at(worst_check, "compared")
+    differing: Measurements = {
+        "value": _differing(worst_check),
         "unit": "records",
-        "coverage": pluralize(len(compared) + 1, "manager"),
+        "coverage": pluralize(len(compared_managers) + 1, "manager"),
     }
     # Only the preflight's record lists managers. Nothing is expected of one that did not answer it.
     managers = (manager for record in records for manager in rows_at(record, "managers"))
-    absent = {manager.get("name") for manager in managers if not manager.get("reachable")}
-    if undecided := sorted({name for check in checks for name in texts_at(check, "undecided")} - absent):
-        count |= {"complete": False, "coverage": f"{all_of(undecided)} did not answer or catch up"}
-    elif not compared and worst["refusing"]:
-        count["unjudged"] = "only the leader answers reads"
-    elif not compared:
-        count["value"] = None
-    return worst | {"differing": count}
+    unreachable = {manager.get("name") for manager in managers if not manager.get("reachable")}
+    if undecided := sorted({name for check in checks for name in texts_at(check, "undecided")} - unreachable):
+        differing |= {"complete": False, "coverage": f"{all_of(undecided)} did not answer or catch up"}
+    elif not compared_managers and worst_check["refusing"]:
+        differing["unjudged"] = "only the leader answers reads"
+    elif not compared_managers:
+        differing["value"] = None
+    return worst_check | {"differing": differing}
 
 
 def _differing(check: Measurements) -> int:

@@ -55,46 +55,50 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
     def mean(path: str) -> float | None:
         return value_at(measurements, f"{path}.mean")
 
-    waited = tree_at(measurements, "await")
+    await_step = tree_at(measurements, "await")
     commit, scheduling = mean("create.service_time"), mean("await.scheduling_latency")
     if commit is None or scheduling is None or in_rounds(measurements):
         return []
     commit /= 1e3
-    factor = value_of(environment.get("clock_factor")) or 1.0
-    period = value_at(measurements, "latency.probes.scheduler_period")
-    process = mean("containers.create_to_process")
-    hollow = "hollow" in texts_at(run, "marks") and process is None  # hollow workers start no process
+    clock_factor = value_of(environment.get("clock_factor")) or 1.0
+    scheduler_period = value_at(measurements, "latency.probes.scheduler_period")
+    to_process = mean("containers.create_to_process")
+    hollow = "hollow" in texts_at(run, "marks") and to_process is None  # hollow workers start no process
     timers = {
-        "scheduler tick": period or 0.0,
-        **({"worker poll": WORKER_POLL / factor, "heartbeat": HEARTBEAT / factor} if hollow else {}),
-        "look": value_of(waited.get(WORST_RESOLUTION) or waited.get("create_to_running_resolution")) or 0.0,
+        "scheduler tick": scheduler_period or 0.0,
+        **({"worker poll": WORKER_POLL / clock_factor, "heartbeat": HEARTBEAT / clock_factor} if hollow else {}),
+        "look": value_of(await_step.get(WORST_RESOLUTION) or await_step.get("create_to_running_resolution")) or 0.0,
     }
     bounds: dict[str, Span] = {"commit": (commit, commit)}
-    placed = not (waited.get("unscheduled") or waited.get("impossible"))
-    if placed:
+    all_placed = not (await_step.get("unscheduled") or await_step.get("impossible"))
+    if all_placed:
         # The leader sets a service's creation time at some point during the create call, so only bounds are known.
-        between = (scheduling - commit, scheduling)
-        placing = value_at(waited, "scheduler.placing")
+        commit_to_placed = (scheduling - commit, scheduling)
+        placing = value_at(await_step, "scheduler.placing")
         if placing is None:
-            bounds |= _split_bounds(between, {"scheduler tick": period or math.inf, "assignment": math.inf})
+            bounds |= _split_bounds(
+                commit_to_placed, {"scheduler tick": scheduler_period or math.inf, "assignment": math.inf}
+            )
         else:
-            bounds |= _split_bounds((between[0] - placing, between[1] - placing), {"scheduler tick": math.inf})
+            bounds |= _split_bounds(
+                (commit_to_placed[0] - placing, commit_to_placed[1] - placing), {"scheduler tick": math.inf}
+            )
             bounds["assignment"] = (placing, placing)
     total = mean("await.create_to_running")
-    if placed and waited.get("settled") and total is not None:
-        left = (total - scheduling - commit, total - scheduling)
-        if process is not None:
-            apart = _clock_uncertainty(environment)
-            begun = (process - scheduling - commit - apart, process - scheduling + apart)
-            reported = (total - process - apart, total - process + apart)
-            bounds |= _split_bounds(begun, {"worker poll": math.inf, "start": math.inf})
-            bounds |= _split_bounds(reported, {"heartbeat": math.inf, "look": timers["look"]})
+    if all_placed and await_step.get("settled") and total is not None:
+        placed_to_running = (total - scheduling - commit, total - scheduling)
+        if to_process is not None:
+            uncertainty = _clock_uncertainty(environment)
+            placed_to_process = (to_process - scheduling - commit - uncertainty, to_process - scheduling + uncertainty)
+            process_to_running = (total - to_process - uncertainty, total - to_process + uncertainty)
+            bounds |= _split_bounds(placed_to_process, {"worker poll": math.inf, "start": math.inf})
+            bounds |= _split_bounds(process_to_running, {"heartbeat": math.inf, "look": timers["look"]})
         else:
-            others = [name for name in STEPS[3:] if not (hollow and name == "start")]
-            bounds |= _split_bounds(left, {name: timers.get(name, math.inf) for name in others})
+            later_stages = [name for name in STEPS[3:] if not (hollow and name == "start")]
+            bounds |= _split_bounds(placed_to_running, {name: timers.get(name, math.inf) for name in later_stages})
     rows: list[AnatomyRow] = []
     for step in STEPS:
-        low, high = (round(end, 6) for end in bounds[step]) if step in bounds else (None, None)
+        low, high = (round(bound, 6) for bound in bounds[step]) if step in bounds else (None, None)
         rows.append({"step": step, "low": low, "high": high, "timer": timers.get(step) or None})
     return rows
 
@@ -106,9 +110,9 @@ def _clock_uncertainty(environment: Row) -> float:
 
 def _split_bounds(total: Span, max_durations: t.Mapping[str, float]) -> dict[str, Span]:
     """Return the (shortest, longest) possible duration of each stage, given their total and each stage's maximum."""
-    low, high = (max(0.0, end) for end in total)
+    low, high = (max(0.0, bound) for bound in total)
     bounds = {}
     for name, limit in max_durations.items():
-        others = sum(duration for stage, duration in max_durations.items() if stage != name)
-        bounds[name] = (min(max(0.0, low - others), limit), min(high, limit))
+        max_of_others = sum(duration for stage, duration in max_durations.items() if stage != name)
+        bounds[name] = (min(max(0.0, low - max_of_others), limit), min(high, limit))
     return bounds

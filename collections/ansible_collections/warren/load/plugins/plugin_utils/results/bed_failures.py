@@ -31,44 +31,55 @@ def find_failure(
 
     A full disk also has the ``nodes`` on its hosts, and the ``roles`` of those hosts.
     """
-    disk, process = _full_disk(measurements, records, generator or "the generator"), _exited_process(measurements)
+    disk_failure, process_failure = (
+        _full_disk(measurements, records, generator or "the generator"),
+        _exited_process(measurements),
+    )
     # A start-up crash may fail no objective, so reporting an unrelated failure would hide it behind `invalid`.
-    crashed = frozenset(text_at(crash, "node") for crash in rows_at(measurements, "start_crashes"))
-    if crashed and not Causes(measurements).explains(FULL_DISK, Miss("", "crash", nodes=crashed), disk):
+    crashed_nodes = frozenset(text_at(crash, "node") for crash in rows_at(measurements, "start_crashes"))
+    if crashed_nodes and not Causes(measurements).explains(
+        FULL_DISK, Miss("", "crash", nodes=crashed_nodes), disk_failure
+    ):
         return {}
-    return disk | {"also": process} if disk and process else disk or process
+    return (
+        disk_failure | {"also": process_failure}
+        if disk_failure and process_failure
+        else disk_failure or process_failure
+    )
 
 
 def _full_disk(measurements: Measurements, records: Iterable[Mapping[str, object]], generator: str) -> Measurements:
     resources, crashes = tree_at(measurements, "resources"), rows_at(measurements, "start_crashes")
     processes = [(kind, row) for kind in ("manager", "worker", "other") for row in rows_at(resources, f"{kind}s")]
     disks = [(row, "disk.free") for _kind, row in processes] + [(row, "free") for row in rows_at(resources, "sampler")]
-    full = {text_at(row, "host") for row, path in disks if (free := value_at(row, path)) is not None and free < FULL_MB}
-    full |= {text_at(crash, "host") or generator for crash in crashes if crash.get("full_disk")}
+    full_hosts = {
+        text_at(row, "host") for row, path in disks if (free := value_at(row, path)) is not None and free < FULL_MB
+    }
+    full_hosts |= {text_at(crash, "host") or generator for crash in crashes if crash.get("full_disk")}
     if any(lookup(record, "_full_disk") for record in records):
-        full.add(generator)
+        full_hosts.add(generator)
     # If Warren filled the disk itself, what follows is its own fault.
-    if not full or any(cost["what"] in ("folder_growth", "log") for cost in rows_at(measurements, "cost.waste")):
+    if not full_hosts or any(cost["what"] in ("folder_growth", "log") for cost in rows_at(measurements, "cost.waste")):
         return {}
-    roles = {text_at(row, "name"): kind for kind, row in processes if row.get("host") in full}
-    kinds = {text_at(row, "name"): text_at(row, "kind") for row in rows_at(resources, "not_found")}
+    role_by_node = {text_at(row, "name"): kind for kind, row in processes if row.get("host") in full_hosts}
+    kind_by_node = {text_at(row, "name"): text_at(row, "kind") for row in rows_at(resources, "not_found")}
     for crash in crashes:
-        if (crash.get("host") or generator) in full:
-            roles.setdefault(text_at(crash, "node"), kinds.get(text_at(crash, "node"), "worker"))
+        if (crash.get("host") or generator) in full_hosts:
+            role_by_node.setdefault(text_at(crash, "node"), kind_by_node.get(text_at(crash, "node"), "worker"))
     return {
         "kind": FULL_DISK,
-        "failure": f"the disk of {truncate_list(sorted(full), 2)} was full",
+        "failure": f"the disk of {truncate_list(sorted(full_hosts), 2)} was full",
         "remedy": "Free disk space there, or set warren_load_state_dir to a folder on a larger disk.",
-        "nodes": sorted(roles),
-        "roles": sorted({*roles.values(), *(["generator"] if generator in full else [])}),
+        "nodes": sorted(role_by_node),
+        "roles": sorted({*role_by_node.values(), *(["generator"] if generator in full_hosts else [])}),
     }
 
 
 def _exited_process(measurements: Measurements) -> Measurements:
-    killed = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
+    killed_names = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
     for row in rows_at(measurements, "resources.others"):
-        if (row["ended"] or row["restarts"]) and row["name"] not in killed:
-            log = text_at(row, "log.place") or "its log"
+        if (row["ended"] or row["restarts"]) and row["name"] not in killed_names:
+            log_place = text_at(row, "log.place") or "its log"
             failure = f"{row['name']}, a process of the load test and not of Warren, exited during the run"
-            return {"kind": OWN_PROCESS, "failure": failure, "remedy": f"See {log}, and run again."}
+            return {"kind": OWN_PROCESS, "failure": failure, "remedy": f"See {log_place}, and run again."}
     return {}

@@ -62,14 +62,14 @@ class Clocks:
     """The offsets of a run's clocks. Each of ``hosts`` has a ``name``, and a ``clock_offset`` from the controller."""
 
     def __init__(self, hosts: Iterable[Row] = (), generator: str = "") -> None:
-        measured = {text_at(host, "name"): offset for host in hosts if (offset := read(host, "clock_offset"))}
-        base = measured.get(generator, Value(0.0))
-        self.controller = Offset(-base.value, _half_width(base))
+        from_controller = {text_at(host, "name"): offset for host in hosts if (offset := read(host, "clock_offset"))}
+        generator_offset = from_controller.get(generator, Value(0.0))
+        self.controller = Offset(-generator_offset.value, _half_width(generator_offset))
         self.offsets = {
             name: Offset()
             if name == generator
-            else Offset(offset.value - base.value, _half_width(offset) + _half_width(base))
-            for name, offset in measured.items()
+            else Offset(offset.value - generator_offset.value, _half_width(offset) + _half_width(generator_offset))
+            for name, offset in from_controller.items()
         }
 
     @classmethod
@@ -94,13 +94,13 @@ class Clocks:
 
         Its rows record the ``clock_correction``, because the files that they describe keep the host's times.
         """
-        seconds = self.offsets.get(text_at(result, "item.host"), Offset()).correction
+        correction = self.offsets.get(text_at(result, "item.host"), Offset()).correction
         converted = dict(result)
-        if seconds:
+        if correction:
             for path in TIME_PATHS:
-                converted = tree_at(_subtract(converted, path.split("."), seconds))
+                converted = tree_at(_subtract(converted, path.split("."), correction))
             if rows := rows_at(converted, "rows"):
-                converted["rows"] = [{**row, "clock_correction": round(seconds, 3)} for row in rows]
+                converted["rows"] = [{**row, "clock_correction": round(correction, 3)} for row in rows]
         return converted
 
 

@@ -70,11 +70,11 @@ class ExpectedUptime:
 
     def periods(self) -> t.Iterator[tuple[int, float, float]]:
         """Yield (expected container count, start, end) for each period with no resize or rolling update in progress."""
-        wanted, since = self.wanted, self.since
+        replicas_due, since = self.wanted, self.since
         for began, converged, replicas in self.rollouts:
-            yield wanted, since, min(began, self.until)
-            wanted, since = replicas, max(converged, self.since)
-        yield wanted, since, self.until
+            yield replicas_due, since, min(began, self.until)
+            replicas_due, since = replicas, max(converged, self.since)
+        yield replicas_due, since, self.until
 
 
 def container_metrics(
@@ -103,21 +103,21 @@ def container_metrics(
         workers: The hosts that should have been monitored.
         mixed: Whether there are real workers besides the hollow ones.
     """
-    measured = Clocks(clocks, generator)
-    converted = list(map(measured.convert, seen))
+    host_clocks = Clocks(clocks, generator)
+    converted = list(map(host_clocks.convert, seen))
     metrics = from_converted(
-        converted, run, measurements, removed, hollow, measured.uncertainties, generator, workers, mixed=mixed
+        converted, run, measurements, removed, hollow, host_clocks.uncertainties, generator, workers, mixed=mixed
     )
     if "hosts" not in metrics:
         return metrics
-    known = t.cast("RunContainers", run)
-    last_seen = known["records"]["ran"] | dict.fromkeys(known["running"], known["time"])
+    run_containers = t.cast("RunContainers", run)
+    last_seen = run_containers["records"]["ran"] | dict.fromkeys(run_containers["running"], run_containers["time"])
     reported = Reported(containers={name: ("", at, None) for name, at in last_seen.items()}, silences={})
-    return metrics | {"unnoticed": notice_metrics(converted, reported, measured.uncertainties)["unnoticed"]}
+    return metrics | {"unnoticed": notice_metrics(converted, reported, host_clocks.uncertainties)["unnoticed"]}
 
 
 def from_converted(
-    seen: t.Iterable[Told],
+    samplers: t.Iterable[Told],
     run: Told,
     measurements: Told,
     removed: t.Iterable[Told],
@@ -129,122 +129,130 @@ def from_converted(
     mixed: bool,
 ) -> Measurements:
     """Do the work of container_metrics() except ``unnoticed``, for samples that are on the generator's clock."""
-    hosts = {_host(result): t.cast("Watch", result["containerd"]) for result in seen if result.get("containerd")}
-    if not run or (hollow and not mixed and not hosts):
+    watches = {_host(result): t.cast("Watch", result["containerd"]) for result in samplers if result.get("containerd")}
+    if not run or (hollow and not mixed and not watches):
         return {}
-    known = t.cast("RunContainers", dict(run))
-    probes = sum(len(row["ids"]) for row in known["services"] if row.get("probe"))
-    failing = {container for row in known["services"] if row.get("failing") for container in row["ids"]}
-    known["services"] = [row for row in known["services"] if not (row.get("probe") or row.get("failing"))]
-    services = known["services"]
+    run_containers = t.cast("RunContainers", dict(run))
+    probe_count = sum(len(row["ids"]) for row in run_containers["services"] if row.get("probe"))
+    failing_ids = {container for row in run_containers["services"] if row.get("failing") for container in row["ids"]}
+    run_containers["services"] = [
+        row for row in run_containers["services"] if not (row.get("probe") or row.get("failing"))
+    ]
+    services = run_containers["services"]
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
-    duties = _expected_uptimes(known, measurements)
-    recorded = _unexpected_changes("ended", service_of, duties, known)
-    journal = [{**row, "host": generator} for row in known.get("unreadable") or []]
-    damaged = ["unreadable records in the run's journal"] if journal else []
-    if not hosts:
+    uptimes = _expected_uptimes(run_containers, measurements)
+    recorded_deaths = _unexpected_changes("ended", service_of, uptimes, run_containers)
+    journal_damage = [{**row, "host": generator} for row in run_containers.get("unreadable") or []]
+    journal_gaps = ["unreadable records in the run's journal"] if journal_damage else []
+    if not watches:
         raw_counts = {
-            "running": _min_running(None, duties, known, measurements),
-            "died": len(recorded) if duties else None,
-            "came": len(_unexpected_changes("came", service_of, duties, known)) if duties else None,
+            "running": _min_running(None, uptimes, run_containers, measurements),
+            "died": len(recorded_deaths) if uptimes else None,
+            "came": len(_unexpected_changes("came", service_of, uptimes, run_containers)) if uptimes else None,
         }
         counts: Measurements = {
-            name: _annotated_count(value, damaged, source=REPORTED)
+            name: _annotated_count(value, journal_gaps, source=REPORTED)
             for name, value in raw_counts.items()
             if value is not None
         }
-        return counts | ({"unreadable": journal} if journal else {})
+        return counts | ({"unreadable": journal_damage} if journal_damage else {})
     lives = [
         Life(container, host, service_of[container], start, end, code, out_of_memory)
-        for host, watch in hosts.items()
+        for host, watch in watches.items()
         for container, start, end, code, out_of_memory in watch["lives"]
         if container in service_of
     ]
-    lives = [_end_after_its_cause(life, known, uncertainties.get(life.host, 0.0)) for life in lives]
-    ended = known["records"]["ended"]
+    lives = [_end_after_its_cause(life, run_containers, uncertainties.get(life.host, 0.0)) for life in lives]
+    recorded_ends = run_containers["records"]["ended"]
     deaths = [
         life
         for life in lives
         if life.end is not None and life.end < (services[life.service]["deleted"] or math.inf)
         # Warren may mark a container as ended during a fault, although the worker stops it only afterwards.
-        if not _is_excused(life.id, min(life.end, ended.get(life.id, math.inf)), known)
+        if not _is_excused(life.id, min(life.end, recorded_ends.get(life.id, math.inf)), run_containers)
         if life.id not in services[life.service].get("retired", ())
     ]
-    workers = {*workers, *hosts}
-    first = min((duty.since for duty in duties.values()), default=math.inf)
-    partial = {host for host in workers if host not in hosts or not _watched_throughout(hosts[host], first)}
-    unwatched = [f"{truncate_list(sorted(partial), 1)} not watched throughout"] if partial else []
-    unreadable = [{**row, "host": host} for host, watch in hosts.items() for row in watch.get("unreadable") or []]
-    garbled = {text_at(row, "host") for row in unreadable}
-    gone = {host for host, watch in hosts.items() if any(end is None for _start, end, _why in watch["silent"])}
-    no_events = [f"no events from {truncate_list(sorted(gone), 1)} at the end"] if gone else []
-    missed = [*unwatched, *_unreadable_on(garbled), *no_events, *damaged]
-    partial |= garbled | gone
+    workers = {*workers, *watches}
+    first_due = min((uptime.since for uptime in uptimes.values()), default=math.inf)
+    partial_hosts = {
+        host for host in workers if host not in watches or not _watched_throughout(watches[host], first_due)
+    }
+    watch_gaps = [f"{truncate_list(sorted(partial_hosts), 1)} not watched throughout"] if partial_hosts else []
+    unreadable = [{**row, "host": host} for host, watch in watches.items() for row in watch.get("unreadable") or []]
+    garbled_hosts = {text_at(row, "host") for row in unreadable}
+    silent_at_end = {
+        host for host, watch in watches.items() if any(end is None for _start, end, _why in watch["silent"])
+    }
+    event_gaps = [f"no events from {truncate_list(sorted(silent_at_end), 1)} at the end"] if silent_at_end else []
+    gaps = [*watch_gaps, *_unreadable_on(garbled_hosts), *event_gaps, *journal_gaps]
+    partial_hosts |= garbled_hosts | silent_at_end
     # If a container's host was not watched the whole time, take the container's end time from Warren's records.
-    certain = {life.id for life in lives if life.end is not None or life.host not in partial}
-    unseen = service_of.keys() - certain if partial else set()
-    filled = [life for life in lives if life.id in certain]
-    filled += [
-        Life(container, "", service_of[container], None, ended.get(container), None, False) for container in unseen
+    certain_ids = {life.id for life in lives if life.end is not None or life.host not in partial_hosts}
+    unseen_ids = service_of.keys() - certain_ids if partial_hosts else set()
+    completed_lives = [life for life in lives if life.id in certain_ids]
+    completed_lives += [
+        Life(container, "", service_of[container], None, recorded_ends.get(container), None, False)
+        for container in unseen_ids
     ]
     slack = 2 * max(uncertainties.values(), default=0.0)
-    running = None if hollow else _min_running(filled, duties, known, measurements, slack)
+    running = None if hollow else _min_running(completed_lives, uptimes, run_containers, measurements, slack)
     removed = list(removed)
-    cleaned = [result for result in removed if not result.get("skipped")]
-    silent = _containerd_outages(hosts, cleaned)
-    used = {life.host: hosts[life.host]["image_at_hand"] for life in lives}
+    cleanups = [result for result in removed if not result.get("skipped")]
+    outages = _containerd_outages(watches, cleanups)
+    had_image = {life.host: watches[life.host]["image_at_hand"] for life in lives}
     report: Measurements = {
-        "hosts": sorted(hosts),
-        "running": _annotated_count(running, missed),
-        "died": _annotated_count(len(deaths) + len(recorded & unseen), missed),
-        "deaths": _deaths(deaths, _replacement_delays(lives, services), ended),
-        "exited": len(deaths) + _count_exits(hosts, failing | set(known.get("killed", ()))),
-        "started": None if missed or silent or hollow else _count_starts(lives, value_at(measurements, "await.ended")),
-        "never_ended": None if missed else sum(life.end is None for life in lives),
-        "probes": probes,
-        "silent": silent,
-        "silent_hosts": _annotated_count(len({row["host"] for row in silent}), unwatched, "nodes"),
-        "cold": sorted(host for host, at_hand in used.items() if at_hand is False),
-        "warm": sorted(host for host, at_hand in used.items() if at_hand),
+        "hosts": sorted(watches),
+        "running": _annotated_count(running, gaps),
+        "died": _annotated_count(len(deaths) + len(recorded_deaths & unseen_ids), gaps),
+        "deaths": _deaths(deaths, _replacement_delays(lives, services), recorded_ends),
+        "exited": len(deaths) + _count_exits(watches, failing_ids | set(run_containers.get("killed", ()))),
+        "started": None if gaps or outages or hollow else _count_starts(lives, value_at(measurements, "await.ended")),
+        "never_ended": None if gaps else sum(life.end is None for life in lives),
+        "probes": probe_count,
+        "silent": outages,
+        "silent_hosts": _annotated_count(len({row["host"] for row in outages}), watch_gaps, "nodes"),
+        "cold": sorted(host for host, at_hand in had_image.items() if at_hand is False),
+        "warm": sorted(host for host, at_hand in had_image.items() if at_hand),
         "create_to_process": _with_clock_uncertainty(
             summary(_start_delays(lives, services, measurements), "s"),
-            max((uncertainties[host] for host in used if host in uncertainties), default=None),
+            max((uncertainties[host] for host in had_image if host in uncertainties), default=None),
         ),
     }
-    complete = all("left" in result for result in cleaned)
+    all_reported = all("left" in result for result in cleanups)
     for name in ("running", "stopped", "left"):
         key = "left" if name == "left" else f"left_{name}"
         # The total is unknown if any host did not report its leftovers.
-        report[key] = sum(int(require(result, name)) for result in cleaned) if cleaned and complete else None
-    skipped = workers - {_host(result) for result in removed}
-    lists = [{**row, "host": _host(result)} for result in cleaned for row in rows_at(result, "unreadable")]
-    unchecked = [f"{truncate_list(sorted(skipped), 1)} not checked"] if skipped else []
+        report[key] = sum(int(require(result, name)) for result in cleanups) if cleanups and all_reported else None
+    unchecked_hosts = workers - {_host(result) for result in removed}
+    cleanup_damage = [{**row, "host": _host(result)} for result in cleanups for row in rows_at(result, "unreadable")]
+    check_gaps = [f"{truncate_list(sorted(unchecked_hosts), 1)} not checked"] if unchecked_hosts else []
     report["left"] = _annotated_count(
-        count_at(report, "left"), unchecked + _unreadable_on({text_at(row, "host") for row in lists}) + damaged
+        count_at(report, "left"),
+        check_gaps + _unreadable_on({text_at(row, "host") for row in cleanup_damage}) + journal_gaps,
     )
-    report["unreadable"] = unreadable + lists + journal
+    report["unreadable"] = unreadable + cleanup_damage + journal_damage
     return report
 
 
-def _end_after_its_cause(life: Life, run: RunContainers, within: float) -> Life:
+def _end_after_its_cause(life: Life, run: RunContainers, uncertainty: float) -> Life:
     """If a container ended just before a delete, rollout or fault (within clock uncertainty), use that time instead."""
     service, end = run["services"][life.service], life.end
     if end is None:
         return life
     rollouts = service.get("rollouts", ()) if life.id in service.get("retired", ()) else ()
     causes = (service["deleted"] or math.inf, _excused_period(life.id, run)[0], *(rollout[0] for rollout in rollouts))
-    return dataclasses.replace(life, end=min((at for at in causes if end < at <= end + within), default=end))
+    return dataclasses.replace(life, end=min((at for at in causes if end < at <= end + uncertainty), default=end))
 
 
 def _count_starts(lives: list[Life], until: float | None) -> int | None:
     return None if until is None else sum(life.start is None or life.start <= until for life in lives)
 
 
-def _count_exits(hosts: dict[str, Watch], ids: set[str]) -> int:
+def _count_exits(watches: dict[str, Watch], ids: set[str]) -> int:
     return sum(
         container in ids and end is not None
-        for watch in hosts.values()
-        for container, _start, end, *_how in watch["lives"]
+        for watch in watches.values()
+        for container, _start, end, *_exit_details in watch["lives"]
     )
 
 
@@ -252,9 +260,9 @@ def _unreadable_on(hosts: set[str]) -> list[str]:
     return [f"unreadable records on {truncate_list(sorted(hosts), 1)}"] if hosts else []
 
 
-def _watched_throughout(watch: Watch, first: float) -> bool:
-    """Return whether a host was monitored from time ``first`` until the end of the run."""
-    return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
+def _watched_throughout(watch: Watch, since: float) -> bool:
+    """Return whether a host was monitored from time ``since`` until the end of the run."""
+    return watch["since"] is not None and watch["since"] <= since and watch["until"] is None
 
 
 def _annotated_count(
@@ -270,18 +278,20 @@ def _annotated_count(
     return {"value": value, "unit": unit, "low": None, "high": None, "n": 1, "coverage": coverage, "complete": not gaps}
 
 
-def _with_clock_uncertainty(distribution: dict[str, Number], within: float | None) -> dict[str, Number]:
-    """Widen each duration's confidence interval by ``within``, the uncertainty in seconds of the clock offset.
+def _with_clock_uncertainty(distribution: dict[str, Number], uncertainty: float | None) -> dict[str, Number]:
+    """Widen each duration's confidence interval by ``uncertainty``, the uncertainty in seconds of the clock offset.
 
-    If ``within`` is None, only note that the clocks were not compared.
+    If ``uncertainty`` is None, only note that the clocks were not compared.
     """
     for statistic in distribution.values():
         if statistic["value"] is not None:
             statistic["coverage"] = (
-                "clocks not compared" if within is None else f"clock offset known to within {number(within)} s"
+                "clocks not compared"
+                if uncertainty is None
+                else f"clock offset known to within {number(uncertainty)} s"
             )
-            statistic["low"] = None if statistic["low"] is None else max(0.0, statistic["low"] - (within or 0.0))
-            statistic["high"] = None if statistic["high"] is None else statistic["high"] + (within or 0.0)
+            statistic["low"] = None if statistic["low"] is None else max(0.0, statistic["low"] - (uncertainty or 0.0))
+            statistic["high"] = None if statistic["high"] is None else statistic["high"] + (uncertainty or 0.0)
     return distribution
 
 
@@ -305,38 +315,38 @@ def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, Expec
 
     The period lasts from the end of the await step until the service is deleted.
     """
-    awaited = value_at(measurements, "await.last_running") or 0.0
+    await_end = value_at(measurements, "await.last_running") or 0.0
     uptimes = {}
     for index, row in enumerate(run["services"]):
         until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # include the last poll
-        most = max((count for at, count in row["running"] if at <= until), default=0)
-        if wanted := min(most, row["replicas"] or most):
-            since = next(at for at, count in row["running"] if count >= wanted)
+        peak_running = max((count for at, count in row["running"] if at <= until), default=0)
+        if replicas_due := min(peak_running, row["replicas"] or peak_running):
+            since = next(at for at, count in row["running"] if count >= replicas_due)
             rollouts = tuple((began, end or math.inf, replicas) for began, end, replicas in row.get("rollouts", ()))
-            uptimes[index] = ExpectedUptime(wanted, max(since, awaited), until, rollouts)
+            uptimes[index] = ExpectedUptime(replicas_due, max(since, await_end), until, rollouts)
     return uptimes
 
 
 def _unexpected_changes(
-    what: str, service_of: dict[str, int], uptimes: dict[int, ExpectedUptime], run: RunContainers
+    event: str, service_of: dict[str, int], uptimes: dict[int, ExpectedUptime], run: RunContainers
 ) -> set[str]:
     """Return the ids of the containers that unexpectedly appeared or ended after their service was fully running.
 
-    ``what`` selects the event to look for: "came" (appeared) or "ended".
+    ``event`` selects the event to look for: "came" (appeared) or "ended".
     Changes caused by deleting a service, by a rollout or by an injected fault are expected, and are ignored.
     """
     return {
         container
-        for container, at in run["records"][what].items()
+        for container, at in run["records"][event].items()
         if (index := service_of.get(container, -1)) in uptimes
         and at > uptimes[index].since
         and container not in run["services"][index].get("retired", ())
-        and not (what == "came" and any(began <= at <= end for began, end, _replicas in uptimes[index].rollouts))
+        and not (event == "came" and any(began <= at <= end for began, end, _replicas in uptimes[index].rollouts))
         and at < (run["services"][index]["deleted"] or math.inf)
         # A new container may be the replacement of any other of its service.
         and not any(
             _is_excused(candidate, at, run)
-            for candidate in (run["services"][index]["ids"] if what == "came" else [container])
+            for candidate in (run["services"][index]["ids"] if event == "came" else [container])
         )
     }
 
@@ -353,14 +363,14 @@ def _min_running(
     If Warren's records and the hosts' observations (``lives``) disagree, the lower count is used.
     ``slack`` is the uncertainty of the hosts' timestamps, in seconds.
     """
-    waited = tree_at(measurements, "await")
-    expected = count_at(measurements, "await.expected" if "expected" in waited else "recovery.expected")
+    await_step = tree_at(measurements, "await")
+    expected = count_at(measurements, "await.expected" if "expected" in await_step else "recovery.expected")
     if expected is None:
         return None
     # An excused container counts as running for as long as it may be missing.
-    excused = {index: _excused_steps(run["services"][index], run) for index in uptimes}
+    excused_steps = {index: _excused_steps(run["services"][index], run) for index in uptimes}
     missing = _max_missing(
-        {index: _changes(run["services"][index]["running"]) + excused[index] for index in uptimes}, uptimes
+        {index: _changes(run["services"][index]["running"]) + excused_steps[index] for index in uptimes}, uptimes
     )
     if lives is not None:
         steps: dict[int, list[Step]] = defaultdict(list)
@@ -368,18 +378,18 @@ def _min_running(
             start = -math.inf if life.start is None else life.start
             # Correct for clock skew: a container that Warren recorded before a period began counts as started by then.
             # Do not adjust the start time of a replacement container, which Warren recorded later.
-            duty = uptimes.get(life.service)
-            recovered = (when for when, change in excused.get(life.service, ()) if change < 0)
-            for begin in (*(since for _wanted, since, _until in duty.periods()), *recovered) if duty else ():
+            uptime = uptimes.get(life.service)
+            excuse_ends = (when for when, change in excused_steps.get(life.service, ()) if change < 0)
+            for begin in (*(since for _wanted, since, _until in uptime.periods()), *excuse_ends) if uptime else ():
                 if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
                     start = begin
             steps[life.service].append((start, 1))
             steps[life.service].append((math.inf if life.end is None else life.end, -1))
-        missing = max(missing, _max_missing({index: steps[index] + excused[index] for index in uptimes}, uptimes))
-    if not waited:
+        missing = max(missing, _max_missing({index: steps[index] + excused_steps[index] for index in uptimes}, uptimes))
+    if not await_step:
         return int(expected - missing)
-    came_up = min(expected, sum(duty.wanted for duty in uptimes.values()))
-    running = int(require(waited, "running"))
+    came_up = min(expected, sum(uptime.wanted for uptime in uptimes.values()))
+    running = int(require(await_step, "running"))
     if skipped := count_at(measurements, "cleanup.invariants.containers_skipped"):
         running = min(running, expected - skipped)
     return max(0, min(running, came_up - missing)) if missing else running
@@ -398,13 +408,13 @@ def _changes(totals: list[Step]) -> list[Step]:
 def _max_missing(changes: dict[int, list[Step]], uptimes: dict[int, ExpectedUptime]) -> int:
     """Return the maximum number of containers missing at once, from the changes in each service's running count."""
     steps: list[Step] = []
-    for index, duty in uptimes.items():
+    for index, uptime in uptimes.items():
         counts = _running_totals(changes[index])
         for (start, count), (end, _next_count) in pairwise([(-math.inf, 0), *counts, (math.inf, 0)]):
-            for wanted, first, last in duty.periods():
-                since, until = max(start, first), min(end, last)
-                if since < until and count < wanted:
-                    steps += [(since, wanted - count), (until, count - wanted)]
+            for replicas_due, period_start, period_end in uptime.periods():
+                since, until = max(start, period_start), min(end, period_end)
+                if since < until and count < replicas_due:
+                    steps += [(since, replicas_due - count), (until, count - replicas_due)]
     return max((count for _at, count in _running_totals(steps)), default=0)
 
 
@@ -413,13 +423,15 @@ def _running_totals(steps: list[Step]) -> list[Step]:
     return list(accumulate(sorted(steps), lambda before, step: (step[0], before[1] + step[1])))
 
 
-def _deaths(deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapping[str, float]) -> list[Measurements]:
+def _deaths(
+    deaths: list[Life], replacement_delays: t.Mapping[str, float], recorded_ends: t.Mapping[str, float]
+) -> list[Measurements]:
     """Group the dead containers by host and exit code, and return one row per group, largest first.
 
     Each row has three medians in seconds: the containers' lifetime, the time until Warren noticed their deaths, and the
     time until they were replaced.
 
-    ``noticed`` maps a container id to the Unix time at which Warren recorded its end. ``replaced`` maps a container id
+    ``recorded_ends`` maps a container id to the Unix time at which Warren recorded its end. ``replacement_delays`` maps a container id
     to the seconds until its replacement started.
     """
     groups: dict[tuple[str, int | None, bool], list[Life]] = defaultdict(list)
@@ -428,8 +440,10 @@ def _deaths(deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapp
     rows: list[Measurements] = []
     for (host, code, out_of_memory), group in groups.items():
         ages = [life.end - life.start for life in group if life.start is not None and life.end is not None]
-        waits = [replaced[life.id] for life in group if life.id in replaced]
-        report = [max(0.0, noticed[life.id] - (life.end or 0.0)) for life in group if life.id in noticed]
+        replaced_after = [replacement_delays[life.id] for life in group if life.id in replacement_delays]
+        noticed_after = [
+            max(0.0, recorded_ends[life.id] - (life.end or 0.0)) for life in group if life.id in recorded_ends
+        ]
         rows.append(
             {
                 "host": host,
@@ -437,10 +451,10 @@ def _deaths(deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapp
                 "out_of_memory": out_of_memory,
                 "count": len(group),
                 "age": round(median(ages), 3) if ages else None,
-                "noticed": len(report),
-                "noticed_after": round(median(report), 3) if report else None,
-                "replaced": len(waits),
-                "replaced_after": round(median(waits), 3) if waits else None,
+                "noticed": len(noticed_after),
+                "noticed_after": round(median(noticed_after), 3) if noticed_after else None,
+                "replaced": len(replaced_after),
+                "replaced_after": round(median(replaced_after), 3) if replaced_after else None,
             }
         )
     return sorted(rows, key=lambda row: (-require(row, "count"), str(row["host"])))
@@ -451,38 +465,40 @@ def _replacement_delays(lives: list[Life], services: list[Service]) -> dict[str,
 
     Within a service, the first container to end is matched with the first replacement, and so on.
     """
-    starts: dict[int, list[float]] = defaultdict(list)
+    start_times: dict[int, list[float]] = defaultdict(list)
     for life in lives:
-        starts[life.service].append(life.start or 0.0)
-    extra = {index: sorted(times)[services[index]["replicas"] or 0 :] for index, times in starts.items()}
-    ended = sorted((life.end, life.id, life.service) for life in lives if life.end is not None)
+        start_times[life.service].append(life.start or 0.0)
+    replacement_starts = {
+        index: sorted(times)[services[index]["replicas"] or 0 :] for index, times in start_times.items()
+    }
+    ends = sorted((life.end, life.id, life.service) for life in lives if life.end is not None)
     return {
         container: start - end
-        for end, container, index in ended
-        if (start := _pop_next_start(extra[index], end)) is not None
+        for end, container, index in ends
+        if (start := _pop_next_start(replacement_starts[index], end)) is not None
     }
 
 
-def _pop_next_start(starts: list[float], end: float) -> float | None:
+def _pop_next_start(start_times: list[float], end: float) -> float | None:
     """Remove and return the first start time after ``end``, so that a replacement is matched only once."""
-    next_start = min((start for start in starts if start > end), default=None)
+    next_start = min((start for start in start_times if start > end), default=None)
     if next_start is not None:
-        starts.remove(next_start)
+        start_times.remove(next_start)
     return next_start
 
 
-def _containerd_outages(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:
+def _containerd_outages(watches: dict[str, Watch], cleanups: list[Told]) -> list[Measurements]:
     """Return a row for each period in which containerd was unresponsive. ``seconds`` is None if it never recovered."""
     rows: list[Measurements] = [
         {"host": host, "seconds": None if end is None else round(end - start, 1), "reason": reason}
-        for host, report in hosts.items()
-        for start, end, reason in report["silent"]
+        for host, watch in watches.items()
+        for start, end, reason in watch["silent"]
     ]
-    known = {row["host"] for row in rows}
+    listed_hosts = {row["host"] for row in rows}
     return rows + [
         {"host": _host(result), "seconds": None, "reason": result.get("silent") or result.get("msg") or "unknown"}
-        for result in cleaned
-        if (result.get("silent") or "left" not in result) and _host(result) not in known
+        for result in cleanups
+        if (result.get("silent") or "left" not in result) and _host(result) not in listed_hosts
     ]
 
 
@@ -492,11 +508,11 @@ def _start_delays(lives: list[Life], services: list[Service], measurements: Told
     Only the original containers count, not those that started after the await step or after a rollout began. The list
     is empty if the run has no await step.
     """
-    since = value_at(measurements, "await.last_running") or 0.0
+    await_end = value_at(measurements, "await.last_running") or 0.0
     return [
         life.start - sent
         for life in lives
-        if life.start is not None and life.start <= since and (sent := services[life.service]["sent"]) is not None
+        if life.start is not None and life.start <= await_end and (sent := services[life.service]["sent"]) is not None
         if all(life.start < began for began, _end, _replicas in services[life.service].get("rollouts", ()))
     ]
 

@@ -52,30 +52,30 @@ def cost_per_call(
     # No replies are recorded if no calls were made, the step was killed, or an older release wrote the results.
     if not any("answers" in step for step in steps):
         return {}
-    recorded = [step.get("answers") for step in steps]
+    raw_answers = [step.get("answers") for step in steps]
     costs: Measurements = {}
-    unknown = {}
+    unknown_reasons = {}
     for name, (counter, label, unit, factor) in FIGURES.items():
         try:
             if len(managers) < max(1, expected):
                 raise CostUnavailableError(
                     f"{len(managers)} of {expected} managers were sampled" if managers else "nothing was sampled"
                 )
-            value, calls = _per_call(_answers(recorded), managers, counter, label, uncertainties)
+            value, calls = _per_call(_answers(raw_answers), managers, counter, label, uncertainties)
             costs[name] = number(factor * value, unit, round(calls))
         except CostUnavailableError as error:
-            costs[name], unknown[name] = number(None, unit, 0), str(error)
+            costs[name], unknown_reasons[name] = number(None, unit, 0), str(error)
     if per_call := value_at(costs, "cpu_per_call"):
-        answered = _answers(recorded)
-        windows = _windows(answered)
-        calls = sum(step.between(*window) for step in answered for window in windows)
+        step_answers = _answers(raw_answers)
+        windows = _windows(step_answers)
+        calls = sum(step.between(*window) for step in step_answers for window in windows)
         costs["manager_cpu"] = number(per_call * calls / sum(end - start for start, end in windows) / 10, "%")
-    return costs | {"unknown": unknown}
+    return costs | {"unknown": unknown_reasons}
 
 
-def _answers(recorded: Sequence[object]) -> list[Answers]:
+def _answers(raw_answers: Sequence[object]) -> list[Answers]:
     try:
-        return [Answers(tree_at(answers)) for answers in recorded]
+        return [Answers(tree_at(answers)) for answers in raw_answers]
     except (KeyError, TypeError, ValueError):
         raise CostUnavailableError("a step did not record when its calls were answered") from None
 
@@ -94,33 +94,33 @@ def _per_call(
     windows = _windows(steps)
     # Weight each period by its total calls. The count between two readings would vary with the sampler's timing.
     weights = [sum(step.between(*window) for step in steps) for window in windows]
-    total, counted = 0.0, []
+    total, call_counts = 0.0, []
     for manager in managers:
-        lives, margin = _readings(manager, counter, counter_label, uncertainties)
+        series_list, margin = _readings(manager, counter, counter_label, uncertainties)
         calls = 0.0
         for (start, end), weight in zip(windows, weights, strict=True):
-            (first, before), (last, after) = _first_and_last_reading(
-                lives, (start + margin, end - margin), text_at(manager, "name"), counter_label
+            (first_time, before), (last_time, after) = _first_and_last_reading(
+                series_list, (start + margin, end - margin), text_at(manager, "name"), counter_label
             )
-            answered = sum(step.between(first, last) for step in steps)
-            if answered < MIN_CALLS:
+            window_calls = sum(step.between(first_time, last_time) for step in steps)
+            if window_calls < MIN_CALLS:
                 raise CostUnavailableError(
                     f"fewer than {MIN_CALLS} calls were answered between two readings of the {counter_label}"
                 )
-            total += (after - before) / answered * weight / sum(weights)
-            calls += answered
-        counted.append(calls)
+            total += (after - before) / window_calls * weight / sum(weights)
+            calls += window_calls
+        call_counts.append(calls)
     if total <= 0:
         raise CostUnavailableError(f"the {counter_label} did not advance")
-    return total, min(counted)
+    return total, min(call_counts)
 
 
 def _windows(steps: Sequence[Answers]) -> list[Span]:
     """Return the periods in which calls were sent. Overlapping steps are merged, so that no cost is counted twice."""
     windows: list[Span] = []
     for start, end in sorted((step.start, step.end) for step in steps):
-        first, last = windows.pop() if windows and start < windows[-1][1] else (start, end)
-        windows.append((first, max(last, end)))
+        merged_start, merged_end = windows.pop() if windows and start < windows[-1][1] else (start, end)
+        windows.append((merged_start, max(merged_end, end)))
     return windows
 
 
@@ -132,33 +132,35 @@ def _readings(
     The readings are split into a new list at each process restart.
     """
     try:
-        lives = counters.decode(text_at(manager, f"counters.{counter}"))
+        series_list = counters.decode(text_at(manager, f"counters.{counter}"))
     except ValueError:
-        lives = []
-    if not lives:
+        series_list = []
+    if not series_list:
         raise CostUnavailableError(f"the {counter_label} of {manager['name']} could not be read")
     if manager["host"] not in uncertainties:
         raise CostUnavailableError(f"the clock of {manager['host']} was not compared with the generator's")
-    return lives, uncertainties[text_at(manager, "host")]
+    return series_list, uncertainties[text_at(manager, "host")]
 
 
 def _first_and_last_reading(
-    lives: Sequence[Sequence[Span]], window: Span, name: str, counter_label: str
+    series_list: Sequence[Sequence[Span]], window: Span, manager_name: str, counter_label: str
 ) -> tuple[Span, Span]:
     """Return the first and last counter reading within a time window.
 
     Raises CostUnavailableError if the readings do not cover the window, or if the process restarted during it.
     """
     start, end = window
-    inside = [points for life in lives if (points := [reading for reading in life if start <= reading[0] <= end])]
-    if len(inside) > 1:
-        raise CostUnavailableError(f"{name} was restarted during the calls")
-    if not inside or len(inside[0]) < 2:
-        raise CostUnavailableError(f"the {counter_label} of {name} was not read twice during the calls")
-    first, last = inside[0][0], inside[0][-1]
-    usual = statistics.median(
-        current[0] - previous[0] for life in lives for previous, current in itertools.pairwise(life)
+    in_window = [
+        points for series in series_list if (points := [reading for reading in series if start <= reading[0] <= end])
+    ]
+    if len(in_window) > 1:
+        raise CostUnavailableError(f"{manager_name} was restarted during the calls")
+    if not in_window or len(in_window[0]) < 2:
+        raise CostUnavailableError(f"the {counter_label} of {manager_name} was not read twice during the calls")
+    first, last = in_window[0][0], in_window[0][-1]
+    usual_interval = statistics.median(
+        current[0] - previous[0] for series in series_list for previous, current in itertools.pairwise(series)
     )
-    if max(first[0] - start, end - last[0]) > MAX_GAP_INTERVALS * usual:
-        raise CostUnavailableError(f"the {counter_label} of {name} was read during only a part of the calls")
+    if max(first[0] - start, end - last[0]) > MAX_GAP_INTERVALS * usual_interval:
+        raise CostUnavailableError(f"the {counter_label} of {manager_name} was read during only a part of the calls")
     return first, last

@@ -57,8 +57,8 @@ def mark_cpu_shortages(
         shortage = _shortage(tree_at(measured_by), waits, by_run="small_host" in resources)
         return {**tree_at(phase), "cpu_shortage": shortage} if shortage else phase
 
-    def mark_loss(owner: Measurements, recovery: object) -> Measurements:
-        return owner | {"loss": mark(owner["loss"], recovery)} if "loss" in owner else owner
+    def mark_loss(parent: Measurements, recovery: object) -> Measurements:
+        return parent | {"loss": mark(parent["loss"], recovery)} if "loss" in parent else parent
 
     marked = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.get("recovery"))
     if failed_starts.failed_outright(measurements):
@@ -93,8 +93,10 @@ def _unfinished_phase_span(phase: Measurements) -> cpu_waits.Span | None:
     for outage in rows_at(phase, "writes.outages"):
         if outage["end"] is None:
             return require(outage, "start"), require(phase, "ended")
-    left = phase.get("settled") is False or any(map(phase.get, ("unconverged", "services_left", "containers_left")))
-    if not (left and isinstance(duration, (int, float))):
+    is_unfinished = phase.get("settled") is False or any(
+        map(phase.get, ("unconverged", "services_left", "containers_left"))
+    )
+    if not (is_unfinished and isinstance(duration, (int, float))):
         return None
     if isinstance(end, (int, float)):
         return end - duration, end
@@ -107,15 +109,19 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits], *, by_r
         return ""
     # A brief CPU shortage can take workers down permanently, even if the host is idle afterwards.
     # If no worker is ready, use the worst period of CPU waits instead of the mean over the phase.
-    lost = phase.get("nodes_ready") == 0
+    all_workers_lost = phase.get("nodes_ready") == 0
     shares = {
-        name: series.max_wait_fraction(window[1], NODE_DOWN_AFTER) if lost else series.mean(window)
+        name: series.max_wait_fraction(window[1], NODE_DOWN_AFTER) if all_workers_lost else series.mean(window)
         for name, series in waits.items()
     }
-    starved = {name: share for name, share in shares.items() if share and is_starved(share, unfinished=True)}
-    if not starved:
+    starved_shares = {name: share for name, share in shares.items() if share and is_starved(share, unfinished=True)}
+    if not starved_shares:
         return ""
-    name = max(starved, key=starved.__getitem__)
-    when = f"for {NODE_DOWN_AFTER:g} s, and in the end no worker was ready" if lost else "during that phase"
-    others = f" ({pluralize(len(starved), 'process', 'processes')} starved)" if len(starved) > 1 else ""
-    return f"the hosts had too little CPU{others}: {describe_wait(name, starved[name], by_run=by_run)} {when}"
+    name = max(starved_shares, key=starved_shares.__getitem__)
+    period_text = (
+        f"for {NODE_DOWN_AFTER:g} s, and in the end no worker was ready" if all_workers_lost else "during that phase"
+    )
+    count_note = (
+        f" ({pluralize(len(starved_shares), 'process', 'processes')} starved)" if len(starved_shares) > 1 else ""
+    )
+    return f"the hosts had too little CPU{count_note}: {describe_wait(name, starved_shares[name], by_run=by_run)} {period_text}"

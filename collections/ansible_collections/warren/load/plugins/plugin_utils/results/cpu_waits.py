@@ -75,17 +75,17 @@ class Waits:
 
     def _was_idle(self, span: SlowSpan) -> bool:
         """Return whether the process was idle at some point in the span, which rules out CPU starvation."""
-        first = bisect.bisect_left(self._asleep, span["start"] + self._slack)
-        return first < bisect.bisect_right(self._asleep, span["end"] - self._slack)
+        first_index = bisect.bisect_left(self._asleep, span["start"] + self._slack)
+        return first_index < bisect.bisect_right(self._asleep, span["end"] - self._slack)
 
     def _samples(self, start: float, end: float) -> range:
         """Return the indexes of the samples that overlap a period. Sample i spans timestamps i and i + 1."""
         first = bisect.bisect_right(self._times, start - self._slack) - 1
         return range(max(0, first), min(len(self._times) - 1, bisect.bisect_left(self._times, end + self._slack)))
 
-    def _sum(self, samples: range) -> tuple[float, float]:
+    def _sum(self, indexes: range) -> tuple[float, float]:
         """Return (seconds spent waiting for a CPU, seconds elapsed) for a range of samples."""
-        first, last = samples.start, samples.stop
+        first, last = indexes.start, indexes.stop
         return self._totals[last] - self._totals[first], self._times[last] - self._times[first]
 
     def mean(self, window: Span) -> float | None:
@@ -93,8 +93,8 @@ class Waits:
         samples = self._samples(*window)
         if not samples:
             return None
-        waited, passed = self._sum(samples)
-        return waited / passed
+        waited, elapsed = self._sum(samples)
+        return waited / elapsed
 
     def max_wait_fraction(self, until: float, seconds: float) -> float | None:
         """Return the highest CPU wait fraction of any ``seconds``-long window that ends no later than ``until``."""
@@ -106,23 +106,23 @@ class Waits:
 
         ``spans`` are the periods of the slow calls. The rest of ``window`` provides the baseline of normal waiting.
         """
-        covering = [self._samples(span["start"], span["end"]) for span in spans]
-        if not spans or not all(covering):
+        span_indexes = [self._samples(span["start"], span["end"]) for span in spans]
+        if not spans or not all(span_indexes):
             return None
-        samples, slow = self._samples(*window), {index for indexes in covering for index in indexes}
-        quiet = [self._sum(range(index, index + 1)) for index in samples if index not in slow]
+        samples, slow_indexes = self._samples(*window), {index for indexes in span_indexes for index in indexes}
+        quiet_samples = [self._sum(range(index, index + 1)) for index in samples if index not in slow_indexes]
         baseline = None
-        if len(quiet) >= max(MIN_QUIET, MIN_QUIET_SHARE * len(samples)):
+        if len(quiet_samples) >= max(MIN_QUIET, MIN_QUIET_SHARE * len(samples)):
             # Use the upper quartile as the baseline, so that ordinary noise does not count as extra waiting.
-            baseline = statistics.quantiles([waited / passed for waited, passed in quiet])[2]
+            baseline = statistics.quantiles([waited / elapsed for waited, elapsed in quiet_samples])[2]
         shares = []
-        for span, indexes in zip(spans, covering, strict=True):
-            waited, passed = self._sum(indexes)
-            share = waited / passed
+        for span, indexes in zip(spans, span_indexes, strict=True):
+            waited, elapsed = self._sum(indexes)
+            share = waited / elapsed
             if baseline is not None:
                 # Express the excess wait as a fraction of the call's duration, excluding the baseline wait.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
-                share = (waited - baseline * passed) / length
+                share = (waited - baseline * elapsed) / length
             shares += [0.0 if self._was_idle(span) else share] * span.get("calls", 1)
         return float(statistics.median_low(shares))
 
@@ -157,17 +157,17 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
         if not isinstance(node, dict):
             return node
         context = _child_context(context, node, first_sent)
-        timed = {key: value for key, value in node.items() if key in TIMED and isinstance(value, Mapping)}
-        marked_node = {key: value if key in timed else walk(value, context) for key, value in node.items()}
-        if timed and "window" in context:
+        timings = {key: value for key, value in node.items() if key in TIMED and isinstance(value, Mapping)}
+        marked_node = {key: value if key in timings else walk(value, context) for key, value in node.items()}
+        if timings and "window" in context:
             mean, tail = _wait_fractions(context, waits)
-            for key, value in timed.items():
+            for key, value in timings.items():
                 if "value" in value:
                     marked_node[key] = mark(value, mean)
                 else:
-                    of_calls = key in ("response_time", "service_time")
+                    is_call_latency = key in ("response_time", "service_time")
                     marked_node[key] = {
-                        name: mark(number, tail if of_calls and name in TAIL else mean)
+                        name: mark(number, tail if is_call_latency and name in TAIL else mean)
                         for name, number in value.items()
                     }
         return marked_node
@@ -179,15 +179,15 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
         return {**number, "starved": share} if share or busy else number
 
     marked = tree_at(walk(measurements, {}))
-    if (work := _max_scheduler_work(marked)) is not None:
+    if (work_seconds := _max_scheduler_work(marked)) is not None:
         share = max(series.mean((first_sent or 0.0, math.inf)) or 0.0 for series in waits.values())
         figures = tree_at(marked, "await.overall_scheduling_latency")
         for name, figure in figures.items():
             if seconds := value_at(figure):
-                figures[name] = mark(figure, min(1.0, share) * min(1.0, work / seconds))
-    if (explained := _probe_create_wait_fraction(marked, waits)) is not None:
+                figures[name] = mark(figure, min(1.0, share) * min(1.0, work_seconds / seconds))
+    if (probe_share := _probe_create_wait_fraction(marked, waits)) is not None:
         create = tree_at(marked, "create")
-        create["overall_rate"] = mark(create["overall_rate"], explained)
+        create["overall_rate"] = mark(create["overall_rate"], probe_share)
     return marked
 
 
@@ -199,9 +199,9 @@ def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, 
     those calls. For example, if reads take 2 ms, the wait explains at most 20 ms of a create.
     """
     latency = tree_at(measurements, "latency")
-    create, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
+    create_time, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
     if not (
-        create
+        create_time
         and read_time
         and "ended" in latency
         and lookup(measurements, "create.overall_rate.coverage") == "probe services"
@@ -210,7 +210,7 @@ def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, 
     window = require(latency, "started"), require(latency, "ended")
     shares = {name: series.mean(window) or 0.0 for name, series in waits.items()}
     if (manager := text_at(latency, "manager")) in shares:
-        shares[manager] = min(shares[manager], READS_PER_CREATE * read_time / create)
+        shares[manager] = min(shares[manager], READS_PER_CREATE * read_time / create_time)
     return max(shares.values())
 
 
@@ -226,11 +226,11 @@ def _max_scheduler_work(measurements: Measurements) -> float | None:
 
     Return None if no probe services or scheduler passes were measured.
     """
-    waited = tree_at(measurements, "await")
-    placing = max((require(tick, "duration") for tick in rows_at(waited, "scheduler.rows")), default=None)
-    if placing is None or not waited.get("overall_scheduling_latency"):
+    await_step = tree_at(measurements, "await")
+    longest_pass = max((require(tick, "duration") for tick in rows_at(await_step, "scheduler.rows")), default=None)
+    if longest_pass is None or not await_step.get("overall_scheduling_latency"):
         return None
-    return float(4 * placing + (value_at(measurements, "latency.response_time.max") or 0.0) / 1e3)
+    return float(4 * longest_pass + (value_at(measurements, "latency.response_time.max") or 0.0) / 1e3)
 
 
 def _child_context(context: _Context, node: Measurements, first_sent: float | None) -> _Context:
@@ -238,9 +238,9 @@ def _child_context(context: _Context, node: Measurements, first_sent: float | No
 
     A node without its own time window inherits its parent's context.
     """
-    ends = [(value_at(node, start), value_at(node, end)) for start, end in WINDOWS]
-    ends.append((first_sent, value_at(node, "last_running")))
-    window = next(((start, end) for start, end in ends if start is not None and end is not None), None)
+    candidate_windows = [(value_at(node, start), value_at(node, end)) for start, end in WINDOWS]
+    candidate_windows.append((first_sent, value_at(node, "last_running")))
+    window = next(((start, end) for start, end in candidate_windows if start is not None and end is not None), None)
     spans = t.cast("list[SlowSpan]", rows_at(node, "slow_spans")) or [
         {"start": require(call, "due"), "end": require(call, "due") + require(call, "waited") / 1e3}
         for call in rows_at(node, "slowest")
@@ -251,8 +251,8 @@ def _child_context(context: _Context, node: Measurements, first_sent: float | No
         child.setdefault("window", (min(span["start"] for span in spans), max(span["end"] for span in spans)))
     # A write also waits for the followers, so if the calls include writes, count the CPU waits of all managers.
     if "mix" in node:
-        writes = any(name in WRITES for name in (*tree_at(node, "mix"), *texts_at(node, "mix")))
-        child["manager"] = "" if writes else text_at(node, "manager")
+        has_writes = any(name in WRITES for name in (*tree_at(node, "mix"), *texts_at(node, "mix")))
+        child["manager"] = "" if has_writes else text_at(node, "manager")
     return child
 
 
@@ -261,8 +261,10 @@ def _wait_fractions(context: _Context, waits: Mapping[str, Waits]) -> tuple[floa
 
     Each is the maximum over the managers that served the calls.
     """
-    managers = [waits[context["manager"]]] if context.get("manager") in waits else waits.values()
-    means = [share for series in managers if (share := series.mean(context["window"])) is not None]
+    serving_waits = [waits[context["manager"]]] if context.get("manager") in waits else waits.values()
+    means = [share for series in serving_waits if (share := series.mean(context["window"])) is not None]
     spans = context.get("spans", ())
-    tails = [share for series in managers if (share := series.tail_wait_fraction(context["window"], spans)) is not None]
+    tails = [
+        share for series in serving_waits if (share := series.tail_wait_fraction(context["window"], spans)) is not None
+    ]
     return max(means, default=None), max(tails or means, default=None)

@@ -73,20 +73,20 @@ def find(path: Path) -> tuple[Path, str] | None:
     return None
 
 
-def _defects(value: object, schema: Schema | bool, place: str) -> Iterator[str]:
+def _defects(value: object, schema: Schema | bool, location: str) -> Iterator[str]:
     if isinstance(schema, bool):
-        yield from () if schema else [f"{place} is unknown"]
+        yield from () if schema else [f"{location} is unknown"]
         return
     types = [schema["type"]] if isinstance(schema.get("type"), str) else schema.get("type", ())
     if types and not any(isinstance(value, _TYPES[name]) for name in types):
-        yield f"{place or 'its content'} is not of the type {' or '.join(types)}"
+        yield f"{location or 'its content'} is not of the type {' or '.join(types)}"
     elif value not in schema.get("enum", [schema.get("const", value)]):
-        yield f"{place} has an unknown value"
-    elif "anyOf" in schema and all(any(_defects(value, option, place)) for option in schema["anyOf"]):
-        yield f"{place} has an unknown form"
-    for part in _parts(value, schema):
-        yield from _defects(value, part, place)
-    prefix = f"{place}." if place else ""
+        yield f"{location} has an unknown value"
+    elif "anyOf" in schema and all(any(_defects(value, option, location)) for option in schema["anyOf"]):
+        yield f"{location} has an unknown form"
+    for subschema in _parts(value, schema):
+        yield from _defects(value, subschema, location)
+    prefix = f"{location}." if location else ""
     if isinstance(value, dict):
         yield from (f"{prefix}{key} is missing" for key in schema.get("required", ()) if key not in value)
         for key, item in value.items():
@@ -94,7 +94,7 @@ def _defects(value: object, schema: Schema | bool, place: str) -> Iterator[str]:
             yield from _defects(item, item_schema, f"{prefix}{key}")
     elif isinstance(value, list):
         for index, item in enumerate(value):
-            yield from _defects(item, schema.get("items", True), f"{place}[{index}]")
+            yield from _defects(item, schema.get("items", True), f"{location}[{index}]")
 
 
 def _parts(value: object, schema: Schema) -> Iterator[Schema]:

@@ -84,14 +84,14 @@ def judge(rows: Mapping[str, DefectRow], fixed: Iterable[str]) -> list[Judgement
 
 def _judgement(defect: Defect, row: DefectRow) -> Judgement:
     verdict, level = _VERDICTS[row["state"]]
-    seen = row["state"] == SEEN
+    was_seen = row["state"] == SEEN
     advice = f"Repair it ({defect.reference}), or remove {defect.id} from warren_load_fixed."
     return {
         "id": f"fixed-{defect.id}",
         "defect": defect.id,
         "family": "defects",
         "folded": True,
-        "if_missed": f"The defect {defect.id} is listed as fixed, but {defect.symptom}" if seen else "",
+        "if_missed": f"The defect {defect.id} is listed as fixed, but {defect.symptom}" if was_seen else "",
         "label": f"Defect {defect.id}",
         "sentence": f"It no longer happens that {defect.symptom}.",
         "junit_name": "The defect that is listed as fixed is absent.",
@@ -106,12 +106,12 @@ def _judgement(defect: Defect, row: DefectRow) -> Judgement:
         "n": row["of"] if level else None,
         "at_least": False,
         "level": level,
-        "failing": seen,
+        "failing": was_seen,
         "required": row.get("doubtful", False),
         "verdict": verdict,
         "limit": 0,
         "limits": {"target": 0},
         "marks": [],
-        "note": f"{defect.id} is listed as fixed, but {defect.symptom}: {row['note']}" if seen else row["note"],
-        "advice": [advice] if seen else [],
+        "note": f"{defect.id} is listed as fixed, but {defect.symptom}: {row['note']}" if was_seen else row["note"],
+        "advice": [advice] if was_seen else [],
     }

@@ -26,10 +26,10 @@ def recent_run_durations(results_dir: str, cluster: str, *, at_hand: bool | None
     ``at_hand`` filters the runs by whether the image was already on the hosts. None disables the filter.
     """
     durations: list[dict[str, float]] = []
-    home = run_folder(results_dir, "")
-    for name in reversed(runs_in(home)[-MAX_RUNS_SEARCHED:]):
+    results_home = run_folder(results_dir, "")
+    for name in reversed(runs_in(results_home)[-MAX_RUNS_SEARCHED:]):
         try:
-            document = load(home / name / "results.json", masked=False)  # masking is slow, and no text is used
+            document = load(results_home / name / "results.json", masked=False)  # masking is slow, and no text is used
         except ResultsError:
             continue
         row = _run_durations(document, cluster, at_hand)
@@ -45,15 +45,15 @@ def _run_durations(document: Results, cluster: str, image_cached: bool | None) -
 
     Return {} if the run is not comparable (for example, it used another cluster), or if some containers never ran.
     """
-    measured = document["measurements"]
-    hosts, cold = lookup(measured, "containers.hosts"), bool(lookup(measured, "containers.cold"))
-    settled = lookup(measured, "await.settled") is True and not in_rounds(measured)
-    if document["run"].get("cluster") != cluster or not hosts or not settled or image_cached is cold:
+    measurements = document["measurements"]
+    hosts, had_cold_hosts = lookup(measurements, "containers.hosts"), bool(lookup(measurements, "containers.cold"))
+    settled = lookup(measurements, "await.settled") is True and not in_rounds(measurements)
+    if document["run"].get("cluster") != cluster or not hosts or not settled or image_cached is had_cold_hosts:
         return {}
     row = {
-        "containers": value_at(measured, "await.expected"),
-        "await": value_at(measured, "await.duration"),
-        "cleanup": value_at(measured, "cleanup.duration"),
+        "containers": value_at(measurements, "await.expected"),
+        "await": value_at(measurements, "await.duration"),
+        "cleanup": value_at(measurements, "cleanup.duration"),
     }
     return {name: value for name, value in row.items() if value} if row["containers"] and row["await"] else {}
 

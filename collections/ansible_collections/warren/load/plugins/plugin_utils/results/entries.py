@@ -24,17 +24,17 @@ def present_value(tree: object, *paths: str) -> str:
     return next((f" (now {value:g})" for path in paths if (value := value_at(tree, path))), "")
 
 
-def main_fact(name: str, text: object, more: str = "") -> Fact:
-    """Return a fact that the summary shows too. Only the full report continues it with ``more``."""
-    return Fact(name, f"{text}{more}", brief=str(text))
+def main_fact(name: str, text: object, detail: str = "") -> Fact:
+    """Return a fact that the summary shows too. Only the full report continues it with ``detail``."""
+    return Fact(name, f"{text}{detail}", brief=str(text))
 
 
-def percentiles(name: str, spread: object, wanted: str = "p50 p95 p99") -> Iterator[Entry]:
-    """Yield a report line such as ``p50 1.2ms, p99 3.4ms``, or nothing if no ``wanted`` statistic was measured.
+def percentiles(name: str, spread: object, statistic_names: str = "p50 p95 p99") -> Iterator[Entry]:
+    """Yield a report line such as ``p50 1.2ms, p99 3.4ms``, or nothing if no ``statistic_names`` statistic was measured.
 
     If there are too few samples for a percentile, the maximum is shown instead.
     """
-    statistics = dict.fromkeys("max" if read(spread, f"{name}.max") else name for name in wanted.split())
+    statistics = dict.fromkeys("max" if read(spread, f"{name}.max") else name for name in statistic_names.split())
     parts = [
         f"{statistic} {'≥ ' if figure.at_least else ''}{figure}{figure.unit}"
         for statistic in statistics

@@ -31,14 +31,14 @@ def failed_start_metrics(
         for sampler in samplers
         for log in rows_at(sampler, "_worker_logs")
     ]
-    nodes = counts_at(measurements, "await.failed_starts")
+    failures_by_node = counts_at(measurements, "await.failed_starts")
     # A container that exits between two polls looks as if it had never started.
     exits = (count_at(measurements, "containers.died") or 0) if lookup(measurements, "containers.hosts") else 0
-    attempts = sum(nodes.values())
+    attempts = sum(failures_by_node.values())
     reasons = _logged_reasons(logs, run, certain=True)
     if not reasons and attempts > exits:
-        recorded = Counter(counts_at(measurements, "await.start_errors")).most_common(MAX_ROWS)
-        reasons = [{"text": text, "count": count, "processes": []} for text, count in recorded]
+        start_errors = Counter(counts_at(measurements, "await.start_errors")).most_common(MAX_ROWS)
+        reasons = [{"text": text, "count": count, "processes": []} for text, count in start_errors]
         reasons = reasons or _logged_reasons(logs, run, certain=False)
     if not (reasons or (real_workers and attempts > exits)):
         return {}
@@ -46,13 +46,15 @@ def failed_start_metrics(
     if started < expected:  # a short wait can end before a heartbeat has reported the failures
         attempts = attempts or sum(count_at(reason, "count") or 0 for reason in reasons)
     to_explain = max(0, expected - started) or count_at(measurements, "invariants.containers_changed") or 0
-    logs.sort(key=lambda log: (-nodes.get(text_at(log, "node_id") or text_at(log, "name"), 0), bool(log["read"])))
+    logs.sort(
+        key=lambda log: (-failures_by_node.get(text_at(log, "node_id") or text_at(log, "name"), 0), bool(log["read"]))
+    )
     return {
         "expected": expected,
         "started": started,
         "attempts": attempts,
         "is_cause": 0 < to_explain <= 2 * attempts,
-        "nodes": nodes,
+        "nodes": failures_by_node,
         "reasons": reasons,
         "logs": [
             {key: value for key, value in log.items() if key not in ("reasons", "node_id")} for log in logs[:MAX_ROWS]
@@ -76,12 +78,12 @@ def failed_outright(measurements: Measurements) -> bool:
 def _logged_reasons(logs: list[Measurements], run: Measurements, *, certain: bool) -> list[Measurements]:
     """Add up the workers' reasons, except those of other people's containers and of services that are meant to fail."""
     services = rows_at(run, "services")
-    ours = {container[:ID_CHARS] for row in services if not row.get("failing") for container in texts_at(row, "ids")}
+    own_ids = {container[:ID_CHARS] for row in services if not row.get("failing") for container in texts_at(row, "ids")}
     by_reason: dict[str, Counter[str]] = {}
     for log in logs:
         for row in (reason for reason in rows_at(log, "reasons") if reason["certain"] == certain):
             ids = texts_at(row, "ids")
-            if not (services and ids) or ours.intersection(ids):
+            if not (services and ids) or own_ids.intersection(ids):
                 by_reason.setdefault(text_at(row, "text"), Counter())[text_at(log, "name")] += (
                     count_at(row, "count") or 0
                 )

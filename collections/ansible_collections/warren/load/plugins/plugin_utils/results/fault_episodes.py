@@ -26,44 +26,52 @@ def measure(
     is reported separately also has its own under `steps`.
     """
 
-    def measured(step: Row) -> Measurements:
+    def measurements_of(step: Row) -> Measurements:
         return tree_at(records.get(str(step["key"]), {}), "measurements")
 
     rows: list[Measurements] = []
     combined: Measurements = {}
-    separate: Measurements = {}
-    timed = [measured(step) for step in steps if step["phase"] == "latency"]
+    separate_steps: Measurements = {}
+    latency_steps = [measurements_of(step) for step in steps if step["phase"] == "latency"]
     for fault, probe, recovery in zip(
         *([step for step in steps if step["phase"] == name] for name in PHASES), strict=False
     ):
-        injected, polls = measured(fault), measured(probe)
-        target = text_at(injected, "role") or role
+        injection, polls = measurements_of(fault), measurements_of(probe)
+        target_role = text_at(injection, "role") or role
         metrics = fault_figures.fault_metrics(
-            rows_at(injected, "rows"), polls, hosts, generator, measured(recovery), target
+            rows_at(injection, "rows"), polls, hosts, generator, measurements_of(recovery), target_role
         )
         faults = rows_at(metrics, "faults.faults")
-        if "loss" in metrics and (latency := _latency_around(require(faults[0], "start"), [*timed, polls])):
+        if "loss" in metrics and (latency := _latency_around(require(faults[0], "start"), [*latency_steps, polls])):
             metrics["loss"] = tree_at(metrics, "loss") | {"latency": latency}
         rows += faults
         combined |= metrics
-        if fault["separate"] and injected:
-            separate[str(fault["key"])] = (
-                injected | metrics | {"probe_step": probe["key"], "recovery_step": recovery["key"]}
+        if fault["separate"] and injection:
+            separate_steps[str(fault["key"])] = (
+                injection | metrics | {"probe_step": probe["key"], "recovery_step": recovery["key"]}
             )
-    return combined | {"faults": {"count": len(rows), "faults": rows}} | ({"steps": separate} if separate else {})
+    return (
+        combined
+        | {"faults": {"count": len(rows), "faults": rows}}
+        | ({"steps": separate_steps} if separate_steps else {})
+    )
 
 
 def without_aftermath(steps: Sequence[Row], records: Mapping[str, Record]) -> Mapping[str, Record]:
     """Drop the `probe` and `recovery` observations of a final power loss, where the cluster is meant to stay down."""
-    last = {step["phase"]: str(step["key"]) for step in steps}
-    injected = rows_at(records.get(last.get("faults", "")), "measurements.rows")
-    if not any(lookup(fault, "evidence.final") for fault in injected):
+    last_key_by_phase = {step["phase"]: str(step["key"]) for step in steps}
+    faults = rows_at(records.get(last_key_by_phase.get("faults", "")), "measurements.rows")
+    if not any(lookup(fault, "evidence.final") for fault in faults):
         return records
     trimmed = dict(records)
-    for key in (last["probe"], last["recovery"]):
-        if measured := tree_at(records.get(key), "measurements"):
-            kept = {name: measured[name] for name in ("started", "ended", "duration", "canaries") if name in measured}
-            trimmed[key] = records[key] | {"measurements": kept | {"final": True}}
+    for key in (last_key_by_phase["probe"], last_key_by_phase["recovery"]):
+        if measurements := tree_at(records.get(key), "measurements"):
+            basics = {
+                name: measurements[name]
+                for name in ("started", "ended", "duration", "canaries")
+                if name in measurements
+            }
+            trimmed[key] = records[key] | {"measurements": basics | {"final": True}}
     return trimmed
 
 
@@ -71,10 +79,10 @@ def _latency_around(start: float, steps: Sequence[Measurements]) -> Measurements
     """Return the calls around the fault that began at ``start``, from the first of the steps that has calls in it."""
     began = max(
         (
-            at
+            window_start
             for step in steps
             for window in rows_at(step, "around_faults")
-            if (at := require(window, "began")) <= start + 1
+            if (window_start := require(window, "began")) <= start + 1
         ),
         default=None,
     )

@@ -28,9 +28,9 @@ def own_exits(process: Mapping[str, object], measurements: object) -> Exits:
     faults = [fault for fault in rows_at(measurements, "faults.faults") if fault.get("target") == process.get("name")]
     if any(map(_was_left_dead, faults)):
         return Exits(0, False)
-    planned = sum(fault.get("kind") in RESTARTING for fault in faults)
-    ended = bool(process.get("ended")) or any(map(stays_down, faults))
-    return Exits(max(0, (count_at(process, "restarts") or 0) - planned), ended)
+    planned_restarts = sum(fault.get("kind") in RESTARTING for fault in faults)
+    has_ended = bool(process.get("ended")) or any(map(stays_down, faults))
+    return Exits(max(0, (count_at(process, "restarts") or 0) - planned_restarts), has_ended)
 
 
 def _was_left_dead(fault: Mapping[str, object]) -> bool:

@@ -56,20 +56,20 @@ def to_generator_clock(
             continue
         host = text_at(fault, "host")
         # Hosts on the controller's machine share its clock.
-        shift, within = controller if fault.get("own_clock") is False else ahead.get(host, (0.0, None))
+        shift, uncertainty = controller if fault.get("own_clock") is False else ahead.get(host, (0.0, None))
         never_undone = fault.get("kind") in FATAL or lookup(fault, "evidence.final")
-        over = None if never_undone else value_at(fault, "ended")
-        described = {key: fault.get(key) for key in ("kind", "target", "host", "undone_by", "outcome")}
+        ended_at = None if never_undone else value_at(fault, "ended")
+        details = {key: fault.get(key) for key in ("kind", "target", "host", "undone_by", "outcome")}
         if "evidence" in fault:
-            described |= {"planned": fault.get("seconds"), "evidence": fault["evidence"]}
+            details |= {"planned": fault.get("seconds"), "evidence": fault["evidence"]}
         if "error" in fault:
-            described["error"] = fault["error"]
+            details["error"] = fault["error"]
         times = {
             "start": round(began - shift, 4),
-            "end": None if over is None else round(over - shift, 4),
-            "uncertainty": None if within is None else round(within, 4),
+            "end": None if ended_at is None else round(ended_at - shift, 4),
+            "uncertainty": None if uncertainty is None else round(uncertainty, 4),
         }
-        rows.append(t.cast("Fault", described | times))
+        rows.append(t.cast("Fault", details | times))
     return sorted(rows, key=lambda row: row["start"])
 
 
@@ -85,42 +85,48 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
     ``later_outage``: the longest unrelated outage after the fault.
     ``wrong_target``: 1 if the fault was meant for the leader but missed it, because the leadership had just moved.
     """
-    was, since = str(fault["target"]), float(fault["start"])
-    seen = first_new_leader(((view["time"], view["manager"], view["leader"]) for view in probe["views"]), was, since)
-    after = [term for term in probe["terms"] if term["leader"] != was and term["end"] >= since]
-    worst = float(probe["resolution"]["value"] or 0.0) / 1e3
-    caused, later = _split_outages(fault, probe["writes"]["outages"], worst)
-    longest = max(caused, key=lambda outage: outage["seconds"], default=None)
-    finest = worst if longest is None else float(longest.get("within") or worst)
-    others = [manager for manager in probe["managers"] if manager["name"] != was]
-    first = min((max(term["start"], since) - since for term in after), default=None)
-    election = None if seen is None else seen[0] - since
+    old_leader, fault_start = str(fault["target"]), float(fault["start"])
+    new_leader = first_new_leader(
+        ((view["time"], view["manager"], view["leader"]) for view in probe["views"]), old_leader, fault_start
+    )
+    new_terms = [term for term in probe["terms"] if term["leader"] != old_leader and term["end"] >= fault_start]
+    poll_resolution = float(probe["resolution"]["value"] or 0.0) / 1e3
+    caused_outages, later_outages = _split_outages(fault, probe["writes"]["outages"], poll_resolution)
+    longest = max(caused_outages, key=lambda outage: outage["seconds"], default=None)
+    resolution = poll_resolution if longest is None else float(longest.get("within") or poll_resolution)
+    other_managers = [manager for manager in probe["managers"] if manager["name"] != old_leader]
+    first_write = min((max(term["start"], fault_start) - fault_start for term in new_terms), default=None)
+    election = None if new_leader is None else new_leader[0] - fault_start
     outage_seconds = longest["seconds"] if longest else 0.0
-    write_outage = number(outage_seconds, "s", len(caused), max(0.0, outage_seconds - 2 * finest), outage_seconds)
+    write_outage = number(
+        outage_seconds, "s", len(caused_outages), max(0.0, outage_seconds - 2 * resolution), outage_seconds
+    )
     imposed = fault["end"] is not None and not _can_take_over(probe, fault)
     if imposed:
         # The start-up of a restarted manager grows with its log, and has an objective of its own.
-        back = (fault["end"] or 0.0) + (value_at(fault, "evidence.start_up") or 0.0)
-        over = max((outage["start"] + outage["seconds"] - back for outage in caused), default=None)
+        back_at = (fault["end"] or 0.0) + (value_at(fault, "evidence.start_up") or 0.0)
+        overrun = max((outage["start"] + outage["seconds"] - back_at for outage in caused_outages), default=None)
         # If the manager answered throughout a fault that should have silenced it, the fault proves nothing.
-        missed = over is None and fault["kind"] in UNRESPONSIVE_KINDS
+        had_no_effect = overrun is None and fault["kind"] in UNRESPONSIVE_KINDS
         write_outage = _duration_with_bounds(
-            None if missed else max(0.0, over or 0.0), finest, fault.get("uncertainty")
+            None if had_no_effect else max(0.0, overrun or 0.0), resolution, fault.get("uncertainty")
         )
     return {
         "imposed": imposed,
-        "was": was,
-        "wrong_target": int(_leader_at(probe, since) not in ("", was)) if role == "leader" else None,
-        "leader": seen[1] if seen else None,
-        "election": _duration_with_bounds(election, finest, fault.get("uncertainty")),
-        "first_write": _duration_with_bounds(first, finest, fault.get("uncertainty")),
+        "was": old_leader,
+        "wrong_target": int(_leader_at(probe, fault_start) not in ("", old_leader)) if role == "leader" else None,
+        "leader": new_leader[1] if new_leader else None,
+        "election": _duration_with_bounds(election, resolution, fault.get("uncertainty")),
+        "first_write": _duration_with_bounds(first_write, resolution, fault.get("uncertainty")),
         "write_outage": write_outage,
-        "later_outage": number(max((outage["seconds"] for outage in later), default=None), "s", len(later)),
+        "later_outage": number(
+            max((outage["seconds"] for outage in later_outages), default=None), "s", len(later_outages)
+        ),
         "recovered": all(outage["end"] is not None for outage in probe["writes"]["outages"]),
         "read_outage": number(
-            max((require(manager, "longest_outage") for manager in others), default=None),
+            max((require(manager, "longest_outage") for manager in other_managers), default=None),
             "s",
-            sum(manager["outage_count"] for manager in others),
+            sum(manager["outage_count"] for manager in other_managers),
         ),
         "reads": {
             manager["name"]: number(manager["longest_outage"]["value"], "s", manager["outage_count"])
@@ -131,34 +137,34 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
 
 def _can_take_over(probe: OutagePolls, fault: Fault) -> bool:
     """Return whether the managers that answered when the fault began are a majority without its target."""
-    since = fault["start"]
-    others = [
+    fault_start = fault["start"]
+    other_managers = [
         manager
         for manager in probe["managers"]
         if manager["name"] != fault["target"]
-        and not any(outage["start"] < since and outage["end"] is None for outage in manager["outages"])
+        and not any(outage["start"] < fault_start and outage["end"] is None for outage in manager["outages"])
     ]
-    return len(others) > len(probe["managers"]) // 2
+    return len(other_managers) > len(probe["managers"]) // 2
 
 
-def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[list[Outage], list[Outage]]:
+def _split_outages(fault: Fault, outages: Sequence[Outage], resolution: float) -> tuple[list[Outage], list[Outage]]:
     """Return two lists: the outages that the fault caused, and later outages with another cause.
 
     A fault that makes a manager unresponsive causes an outage immediately or not at all. Only outages that start within
     MAX_OUTAGE_DELAY seconds are therefore attributed to such a fault.
     """
-    since, within = float(fault["start"]), fault.get("uncertainty")
-    begin = since - (UNKNOWN_OFFSET_TOLERANCE if within is None else within + finest)
-    last = (
-        since + MAX_OUTAGE_DELAY
+    fault_start, uncertainty = float(fault["start"]), fault.get("uncertainty")
+    earliest_end = fault_start - (UNKNOWN_OFFSET_TOLERANCE if uncertainty is None else uncertainty + resolution)
+    latest_start = (
+        fault_start + MAX_OUTAGE_DELAY
         if fault["kind"] in UNRESPONSIVE_KINDS
         else float("inf")
         if fault["end"] is None
         else fault["end"]
     )
-    after = [outage for outage in outages if outage["end"] is None or outage["end"] >= begin]
-    return [outage for outage in after if outage["start"] <= last], [
-        outage for outage in after if outage["start"] > last
+    candidates = [outage for outage in outages if outage["end"] is None or outage["end"] >= earliest_end]
+    return [outage for outage in candidates if outage["start"] <= latest_start], [
+        outage for outage in candidates if outage["start"] > latest_start
     ]
 
 
@@ -193,14 +199,14 @@ def fault_metrics(
     metrics: Measurements = {"faults": {"count": len(rows), "faults": rows}}
     if any(lookup(row, "evidence.final") for row in rows):
         return metrics
-    polled = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
-    if hit := next((row for row in rows if row["target"] in polled), None):
+    polled_managers = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
+    if manager_fault := next((row for row in rows if row["target"] in polled_managers), None):
         polls = t.cast("OutagePolls", probe)
-        if refined := _refined_start(hit, polls):
-            hit["start"], hit["uncertainty"] = refined
-        metrics["failover"] = failover(hit, polls, role)
+        if refined := _refined_start(manager_fault, polls):
+            manager_fault["start"], manager_fault["uncertainty"] = refined
+        metrics["failover"] = failover(manager_fault, polls, role)
     if rows and recovery:
-        metrics["loss"] = loss(rows, t.cast("Recovery", recovery), polled)
+        metrics["loss"] = loss(rows, t.cast("Recovery", recovery), polled_managers)
     return metrics
 
 
@@ -219,15 +225,15 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
     ``returned`` is the time from the end of a pause or cut until the workers that it silenced were back.
     """
     began = min(float(fault["start"]) for fault in faults)
-    down: dict[str, float] = {}
+    down_times: dict[str, float] = {}
     for change in recovery["changes"]:
         if change["status"] == "down" and change["time"] >= began:
-            down.setdefault(change["node"], change["time"])
-    hit = {str(fault["target"]): float(fault["start"]) for fault in faults}
-    workers = [down[name] - start for name, start in hit.items() if name in down]
-    detection = max(workers, default=min((moment - began for moment in down.values()), default=None))
-    within = float(recovery["resolution"])
-    silent = [
+            down_times.setdefault(change["node"], change["time"])
+    fault_starts = {str(fault["target"]): float(fault["start"]) for fault in faults}
+    detection_times = [down_times[name] - start for name, start in fault_starts.items() if name in down_times]
+    detection = max(detection_times, default=min((moment - began for moment in down_times.values()), default=None))
+    resolution = float(recovery["resolution"])
+    silenced_workers = [
         str(fault["target"])
         for fault in faults
         if fault["kind"] in UNRESPONSIVE_KINDS
@@ -235,24 +241,24 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
         and (fault["end"] is None or fault["end"] - fault["start"] >= NODE_DOWN_WITHIN)
     ]
 
-    def since(moment: float | None, n: int) -> Number:
+    def time_until(moment: float | None, n: int) -> Number:
         if moment is None or n == 0:
             return number(None, "s", 0)
         seconds = moment - began
-        return number(seconds, "s", n, max(0.0, seconds - within), seconds)
+        return number(seconds, "s", n, max(0.0, seconds - resolution), seconds)
 
     return {
-        "targets": list(hit),
+        "targets": list(fault_starts),
         "workers": recovery["ready_most"],
-        "down": len(down),
-        "undetected": sum(name not in down for name in silent) if silent else None,
+        "down": len(down_times),
+        "undetected": sum(name not in down_times for name in silenced_workers) if silenced_workers else None,
         "ready_end": recovery["ready_end"],
-        "detection": since(None if detection is None else detection + began, len(down)),
-        "all_down": since(max(down.values(), default=None), len(down)),
+        "detection": time_until(None if detection is None else detection + began, len(down_times)),
+        "all_down": time_until(max(down_times.values(), default=None), len(down_times)),
         "touched": recovery["touched"],
         "replaced": recovery["replaced"],
-        "replacement": since(recovery["last_replaced"], recovery["replaced"]),
-        "restored": since(recovery["restored_at"], recovery["touched"]),
+        "replacement": time_until(recovery["last_replaced"], recovery["replaced"]),
+        "restored": time_until(recovery["restored_at"], recovery["touched"]),
         "missing": recovery["expected"] - recovery["running"],
         "placed_on_lost": recovery["placed_on_lost"],
         "why": recovery["why"],
@@ -264,7 +270,7 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
 
 
 def _time_to_return(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str]) -> Number:
-    back, times, waited = recovery.get("back", {}), [], []
+    return_times, delays, open_delays = recovery.get("back", {}), [], []
     for fault in faults:
         end = fault["end"]
         # A shorter silence cannot be told from the interval between two heartbeats.
@@ -274,16 +280,16 @@ def _time_to_return(faults: Sequence[Fault], recovery: Recovery, managers: Seque
             or end - fault["start"] < 2 * recovery.get("heartbeat", 0)
         ):
             continue
-        for node in back if list(managers) == [fault["target"]] else back.keys() & {fault["target"]}:
-            at = back[node]
-            times.append(max(0.0, (recovery["ended"] if at is None else at) - end))
-            waited += times[-1:] if at is None else []
-    if not times:
+        for node in return_times if list(managers) == [fault["target"]] else return_times.keys() & {fault["target"]}:
+            returned_at = return_times[node]
+            delays.append(max(0.0, (recovery["ended"] if returned_at is None else returned_at) - end))
+            open_delays += delays[-1:] if returned_at is None else []
+    if not delays:
         return number(None, "s", 0)
-    longest = max(times)
-    if waited:
-        return number(longest, "s", len(times), longest, None) | {"at_least": True}
-    return number(longest, "s", len(times), max(0.0, longest - RETURN_RESOLUTION), longest)
+    longest = max(delays)
+    if open_delays:
+        return number(longest, "s", len(delays), longest, None) | {"at_least": True}
+    return number(longest, "s", len(delays), max(0.0, longest - RETURN_RESOLUTION), longest)
 
 
 def _refined_start(fault: Fault, probe: OutagePolls) -> tuple[float, float] | None:
@@ -292,28 +298,28 @@ def _refined_start(fault: Fault, probe: OutagePolls) -> tuple[float, float] | No
     The fault must have started between the manager's last reply and the first poll that it did not answer. Return
     (start, uncertainty), or None if the polls do not improve the estimate.
     """
-    within = fault["uncertainty"]
-    if fault["kind"] not in UNRESPONSIVE_KINDS or within == 0.0:
+    uncertainty = fault["uncertainty"]
+    if fault["kind"] not in UNRESPONSIVE_KINDS or uncertainty == 0.0:
         return None
     manager = next(manager for manager in probe["managers"] if manager["name"] == fault["target"])
     outages = sorted(manager["outages"], key=lambda outage: abs(outage["start"] - fault["start"]))
-    if within is None and fault["kind"] in FATAL:
+    if uncertainty is None and fault["kind"] in FATAL:
         outages = [outage for outage in outages if outage["end"] is None]  # a killed manager never answers again
     for outage in outages[:1]:
-        finest = float(outage.get("within") or require(probe, "resolution") / 1e3)
-        if within is None:
-            return outage["start"], round(finest, 4)
-        low, high = fault["start"] - within, fault["start"] + within
-        if low - finest <= outage["start"] <= high and finest < within:
-            return round(max(low, outage["start"]), 4), round(finest, 4)
+        resolution = float(outage.get("within") or require(probe, "resolution") / 1e3)
+        if uncertainty is None:
+            return outage["start"], round(resolution, 4)
+        low, high = fault["start"] - uncertainty, fault["start"] + uncertainty
+        if low - resolution <= outage["start"] <= high and resolution < uncertainty:
+            return round(max(low, outage["start"]), 4), round(resolution, 4)
     return None
 
 
-def _duration_with_bounds(seconds: float | None, finest: float, uncertainty: float | None) -> Number:
+def _duration_with_bounds(seconds: float | None, resolution: float, uncertainty: float | None) -> Number:
     if seconds is None:
         return number(None, "s", 0)
-    within = uncertainty or 0.0
-    return number(seconds, "s", 1, max(0.0, seconds - finest - within), seconds + within)
+    clock_error = uncertainty or 0.0
+    return number(seconds, "s", 1, max(0.0, seconds - resolution - clock_error), seconds + clock_error)
 
 
 # Deprecated aliases

@@ -49,14 +49,14 @@ def _may_be_in_effect(fault: Measurements) -> bool:
 
 
 def _miss(fault: Measurements) -> Miss | None:
-    ended = _ENDED_EARLY.get(str(fault["undone_by"]), Miss("it was told to end", _AGAIN))
+    early_end = _ENDED_EARLY.get(str(fault["undone_by"]), Miss("it was told to end", _AGAIN))
     if not tree_at(fault, "evidence"):
-        cause = ended if fault["undone_by"] else Miss("its host did not report back", _AGAIN)
+        cause = early_end if fault["undone_by"] else Miss("its host did not report back", _AGAIN)
         return Miss(f"proves nothing, because {cause.reason}", cause.remedy)
-    planned = 0.0 if fault["kind"] in FATAL else require(fault, "planned")
-    held = require(fault, "evidence.held")
-    seen = Miss(*words) if (words := texts_at(fault, "evidence.miss")) else None
-    if held < planned - TOLERANCE:
-        cause = seen or ended
-        return Miss(f"lasted {held:.0f} of {planned:g} s, because {cause.reason}", cause.remedy)
-    return Miss(f"proves nothing, because {seen.reason}", seen.remedy) if seen else None
+    planned_seconds = 0.0 if fault["kind"] in FATAL else require(fault, "planned")
+    held_seconds = require(fault, "evidence.held")
+    reported_miss = Miss(*miss_texts) if (miss_texts := texts_at(fault, "evidence.miss")) else None
+    if held_seconds < planned_seconds - TOLERANCE:
+        cause = reported_miss or early_end
+        return Miss(f"lasted {held_seconds:.0f} of {planned_seconds:g} s, because {cause.reason}", cause.remedy)
+    return Miss(f"proves nothing, because {reported_miss.reason}", reported_miss.remedy) if reported_miss else None

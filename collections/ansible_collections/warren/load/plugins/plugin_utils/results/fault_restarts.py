@@ -65,19 +65,21 @@ def figures(faults: Sequence[Mapping[str, object]], recovery: object) -> Measure
     restarts = list(_restarts(faults, recovery))
     if not restarts:
         return None
-    served = all(restart.served for restart in restarts)
+    all_served = all(restart.served for restart in restarts)
     return {
-        "failed": sum(restart.failed for restart in restarts) or (0 if served else None),
-        "time": _longest(restarts) if served else number(None, "s", 0),
+        "failed": sum(restart.failed for restart in restarts) or (0 if all_served else None),
+        "time": _longest(restarts) if all_served else number(None, "s", 0),
         "refuses_reads": all(restart.polls.get("result") == "refuses reads" for restart in restarts),
     }
 
 
 def _longest(restarts: Sequence[Restart]) -> Number:
     slowest = max(restarts, key=lambda restart: restart.seconds)
-    within = value_at(slowest.fault, "uncertainty") or 0.0
-    behind = (value_at(slowest.polls, "behind_at") or 0.0) - require(slowest.fault, "end")
-    return number(slowest.seconds, "s", len(restarts), max(0.0, behind - within), slowest.seconds + within)
+    uncertainty = value_at(slowest.fault, "uncertainty") or 0.0
+    last_behind = (value_at(slowest.polls, "behind_at") or 0.0) - require(slowest.fault, "end")
+    return number(
+        slowest.seconds, "s", len(restarts), max(0.0, last_behind - uncertainty), slowest.seconds + uncertainty
+    )
 
 
 def outcome_text(restart: Restart) -> str:
@@ -96,8 +98,8 @@ def outcome_text(restart: Restart) -> str:
 
 
 def snapshot_text(restart: Restart) -> str:
-    held = {True: "held a snapshot", False: "held no snapshot", None: "could not be read"}[restart.snapshot]
-    return f"snapshots/ {held} at the kill" + (", whose content was not checked" if restart.snapshot else "")
+    finding = {True: "held a snapshot", False: "held no snapshot", None: "could not be read"}[restart.snapshot]
+    return f"snapshots/ {finding} at the kill" + (", whose content was not checked" if restart.snapshot else "")
 
 
 def example_text(restart: Restart) -> str:

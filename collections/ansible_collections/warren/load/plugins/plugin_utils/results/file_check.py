@@ -35,26 +35,26 @@ def check(folder: Path, events: Sequence[Mapping[str, t.Any]], probe: str, at_ri
     time to write the older ids, so the check passes only if one of them was acknowledged since ``at_risk_since``.
     """
     writes, canaries = write_audit.writes(events).values(), canary_writes.from_journal(events, probe)
-    creates, _deletes, kept = canary_writes.acknowledged(canaries)
-    services = {write.id: write.service for write in writes if write.said == ACKNOWLEDGED}
-    searchable = {key for key in (*services, *(create.id for create in creates)) if len(key) >= MIN_ID_LENGTH}
-    ids = {*services, *(create.id for create in kept)} - deleted_services(events).keys()
-    live, survived = (_found(folder / name, searchable) for name in (LIVE, SURVIVED))
-    due = ids & searchable if live | survived else set()
-    lost = due - survived
-    tested = bool(lost) or any(create.id in due and create.time >= at_risk_since for create in kept)
+    creates, _deletes, kept_creates = canary_writes.acknowledged(canaries)
+    service_names = {write.id: write.service for write in writes if write.said == ACKNOWLEDGED}
+    searchable_ids = {key for key in (*service_names, *(create.id for create in creates)) if len(key) >= MIN_ID_LENGTH}
+    expected_ids = {*service_names, *(create.id for create in kept_creates)} - deleted_services(events).keys()
+    live_ids, surviving_ids = (_found(folder / name, searchable_ids) for name in (LIVE, SURVIVED))
+    due_ids = expected_ids & searchable_ids if live_ids | surviving_ids else set()
+    lost_ids = due_ids - surviving_ids
+    tested = bool(lost_ids) or any(create.id in due_ids and create.time >= at_risk_since for create in kept_creates)
     load: Measurements = {
         **Counter(write.said for write in writes),
-        "files": {"ids": len(ids), "shown": len(ids & live), "tested": tested},
+        "files": {"ids": len(expected_ids), "shown": len(expected_ids & live_ids), "tested": tested},
     }
-    sent = canary_writes.measurements(canaries, None)
+    canary_figures = canary_writes.measurements(canaries, None)
     if not tested:
-        return FileCheck(load, sent)
-    lost_canaries = [create for create in creates if create.id in lost]
+        return FileCheck(load, canary_figures)
+    lost_canaries = [create for create in creates if create.id in lost_ids]
     lost_by = {"lost_by": dict(Counter(create.manager for create in lost_canaries))}
     return FileCheck(
-        load | _losses([name for service_id, name in services.items() if service_id in lost]),
-        sent | _losses([create.name for create in lost_canaries]) | lost_by,
+        load | _losses([name for service_id, name in service_names.items() if service_id in lost_ids]),
+        canary_figures | _losses([create.name for create in lost_canaries]) | lost_by,
     )
 
 

@@ -38,40 +38,44 @@ def while_steady(
     ``reports`` is how often a container was reported unchanged, and ``commits`` what the leader committed meanwhile.
     Our writes and the nodes' own records explain about ``others`` of those, and at most ``others_most``.
     """
-    awaited: Measurements = {}
+    await_step: Measurements = {}
     for phase, record in steps:
         if phase not in STEADY_PHASES:
-            awaited = tree_at(record, "measurements") if phase == "await" else {}
+            await_step = tree_at(record, "measurements") if phase == "await" else {}
         elif lookup(record, "measurements.churn"):
             continue  # its purges make commits, and keep hollow workers from reporting
-        elif awaited.get("settled") and (counted := _leader_commits(record, resources)):
-            commits, seconds = counted
+        elif await_step.get("settled") and (leader_counts := _leader_commits(record, resources)):
+            commits, seconds = leader_counts
             periods = seconds * (value_at(measurements, "hollow.clock_factor") or 1.0) / HEARTBEAT
-            containers, nodes = (count_at(awaited, name) or 0 for name in ("running", "nodes_ready"))
+            containers, nodes = (count_at(await_step, name) or 0 for name in ("running", "nodes_ready"))
             if reports := containers * math.floor(periods + SCRAPE_JITTER / HEARTBEAT):
-                others = _writes(record) + round(nodes * periods)
+                other_commits = _writes(record) + round(nodes * periods)
                 return {
                     "containers": containers,
                     "reports": reports,
                     "commits": commits,
-                    "others": others,
-                    "others_most": others + nodes + COMMITS_PER_CONTAINER * _new_containers(record, measurements),
+                    "others": other_commits,
+                    "others_most": other_commits
+                    + nodes
+                    + COMMITS_PER_CONTAINER * _new_containers(record, measurements),
                 }
     return {}
 
 
 def failed_heartbeat_share(measurements: Measurements) -> float:
     """Return the share of the heartbeats that failed. Real workers log only those, so their total is an estimate."""
-    real = [count_at(row, "log.heartbeats_failed") or 0 for row in worker_rows(tree_at(measurements, "resources"))]
+    real_failures = [
+        count_at(row, "log.heartbeats_failed") or 0 for row in worker_rows(tree_at(measurements, "resources"))
+    ]
     seconds = max((value_at(row, "duration") or 0.0 for row in rows_at(measurements, "resources.sampler")), default=0.0)
-    failed = sum(real) + (count_at(measurements, "hollow.heartbeats.failed") or 0)
-    sent = len(real) * seconds / HEARTBEAT + (count_at(measurements, "hollow.heartbeats.sent") or 0)
+    failed = sum(real_failures) + (count_at(measurements, "hollow.heartbeats.failed") or 0)
+    sent = len(real_failures) * seconds / HEARTBEAT + (count_at(measurements, "hollow.heartbeats.sent") or 0)
     return failed / max(sent, failed, 1)
 
 
-def commits_at(series: Sequence[tuple[float, float]], scraped: float) -> float:
+def commits_at(series: Sequence[tuple[float, float]], scrape_time: float) -> float:
     """Return the count of commits at a scrape. The series has a point only where the count changed."""
-    return series[max(0, bisect.bisect(series, (scraped + SCRAPE_JITTER, 0.0)) - 1)][1]
+    return series[max(0, bisect.bisect(series, (scrape_time + SCRAPE_JITTER, 0.0)) - 1)][1]
 
 
 def _leader_commits(record: Record, resources: Measurements) -> tuple[int, float] | None:

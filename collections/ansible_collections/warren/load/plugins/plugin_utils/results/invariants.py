@@ -19,21 +19,30 @@ def invariant_metrics(records: Iterable[Record], measurements: Measurements) -> 
     The checks are cumulative, so the lost writes are taken from the last one.
     """
     steps = [step for record in records if tree_at(step := tree_at(record, "measurements"), "invariants")]
-    last = tree_at(steps[-1], "invariants") if steps else {}
-    if not count_at(last, "services"):
+    last_check = tree_at(steps[-1], "invariants") if steps else {}
+    if not count_at(last_check, "services"):
         return {}
-    gap = {"complete": False, "coverage": "unreadable records in the run's journal"} if last.get("unreadable") else {}
+    gap = (
+        {"complete": False, "coverage": "unreadable records in the run's journal"}
+        if last_check.get("unreadable")
+        else {}
+    )
     # The cleanup may count more lost services, because it includes those whose GetService call got no reply.
-    lost = max(count_at(last, "creates_lost") or 0, count_at(steps[-1], "services_vanished") or 0)
-    lost_writes = lost + (count_at(last, "deletes_lost") or 0)
-    metrics = last | {"creates_lost": lost, "writes_lost": {"value": lost_writes, "unit": "services", **gap}}
+    lost_creates = max(count_at(last_check, "creates_lost") or 0, count_at(steps[-1], "services_vanished") or 0)
+    lost_writes = lost_creates + (count_at(last_check, "deletes_lost") or 0)
+    metrics = last_check | {
+        "creates_lost": lost_creates,
+        "writes_lost": {"value": lost_writes, "unit": "services", **gap},
+    }
     # Take the maximum over all checks, because surplus containers disappear when their service is deleted.
     counts = [count for step in steps if (count := count_at(step, "invariants.containers_changed")) is not None]
     if counts:
         metrics["containers_changed"] = {"value": max(counts), "unit": "containers", **gap}
     if (running := count_at(measurements, "await.running")) is not None:
         expected = count_at(measurements, "await.expected") or 0
-        metrics["containers_running"] = max(0, min(running, expected - (count_at(last, "containers_missing") or 0)))
+        metrics["containers_running"] = max(
+            0, min(running, expected - (count_at(last_check, "containers_missing") or 0))
+        )
     return metrics
 
 
@@ -41,8 +50,8 @@ def lost_workers(records: Iterable[Record], required: Sequence[str]) -> Measurem
     """Return the ``required`` workers that were not ready at a final check, or {} if no check listed the nodes."""
     checks = (tree_at(record, "measurements.invariants") for record in records)
     listings = [texts_at(check, "workers_ready") for check in checks if check.get("workers_ready") is not None]
-    lost = [name for name in required if any(name not in ready for ready in listings)]
-    return {"lost": len(lost), "lost_names": lost} if required and listings else {}
+    lost_names = [name for name in required if any(name not in ready for ready in listings)]
+    return {"lost": len(lost_names), "lost_names": lost_names} if required and listings else {}
 
 
 def failing_metrics(records: Iterable[Record]) -> Measurements:
@@ -59,6 +68,6 @@ def describe_reply_limit(failing: Measurements) -> str:
     limit = f"the records of {failing['fullest_node']} exceed 4 MiB, gRPC's default limit for a reply"
     if not seconds:
         return f"Already {limit}; a worker with that limit gets no more work."
-    per, unit = (86400, "days") if seconds >= 172800 else (3600, "h") if seconds >= 7200 else (60, "min")
-    rounded = number(float(f"{seconds / per:.2g}"))
+    unit_seconds, unit = (86400, "days") if seconds >= 172800 else (3600, "h") if seconds >= 7200 else (60, "min")
+    rounded = number(float(f"{seconds / unit_seconds:.2g}"))
     return f"In about {rounded} {unit}, {limit}; a worker with that limit then gets no more work."

@@ -32,9 +32,9 @@ def with_exit_codes(measurements: Measurements, samplers: Sequence[Measurements]
     for result in (result for result in samplers if result.get("containerd")):
         codes |= {name: code for name, _start, _end, code, _oom in t.cast(Watch, result["containerd"])["lives"]}
 
-    def completed(step: Measurements) -> Measurements:
+    def with_exit_code(step: Measurements) -> Measurements:
         return step | {"exit_code": codes.get(step["terminated"])} if "terminated" in step else step
 
-    separate = {key: completed(step) for key, step in steps.items() if key in tree_at(measurements, "steps")}
-    added = {"steps": tree_at(measurements, "steps") | separate} if separate else {}
-    return measurements | added | {PHASE: completed(tree_at(measurements, PHASE))}
+    separate_steps = {key: with_exit_code(step) for key, step in steps.items() if key in tree_at(measurements, "steps")}
+    steps_update = {"steps": tree_at(measurements, "steps") | separate_steps} if separate_steps else {}
+    return measurements | steps_update | {PHASE: with_exit_code(tree_at(measurements, PHASE))}

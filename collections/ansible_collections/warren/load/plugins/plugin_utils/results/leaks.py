@@ -103,9 +103,9 @@ def leaks(
         churned.append(churned[-1] + int(require(settle, "deleted")))
     if not churned[-1]:
         return {}
-    last = rounds[-1]
-    undecided = int(value_at(last, "fates.undecided") or 0)
-    records = _exact(require(last, "orphans") - undecided, churned[-1], "records")
+    last_round = rounds[-1]
+    undecided = int(value_at(last_round, "fates.undecided") or 0)
+    records = _exact(require(last_round, "orphans") - undecided, churned[-1], "records")
     if undecided:
         records |= {
             "complete": False,
@@ -118,7 +118,7 @@ def leaks(
         # Use the maximum over all rounds, because each round deletes the previous round's leftover services.
         "service_records": _exact(max(require(settle, "services_left") for settle in rounds), churned[-1], "services"),
         "container_records": records,
-        "still_running": last["running"],
+        "still_running": last_round["running"],
         "points": [
             {"churned": total, **{name: settle[name] for name in ("records_left", "orphans", "running")}}
             for total, settle in zip(churned[1:], rounds, strict=True)
@@ -127,24 +127,26 @@ def leaks(
         "goroutine_stacks": list(goroutine_stacks),
         "unavailable": [],
     }
-    moments = [_by_process(moment, unavailable) for moment in footprints[: len(churned)]]
+    snapshots = [_by_process(snapshot, unavailable) for snapshot in footprints[: len(churned)]]
     processes: dict[tuple[str, str], list[tuple[int, Row]]] = {}
-    for key in dict.fromkeys(key for moment in moments for key in moment):
-        seen = [(total, moment[key]) for total, moment in zip(churned, moments, strict=False) if key in moment]
-        if len({(row["pid"], row["start"]) for _total, row in seen}) > 1:
+    for key in dict.fromkeys(key for snapshot in snapshots for key in snapshot):
+        readings = [
+            (total, snapshot[key]) for total, snapshot in zip(churned, snapshots, strict=False) if key in snapshot
+        ]
+        if len({(row["pid"], row["start"]) for _total, row in readings}) > 1:
             unavailable.append(f"{key[1]} cannot be checked for leaks: it was restarted between the measurements.")
         else:
-            processes[key] = seen
-    metrics["held"] = held = list(_growth_rows(processes))
-    metrics["unreported"] = [name for name in JUDGED if moments and _is_unreported(name, list(moments[0].values()))]
-    expected = _expected_processes(footprints, moments)
+            processes[key] = readings
+    metrics["held"] = growth_rows = list(_growth_rows(processes))
+    metrics["unreported"] = [name for name in JUDGED if snapshots and _is_unreported(name, list(snapshots[0].values()))]
+    expected = _expected_processes(footprints, snapshots)
     metrics["unreadable"] = unreadable = [
         {**row, "host": text_at(result, "item.host")}
         for result in chain.from_iterable(footprints)
         for row in rows_at(result, "unreadable")
     ]
     for name, resources in JUDGED.items():
-        rows = [row for row in held if row["what"] in resources]
+        rows = [row for row in growth_rows if row["what"] in resources]
         worst = _largest_growth(rows)
         metrics[name] = worst and worst | _coverage_fields(
             rows, expected, len(churned), of_managers=resources != COUNTED
@@ -155,37 +157,37 @@ def leaks(
     return metrics
 
 
-def _is_unreported(resource: str, first: t.Sequence[Row]) -> bool:
+def _is_unreported(resource: str, baseline_rows: t.Sequence[Row]) -> bool:
     """Return whether a manager, or some workers but not all, lacked a resource in the footprint before the load."""
-    kinds = {"manager", *(row["kind"] for row in first if row.get(resource) is not None)}
-    return any(row["kind"] in kinds and row.get(resource) is None for row in first)
+    kinds = {"manager", *(row["kind"] for row in baseline_rows if row.get(resource) is not None)}
+    return any(row["kind"] in kinds and row.get(resource) is None for row in baseline_rows)
 
 
 def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tuple[str, str], Row]:
     """Return the footprint rows by (host, process name), and append notes on the hosts that have none."""
     rows: dict[tuple[str, str], Row] = {}
-    failed = []
+    failed_results = []
     for result in results:
         if result.get("skipped"):
             continue
         host = text_at(result, "item.host") or "a host"
         if "rows" not in result:
-            failed.append((host, result))
+            failed_results.append((host, result))
             continue
         rows |= {(host, text_at(row, "name")): row for row in rows_at(result, "rows")}
         notes += texts_at(result, "unavailable")
     notes += [
         f"The processes on {folded(trouble.hosts)} cannot be checked for leaks: {trouble.reason}."
-        for trouble in by_reason(failed)
+        for trouble in by_reason(failed_results)
     ]
     return rows
 
 
 def _expected_processes(
-    footprints: t.Sequence[t.Sequence[Measurements]], moments: list[dict[tuple[str, str], Row]]
+    footprints: t.Sequence[t.Sequence[Measurements]], snapshots: list[dict[tuple[str, str], Row]]
 ) -> dict[tuple[str, str], str]:
     """Return the kind of each process that should have been measured, by (host, process name)."""
-    kinds = {key: text_at(row, "kind") for moment in moments for key, row in moment.items()}
+    kinds = {key: text_at(row, "kind") for snapshot in snapshots for key, row in snapshot.items()}
     for result in chain.from_iterable(footprints):
         # On a manager's host, the worker may be part of the manager's process (Warren's hybrid mode).
         hybrid = any(row["kind"] == "manager" for row in rows_at(result, "rows"))
@@ -196,7 +198,7 @@ def _expected_processes(
 
 
 def _coverage_fields(
-    rows: list[Row], expected: dict[tuple[str, str], str], footprints: int, *, of_managers: bool
+    rows: list[Row], expected: dict[tuple[str, str], str], footprint_count: int, *, of_managers: bool
 ) -> Row:
     """Return ``coverage`` and ``complete`` fields that mark a leak metric as incomplete, or {} if it is complete.
 
@@ -207,29 +209,33 @@ def _coverage_fields(
     kinds = kinds | {"manager"} if of_managers else kinds - {"manager"}
     # Of the managers, only the hybrid ones have containers.
     hybrids = {(row["host"], row["process"]) for row in rows if row["kind"] not in kinds}
-    wanted = sum(kind in kinds for kind in expected.values()) + len(hybrids)
-    seen = len({(row["host"], row["process"]) for row in rows if len(list_at(row, "points")) == footprints})
+    expected_count = sum(kind in kinds for kind in expected.values()) + len(hybrids)
+    measured_count = len(
+        {(row["host"], row["process"]) for row in rows if len(list_at(row, "points")) == footprint_count}
+    )
     return (
         {}
-        if seen >= wanted
-        else {"coverage": f"{seen} of {pluralize(wanted, 'process', 'processes')}", "complete": False}
+        if measured_count >= expected_count
+        else {"coverage": f"{measured_count} of {pluralize(expected_count, 'process', 'processes')}", "complete": False}
     )
 
 
 def _growth_rows(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Iterator[Row]:
     """Yield a row with the growth of each resource in each process, if it was measured at least twice."""
-    points = {(key, resource): _points(seen, resource) for key, seen in processes.items() for resource in HELD}
-    points = {of: series for of, series in points.items() if len(series) > 1 and series[0][0] != series[-1][0]}
+    points = {(key, resource): _points(readings, resource) for key, readings in processes.items() for resource in HELD}
+    points = {
+        series_key: series for series_key, series in points.items() if len(series) > 1 and series[0][0] != series[-1][0]
+    }
     for (key, resource), series in points.items():
-        used = series[1:] if series[0][0] == 0 and len(series) > MIN_ROUNDS_FOR_WARMUP else series
-        services = used[-1][0] - used[0][0]
+        fitted_points = series[1:] if series[0][0] == 0 and len(series) > MIN_ROUNDS_FOR_WARMUP else series
+        services = fitted_points[-1][0] - fitted_points[0][0]
         if resource.name in COUNTED:
             figure = _exact(series[-1][1] - series[0][1], series[-1][0] - series[0][0], resource.unit)
             trend = "grows" if require(figure) > 0 else ""
         else:
-            rise, low, high = _slope(used)
+            rise, low, high = _slope(fitted_points)
             figure = dict(number(rise, resource.unit, services, low, high))
-            trend = _trend(used, resource, sum(other is resource for _key, other in points))
+            trend = _trend(fitted_points, resource, sum(other is resource for _key, other in points))
         yield {
             "process": key[1],
             "kind": processes[key][0][1]["kind"],
@@ -245,10 +251,10 @@ def _growth_rows(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -
         }
 
 
-def _points(seen: list[tuple[int, Row]], resource: ResourceKind) -> Points:
+def _points(readings: list[tuple[int, Row]], resource: ResourceKind) -> Points:
     return [
         (total, require(row, resource.name) / resource.size)
-        for total, row in seen
+        for total, row in readings
         if row.get(resource.name) is not None
     ]
 
@@ -265,14 +271,14 @@ def _trend(points: Points, resource: ResourceKind, process_count: int) -> str:
     # Over two rounds a filling cache can look linear; only a third round shows whether it levels off.
     if len(points) < 3 + (not resource.grain):
         return ""
-    sure = 1 - 2 * FALSE_ALARM_RATE / process_count
-    low = _slope(points, sure, resource.grain)[1]
-    rises = low is not None and low > 0 and _rises_steadily(points, sure, resource.grain)
+    confidence = 1 - 2 * FALSE_ALARM_RATE / process_count
+    low = _slope(points, confidence, resource.grain)[1]
+    rises = low is not None and low > 0 and _rises_steadily(points, confidence, resource.grain)
     middle = (len(points) + 1) // 2
-    early, late = _slope(points[:middle])[0], _slope(points[-middle:])[0]
-    if late >= MIN_LATE_SLOPE_RATIO * early:
+    early_slope, late_slope = _slope(points[:middle])[0], _slope(points[-middle:])[0]
+    if late_slope >= MIN_LATE_SLOPE_RATIO * early_slope:
         return "grows" if rises else ""
-    return "fills up" if rises or (early > 0 and not resource.grain and _levels_off(points)) else ""
+    return "fills up" if rises or (early_slope > 0 and not resource.grain and _levels_off(points)) else ""
 
 
 def _levels_off(points: Points) -> bool:
@@ -283,10 +289,14 @@ def _levels_off(points: Points) -> bool:
     def unexplained(curve: list[float]) -> float:
         return 1 - statistics.correlation(curve, sizes) ** 2
 
-    first, span = points[0][0], points[-1][0] - points[0][0]
-    shares = [(services - first) / span for services, _size in points]
-    best = min(unexplained([math.exp(-speed * share) for share in shares]) for speed in DECAY_RATES)
-    return freedom > 0 and (unexplained(shares) - best) * freedom > quantile(1 - FALSE_ALARM_RATE, freedom) ** 2 * best
+    first_x, span = points[0][0], points[-1][0] - points[0][0]
+    shares = [(services - first_x) / span for services, _size in points]
+    best_unexplained = min(unexplained([math.exp(-speed * share) for share in shares]) for speed in DECAY_RATES)
+    return (
+        freedom > 0
+        and (unexplained(shares) - best_unexplained) * freedom
+        > quantile(1 - FALSE_ALARM_RATE, freedom) ** 2 * best_unexplained
+    )
 
 
 def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
@@ -294,13 +304,13 @@ def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
 
     This rules out a random walk, which can have a significant slope by chance.
     """
-    steps = [(y - before) / (x - last) for (last, before), (x, y) in pairwise(points)]
-    mean = math.fsum(steps) / len(steps)
-    if len(steps) < 3:
+    slopes = [(y - previous_y) / (x - previous_x) for (previous_x, previous_y), (x, y) in pairwise(points)]
+    mean = math.fsum(slopes) / len(slopes)
+    if len(slopes) < 3:
         return mean > 0
-    width = math.fsum(x - last for (last, _before), (x, _y) in pairwise(points)) / len(steps)
-    spread = max(statistics.stdev(steps, mean), grain / width / math.sqrt(12))
-    return mean > quantile((1 + confidence) / 2, len(steps) - 1) * spread / math.sqrt(len(steps))
+    width = math.fsum(x - previous_x for (previous_x, _previous_y), (x, _y) in pairwise(points)) / len(slopes)
+    spread = max(statistics.stdev(slopes, mean), grain / width / math.sqrt(12))
+    return mean > quantile((1 + confidence) / 2, len(slopes) - 1) * spread / math.sqrt(len(slopes))
 
 
 def _largest_growth(rows: list[Row]) -> Row | None:
@@ -318,9 +328,9 @@ def _largest_growth(rows: list[Row]) -> Row | None:
     if not lows:
         return None
     highs = [high.value for figure in figures if (high := read(figure, "high"))]
-    filling = [row["process"] for row in rows if row["fills"]]
+    filling_processes = [row["process"] for row in rows if row["fills"]]
     return {
-        **({"coverage": f"{filling[0]} fills up"} if filling else {}),
+        **({"coverage": f"{filling_processes[0]} fills up"} if filling_processes else {}),
         "value": max(0.0 if row["fills"] else require(row, "per_service") for row in rows),
         "unit": figures[0]["unit"],
         "low": max(lows),

@@ -44,8 +44,8 @@ def load(path: Path, *, masked: bool = True) -> Results:
             f"{path} has schema {document['schema']}, and this version of warren.load reads schema {SCHEMA}",
             "use the version that wrote it",
         )
-    kinds = {"run": dict, "environment": dict, "measurements": dict, "findings": list, "judgement": dict}
-    missing = [name for name, kind in kinds.items() if not isinstance(document.get(name), kind)]
+    section_types = {"run": dict, "environment": dict, "measurements": dict, "findings": list, "judgement": dict}
+    missing = [name for name, section_type in section_types.items() if not isinstance(document.get(name), section_type)]
     if missing or not isinstance(document["judgement"].get("objectives"), list):
         raise ResultsError(f"{path} lacks {', '.join(missing or ['objectives'])}", "name a complete results.json")
     return _with_defaults(t.cast("Results", document))

@@ -38,9 +38,9 @@ class Owed(Terms):
 
 def enforce(owed: Sequence[Owed], judgements: Sequence[Judgement], measurements: Measurements) -> list[Judgement]:
     """Return the judgements, with each owed verdict that lacks evidence ``not judged`` and ``required``."""
-    entries, given = {entry["id"]: entry for entry in owed}, {row["id"] for row in judgements}
+    entries, judged_ids = {entry["id"]: entry for entry in owed}, {row["id"] for row in judgements}
     checked = [_checked(row, entries[row["id"]], measurements) if row["id"] in entries else row for row in judgements]
-    return checked + [_missing(entry) for entry in owed if entry["id"] not in given]
+    return checked + [_missing(entry) for entry in owed if entry["id"] not in judged_ids]
 
 
 def _checked(row: Judgement, entry: Owed, measurements: Measurements) -> Judgement:
@@ -61,8 +61,8 @@ def _gap(entry: Owed, measurements: Measurements) -> str:
         if lookup(measurements, path) is None:
             return f"{path} was not measured"
     for kind, count in entry.get("processes", {}).items():
-        if (sampled := len(rows_at(measurements, f"resources.{kind}"))) < count:
-            return f"only {sampled} of the {count} {kind} that could be read at the start have samples"
+        if (sampled_count := len(rows_at(measurements, f"resources.{kind}"))) < count:
+            return f"only {sampled_count} of the {count} {kind} that could be read at the start have samples"
     return ""
 
 

@@ -75,27 +75,29 @@ def mask_file_content(name: str, content: bytes, secrets: Secrets) -> bytes:
 
     Raises untrusted.TooLarge, zlib.error or EOFError if the content cannot be decompressed.
     """
-    packed = name.endswith(".gz")
-    text = (untrusted.decompress(content, name, MAX_SAMPLES_BYTES) if packed else content).decode("utf-8", "replace")
+    is_gzipped = name.endswith(".gz")
+    text = (untrusted.decompress(content, name, MAX_SAMPLES_BYTES) if is_gzipped else content).decode(
+        "utf-8", "replace"
+    )
     secrets = secrets.restricted_to(text)
-    without = secrets.out_of(text)
-    if without == text:
+    masked_text = secrets.out_of(text)
+    if masked_text == text:
         return content
     if ".jsonl" in name:
-        without = "\n".join(_mask_journal_line(line, secrets) for line in text.split("\n"))
-    encoded = without.encode("utf-8", "replace")
-    return gzip.compress(encoded, mtime=0) if packed else encoded
+        masked_text = "\n".join(_mask_journal_line(line, secrets) for line in text.split("\n"))
+    encoded = masked_text.encode("utf-8", "replace")
+    return gzip.compress(encoded, mtime=0) if is_gzipped else encoded
 
 
 def _mask_journal_line(line: str, secrets: Secrets) -> str:
     """Mask the secrets in a journal line, keeping it valid JSON."""
-    without = secrets.out_of(line)
-    if without == line:
+    masked_line = secrets.out_of(line)
+    if masked_line == line:
         return line
     try:
         return json.dumps(plain(untrusted.load_json(line), secrets=secrets))
     except ValueError:
-        return without
+        return masked_line
 
 
 def encode(document: Mapping[str, object]) -> bytes:

@@ -53,20 +53,22 @@ def merge_sampler_results(
     sampled: dict[str, list[Row]] = {"managers": [], "workers": [], "others": [], "sampler": []}
     unavailable: list[str] = []
     unreadable: list[Row] = []
-    lost: list[Row] = []  # the managers and workers of hosts that did not answer
-    wanted: list[Row] = []  # all managers and workers that should have been sampled
+    lost_nodes: list[Row] = []  # the managers and workers of hosts that did not answer
+    expected_nodes: list[Row] = []  # all managers and workers that should have been sampled
     interrupted = False
-    asked = [result for result in results if not result.get("skipped")]
-    if not asked:
+    host_results = [result for result in results if not result.get("skipped")]
+    if not host_results:
         return {}
-    failed = by_reason((_host(result) or "a host", result) for result in asked if "rows" not in result)
-    unavailable += [f"There is no process data for {folded(trouble.hosts)}: {trouble.reason}." for trouble in failed]
-    for result in asked:
+    troubles = by_reason((_host(result) or "a host", result) for result in host_results if "rows" not in result)
+    unavailable += [f"There is no process data for {folded(trouble.hosts)}: {trouble.reason}." for trouble in troubles]
+    for result in host_results:
         host, notes = _host(result), texts_at(result, "unavailable")
-        wanted += [row for row in _warren_processes(result) if row["name"] not in texts_at(result, "_in_manager")]
+        expected_nodes += [
+            row for row in _warren_processes(result) if row["name"] not in texts_at(result, "_in_manager")
+        ]
         was_sampling = bool(result.get("started") and _warren_processes(result))
         if "rows" not in result:
-            lost += _warren_processes(result)
+            lost_nodes += _warren_processes(result)
             interrupted = interrupted or was_sampling
             continue
         interrupted = interrupted or (was_sampling and not result["sampler"])
@@ -77,39 +79,41 @@ def merge_sampler_results(
         if sampler := tree_at(result, "sampler"):
             sampled["sampler"].append({**sampler, "host": host or sampler["host"]})
     resources: Measurements = {**sampled, "unavailable": unavailable, "unreadable": unreadable}
-    if not_found := [row for result in asked for row in rows_at(result, "not_found")]:
+    if not_found := [row for result in host_results for row in rows_at(result, "not_found")]:
         resources["not_found"] = not_found
-    if small := small_host(resources):
-        resources["small_host"] = small
+    if busy_host := small_host(resources):
+        resources["small_host"] = busy_host
     nodes = sampled["managers"] + sampled["workers"]
-    share = _sampled_fraction(sampled["sampler"], load, SLACK + uncertainty)
+    sampled_share = _sampled_fraction(sampled["sampler"], load, SLACK + uncertainty)
     expected = {
-        kind: max(least, len(sampled[f"{kind}s"]), sum(row["kind"] == kind for row in wanted))
-        for kind, least in (("manager", managers), ("worker", 0))
+        kind: max(minimum, len(sampled[f"{kind}s"]), sum(row["kind"] == kind for row in expected_nodes))
+        for kind, minimum in (("manager", managers), ("worker", 0))
     }
     for kind, count in expected.items():
-        resources[f"{kind}_rss_max"] = _highest_memory_peak(sampled[f"{kind}s"], count, kind, share)
+        resources[f"{kind}_rss_max"] = _highest_memory_peak(sampled[f"{kind}s"], count, kind, sampled_share)
     resources["container_memory"] = _container_memory_peak(nodes)
-    gone = sum(bool(row["ended"] or row["restarts"]) for row in nodes)
+    exited_count = sum(bool(row["ended"] or row["restarts"]) for row in nodes)
     # A metrics page shows a restart, but not that the process ended.
     unwatched = {row["name"] for row in not_found}
     watched = [row for row in nodes if row["name"] not in unwatched]
-    coverage = _coverage(len(watched), sum(expected.values()), "process", share)
-    resources["ended"] = {"value": gone, "unit": "processes", **coverage} if nodes else None
+    coverage = _coverage(len(watched), sum(expected.values()), "process", sampled_share)
+    resources["ended"] = {"value": exited_count, "unit": "processes", **coverage} if nodes else None
     for level in ("error", "warning"):
         counts = [int(require(row, f"log.{level}")) for row in nodes + sampled["others"] if row["log"]]
         resources[f"log_{level}s"] = sum(counts) if counts else None
-    for name, rates in _growth_rates(nodes, lost, unavailable).items():
+    for name, rates in _growth_rates(nodes, lost_nodes, unavailable).items():
         resources[f"{name}_growth"] = growth = _highest_growth_rate(rates)
-        if growth and share is not None and share < 1:
+        if growth and sampled_share is not None and sampled_share < 1:
             growth.update(coverage)
         if growth and growth["high"] is None:
             unavailable.append(_unbounded(name, rates))
     resources["unavailable"] = list(dict.fromkeys(unavailable))
-    _mark_gaps(resources, lost)
+    _mark_gaps(resources, lost_nodes)
     # A late start does not count as an interruption: it means that the run was resumed.
-    died = share is not None and share < 1 and any(row.get("missed") for row in sampled["sampler"])
-    if interrupted or died or any(gap["source"] != LOG_SOURCE for gap in unreadable):
+    sampler_died = (
+        sampled_share is not None and sampled_share < 1 and any(row.get("missed") for row in sampled["sampler"])
+    )
+    if interrupted or sampler_died or any(gap["source"] != LOG_SOURCE for gap in unreadable):
         resources["interrupted"] = True
     return resources
 
@@ -119,12 +123,12 @@ def worker_rows(resources: Measurements) -> list[Row]:
     return rows_at(resources, "workers") + [row for row in rows_at(resources, "managers") if row.get("hybrid")]
 
 
-def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
+def _mark_gaps(resources: Measurements, lost_nodes: list[Row]) -> None:
     """Mark a total as incomplete if it depends on an unreadable record, or on a log that was not read in full."""
-    managers, workers, others = (rows_at(resources, kind) for kind in ("managers", "workers", "others"))
+    managers, workers, other_processes = (rows_at(resources, kind) for kind in ("managers", "workers", "others"))
     nodes = managers + workers
 
-    def affected(rows: list[Row], *kinds: str) -> bool:
+    def is_affected(rows: list[Row], *kinds: str) -> bool:
         return any(
             gap["host"] in ("", row["host"])
             and gap["process"] in ("", row["name"])
@@ -134,17 +138,21 @@ def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
         )
 
     gaps = {
-        "manager_rss_max": affected(managers, "samples"),
-        "worker_rss_max": affected(workers, "samples"),
-        "container_memory": affected(worker_rows(resources), "metrics"),
-        **dict.fromkeys(("ended", "memory_growth", "open_files_growth"), affected(nodes, "samples")),
-        "goroutines_growth": affected(nodes, "samples", "metrics"),
+        "manager_rss_max": is_affected(managers, "samples"),
+        "worker_rss_max": is_affected(workers, "samples"),
+        "container_memory": is_affected(worker_rows(resources), "metrics"),
+        **dict.fromkeys(("ended", "memory_growth", "open_files_growth"), is_affected(nodes, "samples")),
+        "goroutines_growth": is_affected(nodes, "samples", "metrics"),
     }
     for name, gap in gaps.items():
         if gap and (total := tree_at(resources, name)):
             coverage = ", ".join(filter(None, [text_at(total, "coverage"), "unreadable records"]))
             resources[name] = {**total, "coverage": coverage, "complete": False}
-    if lost or affected(nodes + others, "log") or any(not row["log"] or lookup(row, "log.lost") for row in nodes):
+    if (
+        lost_nodes
+        or is_affected(nodes + other_processes, "log")
+        or any(not row["log"] or lookup(row, "log.lost") for row in nodes)
+    ):
         for name in ("log_errors", "log_warnings"):
             if resources[name] is not None:
                 number = {"value": resources[name], "unit": "1", "low": None, "high": None, "n": 1}
@@ -173,18 +181,18 @@ def _highest_memory_peak(rows: list[Row], expected: int, kind: str, share: float
     """Return the highest peak RSS of any process and the time of that peak, or None if no process was sampled."""
     if not rows:
         return None
-    most = max(rows, key=lambda row: require(row, "rss_peak"))
-    peak = {**tree_at(most, "rss_peak"), "n": len(rows), **_coverage(len(rows), expected, kind, share)}
-    return peak | ({"at": most["rss_peak_at"]} if most.get("rss_peak_at") else {})
+    largest_row = max(rows, key=lambda row: require(row, "rss_peak"))
+    peak = {**tree_at(largest_row, "rss_peak"), "n": len(rows), **_coverage(len(rows), expected, kind, share)}
+    return peak | ({"at": largest_row["rss_peak_at"]} if largest_row.get("rss_peak_at") else {})
 
 
-def _coverage(sampled_count: int, expected: int, what: str, share: float | None) -> Measurements:
+def _coverage(sampled_count: int, expected: int, noun: str, share: float | None) -> Measurements:
     """Return the ``coverage`` text and the ``complete`` flag of a measurement.
 
     ``sampled_count`` and ``expected`` are numbers of processes.
     ``share`` is the fraction of the load's duration that was sampled.
     """
-    text = f"{sampled_count} of {pluralize(expected, what, 'processes' if what == 'process' else '')}"
+    text = f"{sampled_count} of {pluralize(expected, noun, 'processes' if noun == 'process' else '')}"
     if share is not None and share < 1:
         text += f", {100 * share:.0f} % of the load"
     return {"coverage": text, "complete": sampled_count >= expected and (share is None or share >= 1)}
@@ -197,21 +205,21 @@ def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None], slack
     if begin is None or not spans:
         return None
     # If the load has no end time (its services were never deleted), expect samples until the results were collected.
-    collected = [require(row, "ended") + require(row, "missed") for row in samplers if row.get("missed")]
-    until = end if end is not None else max([begin, *collected])
-    first, last = max(span[0] for span in spans), min(span[1] for span in spans)
-    if first <= begin + slack and last >= until - slack:
+    collection_times = [require(row, "ended") + require(row, "missed") for row in samplers if row.get("missed")]
+    until = end if end is not None else max([begin, *collection_times])
+    last_start, first_end = max(span[0] for span in spans), min(span[1] for span in spans)
+    if last_start <= begin + slack and first_end >= until - slack:
         return 1.0
-    return min(0.99, max(0.0, min(last, until) - max(first, begin)) / max(until - begin, SLACK))
+    return min(0.99, max(0.0, min(first_end, until) - max(last_start, begin)) / max(until - begin, SLACK))
 
 
 def _container_memory_peak(rows: list[Row]) -> Measurements | None:
     """Return the peak memory of all workers' containers, including their shims, or None if none were sampled."""
-    seen = [tree_at(row, "containers") for row in rows if row.get("containers")]
-    if not seen:
+    usages = [tree_at(row, "containers") for row in rows if row.get("containers")]
+    if not usages:
         return None
-    size = sum(require(usage, name) for usage in seen for name in ("memory_peak", "shims_peak"))
-    count = sum(int(require(usage, "count_peak")) for usage in seen)
+    size = sum(require(usage, name) for usage in usages for name in ("memory_peak", "shims_peak"))
+    count = sum(int(require(usage, "count_peak")) for usage in usages)
     return {"value": round(size, 1), "unit": "MB", "low": None, "high": None, "n": count}
 
 
@@ -221,26 +229,26 @@ def _highest_growth_rate(rates: list[tuple[str, Row]]) -> Row | None:
     If some processes have no known rate, the result is only a lower bound, so it can fail an objective but not pass it.
     In that case, return None unless the highest known rate is significantly positive.
     """
-    known = [rate for _name, rate in rates if rate]
-    if not known:
+    known_rates = [rate for _name, rate in rates if rate]
+    if not known_rates:
         return None
-    low = max((end.value for rate in known if (end := read(rate, "low"))), default=None)
-    if len(known) < len(rates) and (low is None or low <= 0):
+    low = max((bound.value for rate in known_rates if (bound := read(rate, "low"))), default=None)
+    if len(known_rates) < len(rates) and (low is None or low <= 0):
         return None
-    highs = [end.value for rate in known if (end := read(rate, "high"))]
+    highs = [bound.value for rate in known_rates if (bound := read(rate, "high"))]
     return {
-        "value": max(map(require, known)),
-        "unit": known[0]["unit"],
+        "value": max(map(require, known_rates)),
+        "unit": known_rates[0]["unit"],
         "low": low,
         "high": max(highs) if len(highs) == len(rates) else None,
-        "n": min(int(require(rate, "n")) for rate in known),
+        "n": min(int(require(rate, "n")) for rate in known_rates),
     }
 
 
-def _unbounded(what: str, rates: list[tuple[str, Row]]) -> str:
-    unknown = [name for name, rate in rates if not rate]
+def _unbounded(resource: str, rates: list[tuple[str, Row]]) -> str:
+    unknown_names = [name for name, rate in rates if not rate]
     return (
-        f"Growth of {_words(what)} of {truncate_list(unknown, 1)} is unknown, so the true growth may be higher than "
+        f"Growth of {_words(resource)} of {truncate_list(unknown_names, 1)} is unknown, so the true growth may be higher than "
         "reported."
     )
 
@@ -269,21 +277,21 @@ def disturbance(resources: Measurements) -> Measurements:
     return {**fractions, "disturbance": sentence}
 
 
-def _growth_rates(nodes: list[Row], lost: list[Row], unavailable: list[str]) -> dict[str, list[tuple[str, Row]]]:
+def _growth_rates(nodes: list[Row], lost_nodes: list[Row], unavailable: list[str]) -> dict[str, list[tuple[str, Row]]]:
     """Return (process, growth rate) pairs by resource.
 
     Add a note to ``unavailable`` for each resource that only managers or only workers report.
     """
-    rates = {"memory": [(text_at(row, "name"), tree_at(row, "growth.rate")) for row in nodes + lost]}
+    rates = {"memory": [(text_at(row, "name"), tree_at(row, "growth.rate")) for row in nodes + lost_nodes]}
     for name in ("open_files", "goroutines"):
         # If no manager reports this metric, do not expect it from managers. The same goes for workers.
-        reporting = {text_at(row, "kind") for row in nodes if row.get(name) is not None}
-        silent = {text_at(row, "kind") for row in nodes} - reporting
-        rows = (row for row in nodes + lost if row["kind"] not in silent)
+        reporting_kinds = {text_at(row, "kind") for row in nodes if row.get(name) is not None}
+        silent_kinds = {text_at(row, "kind") for row in nodes} - reporting_kinds
+        rows = (row for row in nodes + lost_nodes if row["kind"] not in silent_kinds)
         rates[name] = [(text_at(row, "name"), tree_at(row, f"{name}_growth")) for row in rows]
-        if silent and _highest_growth_rate(rates[name]):
+        if silent_kinds and _highest_growth_rate(rates[name]):
             unavailable.append(
-                f"Growth of {_words(name)} covers only {min(reporting)}s: no {min(silent)} reports this figure."
+                f"Growth of {_words(name)} covers only {min(reporting_kinds)}s: no {min(silent_kinds)} reports this figure."
             )
     return rates
 

@@ -43,12 +43,12 @@ def published_target_metrics(measurements: Measurements) -> dict[str, Measuremen
     return {name: value for name, value in metrics.items() if value}
 
 
-def _busiest_worker_share(awaited: Measurements) -> Measurements | None:
+def _busiest_worker_share(await_step: Measurements) -> Measurements | None:
     """Return the percentage of the run's containers that were placed on the worker with the most containers."""
-    counts = list(counts_at(awaited, "placement").values())
+    counts = list(counts_at(await_step, "placement").values())
     if not counts:
         return None
-    workers = max(len(counts), count_at(awaited, "nodes_ready") or 0)
+    workers = max(len(counts), count_at(await_step, "nodes_ready") or 0)
     share = {"value": 100 * max(counts) / sum(counts), "unit": "%", "coverage": pluralize(workers, "worker")}
     if workers < 2:
         share["unjudged"] = "the cluster has one worker"
@@ -60,26 +60,26 @@ def _request_rate(throughput: Measurements) -> Measurements | None:
     rate = tree_at(throughput, "highest_rate")
     if rate.get("value") is None:
         return None
-    limit = text_at(throughput, "limit.of")
-    if limit in ("server", "streams"):
+    bottleneck = text_at(throughput, "limit.of")
+    if bottleneck in ("server", "streams"):
         return dict(rate)
-    return {**rate, "at_least": True, "high": None, "coverage": f"limited by the {limit}"}
+    return {**rate, "at_least": True, "high": None, "coverage": f"limited by the {bottleneck}"}
 
 
-def _highest_cpu_use(processes: Sequence[Measurements], watched: Measurements) -> Measurements | None:
+def _highest_cpu_use(processes: Sequence[Measurements], rss_peak: Measurements) -> Measurements | None:
     """Return the mean CPU use of the busiest process, marked incomplete unless every process was sampled."""
     shares = [value for row in processes if (value := value_at(row, "cpu_share")) is not None]
     if not shares:
         return None
-    complete = len(shares) == len(processes) and watched.get("complete", True)
+    complete = len(shares) == len(processes) and rss_peak.get("complete", True)
     coverage = "of one core" if complete else "of one core; not every process was sampled"
     return {"value": max(shares), "unit": "%", "coverage": coverage, "complete": complete}
 
 
 def _slowest_p99(managers: Sequence[Measurements], metric: str, *noun: str) -> Measurements | None:
     """Return the highest p99 over all managers, estimated from their Prometheus histograms during the run."""
-    known = [p99 for row in managers if (p99 := _p99(tree_at(row, "metrics"), metric, *noun))]
-    return max(known, key=require, default=None)
+    estimates = [p99 for row in managers if (p99 := _p99(tree_at(row, "metrics"), metric, *noun))]
+    return max(estimates, key=require, default=None)
 
 
 def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
@@ -91,20 +91,22 @@ def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
     series = {name: values for name, values in metrics.items() if name.startswith(f"{metric}_")}
     if any(require(values, "end") < require(values, "max") for values in series.values()):
         return None  # the process restarted, which reset its counters
-    gained = {name: require(values, "end") - require(values, "start") for name, values in series.items()}
+    increases = {name: require(values, "end") - require(values, "start") for name, values in series.items()}
     pattern = re.compile(rf'{metric}_bucket\{{le="(\+Inf|\d+(?:\.\d*)?(?:e[+-]?\d+)?)"\}}')
-    buckets = sorted((float(match[1]), count) for name, count in gained.items() if (match := pattern.fullmatch(name)))
+    buckets = sorted(
+        (float(match[1]), count) for name, count in increases.items() if (match := pattern.fullmatch(name))
+    )
     if not buckets or buckets[-1][0] != math.inf or buckets[-1][1] <= 0:
         return None
     total = buckets[-1][1]
-    rank, low, below = math.ceil(0.99 * total), 0.0, 0.0
+    rank, low, count_below = math.ceil(0.99 * total), 0.0, 0.0
     labels = {"unit": "s", "coverage": pluralize(int(total), *noun)}
     for high, count in buckets[:-1]:
         if count >= rank:
-            value = low + (high - low) * (rank - below - 0.5) / (count - below)
+            value = low + (high - low) * (rank - count_below - 0.5) / (count - count_below)
             return {**labels, "value": value, "low": low, "high": high}
-        low, below = high, count
+        low, count_below = high, count
     # If the p99 is the largest sample, it is at least the mean of the samples in the last bucket.
     if rank == total:
-        low = max(low, (gained.get(f"{metric}_sum", 0.0) - low * below) / (total - below))
+        low = max(low, (increases.get(f"{metric}_sum", 0.0) - low * count_below) / (total - count_below))
     return {**labels, "value": low, "low": low, "high": None, "at_least": True}

@@ -22,9 +22,9 @@ SYNCS_PER_COMMIT = 4  # at most: two for the Raft log, and two for the database
 def seconds_syncing(manager: Measurements) -> float:
     """Return the seconds in which a manager may have spent at least half its time on syncs. Needs its ``counters``."""
     per_commit = SYNCS_PER_COMMIT * (value_at(manager, "disk.sync_p50") or 0.0) / 1e3
-    steps = (pair for part in counters.decode(text_at(manager, "counters.commits")) for pair in pairwise(part))
+    intervals = (pair for series in counters.decode(text_at(manager, "counters.commits")) for pair in pairwise(series))
     return sum(
-        end - start for (start, before), (end, after) in steps if 2 * per_commit * (after - before) >= end - start
+        end - start for (start, before), (end, after) in intervals if 2 * per_commit * (after - before) >= end - start
     )
 
 
@@ -33,14 +33,14 @@ def histogram_mean_ms(manager: Measurements, histogram: str) -> float | None:
 
     Return None if the histogram is missing or the manager restarted.
     """
-    gained = []
+    increases = []
     for part in ("sum", "count"):
         series = tree_at(tree_at(manager, "metrics").get(f"{histogram}_{part}"))
         start, end, largest = (value_at(series, name) for name in ("start", "end", "max"))
         if start is None or end is None or end != largest:
             return None
-        gained.append(end - start)
-    return 1e3 * gained[0] / gained[1] if gained[1] > 0 else None
+        increases.append(end - start)
+    return 1e3 * increases[0] / increases[1] if increases[1] > 0 else None
 
 
 def sync_limit_ms(containers: int, nodes: int = 0, fullest: int | None = None) -> float:

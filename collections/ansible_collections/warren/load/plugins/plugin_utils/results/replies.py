@@ -22,19 +22,30 @@ def reply_totals(records: Iterable[Record]) -> Measurements:
     """Count the checked and the wrong replies over all steps and rounds. Return {} if no step checked replies."""
     records = list(records)
     read_back = sum(count_at(record, "measurements.read_back.lives") or 0 for record in records)
-    parts = [part for record in records for part in (*_summaries(record.get("measurements")), *_wrong_polls(record))]
-    if not parts:
+    summaries = [
+        summary for record in records for summary in (*_summaries(record.get("measurements")), *_wrong_polls(record))
+    ]
+    if not summaries:
         return {}
-    answered, checked, wrong = (
-        sum(count_at(part, key) or 0 for part in parts) for key in ("answered", "checked", "wrong")
+    answered, checked, wrong_count = (
+        sum(count_at(summary, key) or 0 for summary in summaries) for key in ("answered", "checked", "wrong")
     )
-    examples = list(dict.fromkeys(text for part in parts for text in texts_at(part, "examples")))[:MAX_EXAMPLES]
+    examples = list(dict.fromkeys(text for summary in summaries for text in texts_at(summary, "examples")))[
+        :MAX_EXAMPLES
+    ]
     coverage = f"{checked} checked" if checked == answered else f"{checked} of {answered} checked"
-    count = {"value": wrong, "unit": "calls", "low": None, "high": None, "n": checked, "coverage": coverage}
+    wrong_figure = {
+        "value": wrong_count,
+        "unit": "calls",
+        "low": None,
+        "high": None,
+        "n": checked,
+        "coverage": coverage,
+    }
     return {
         "answered": answered,
         "checked": checked,
-        "wrong": (count | ({"example": examples[0]} if examples else {})) if checked else None,
+        "wrong": (wrong_figure | ({"example": examples[0]} if examples else {})) if checked else None,
         "examples": examples,
         **({"read_back": read_back} if read_back else {}),
     }

@@ -33,17 +33,17 @@ def rollout_facts(measurements: Measurements) -> Iterator[tuple[str, str]]:
         if "images" in rollout:
             change = f"{rollout['updated']} of {rollout['desired']} replicas replaced"
         took, unfinished = f"{read(rollout, 'time')}s", count_at(rollout, "unconverged")
-        end = f", {pluralize(unfinished, 'service')} unfinished after {took}" if unfinished else f" in {took}"
-        yield key, f"{change}{end}, to within {read(rollout, 'resolution')}s"
+        outcome = f", {pluralize(unfinished, 'service')} unfinished after {took}" if unfinished else f" in {took}"
+        yield key, f"{change}{outcome}, to within {read(rollout, 'resolution')}s"
         fewest = read(rollout, "fewest_available")
         text = f"{fewest} of a service"
         if isinstance(fewest, Value) and fewest.low is not None and fewest.low < fewest.value:
             text += f" (between polls, at least {number(fewest.low)})"
         yield "  Fewest Replicas Available", text
-        if down := value_at(rollout, "services_down"):
+        if services_down := value_at(rollout, "services_down"):
             yield (
                 "  Downtime",
-                f"{number(down)} of {rollout['services']} services, the longest {read(rollout, 'downtime')}s",
+                f"{number(services_down)} of {rollout['services']} services, the longest {read(rollout, 'downtime')}s",
             )
 
 

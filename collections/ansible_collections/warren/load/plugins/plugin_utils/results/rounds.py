@@ -52,18 +52,20 @@ def merge_rounds(results: t.Sequence[Record]) -> Record:
 
     A round that raised an error has no measurements and is skipped; the run reports that error separately.
     """
-    measured = [result.copy() for result in results if "measurements" in result]
-    if len(measured) < 2:
-        return measured[0] if measured else {}
-    early = [
-        f"in round {place} {record['stopped']}" for place, record in enumerate(measured, 1) if record.get("stopped")
+    records = [result.copy() for result in results if "measurements" in result]
+    if len(records) < 2:
+        return records[0] if records else {}
+    early_stops = [
+        f"in round {round_number} {record['stopped']}"
+        for round_number, record in enumerate(records, 1)
+        if record.get("stopped")
     ]
     return {
-        **measured[-1],
-        "measurements": _measurements([record["measurements"] for record in measured]),
-        "stopped": "; ".join(early),
-        "problems": _prefix_with_round([record.get("problems") or [] for record in measured]),
-        "retries": dict(sum((Counter(record.get("retries") or {}) for record in measured), Counter()).most_common()),
+        **records[-1],
+        "measurements": _measurements([record["measurements"] for record in records]),
+        "stopped": "; ".join(early_stops),
+        "problems": _prefix_with_round([record.get("problems") or [] for record in records]),
+        "retries": dict(sum((Counter(record.get("retries") or {}) for record in records), Counter()).most_common()),
     }
 
 
@@ -75,27 +77,27 @@ def in_rounds(measurements: object) -> bool:
 
 def _prefix_with_round(sentences: list[list[str]]) -> list[str]:
     """Join the messages of all rounds into one list, each prefixed with its round's number."""
-    numbered = [f"Round {place}: {text}" for place, texts in enumerate(sentences, 1) for text in texts]
+    numbered = [f"Round {round_number}: {text}" for round_number, texts in enumerate(sentences, 1) for text in texts]
     return numbered[:MAX_MESSAGES]
 
 
 def _measurements(rounds: list[Row]) -> Row:
     merged = dict(rounds[-1])
-    if moments := [name for name in TIMESTAMP_KEYS if name in merged]:
-        merged["round_times"] = [{name: measured[name] for name in moments} for measured in rounds]
+    if timestamp_keys := [name for name in TIMESTAMP_KEYS if name in merged]:
+        merged["round_times"] = [{name: row[name] for name in timestamp_keys} for row in rounds]
     if _subtrees(rounds, "reads"):
-        merged["reads"] = _merge_reads([tree_at(measured, "reads") for measured in rounds])
+        merged["reads"] = _merge_reads([tree_at(row, "reads") for row in rounds])
     if _subtrees(rounds, "delete_time"):
         merged["delete_time"] = _worst(rounds, "delete_time")
     if "orphans" in merged:  # a settle step's leftover counts are already cumulative, so do not add them up
         if fates := _subtrees(rounds, "fates"):
             merged["fates"] = fates[-1] | {"removed": _total(fates, "removed")}
         if "services_left" in merged:  # but each round deletes the services that the previous one left
-            merged["services_left"] = max(count_at(measured, "services_left") or 0 for measured in rounds)
+            merged["services_left"] = max(count_at(row, "services_left") or 0 for row in rounds)
         return merged | {name: _total(rounds, name) for name in ("deleted", "duration")}
     for name in merged:
         if name in ADDED:
-            merged[name] = _total(rounds, name) if all(name in measured for measured in rounds) else None
+            merged[name] = _total(rounds, name) if all(name in row for row in rounds) else None
         elif name in COUNTS:
             merged[name] = _counted(rounds, name)
         elif name == "start_by_node":
@@ -104,23 +106,19 @@ def _measurements(rounds: list[Row]) -> Row:
         elif name in SPREADS and _subtrees(rounds, name):
             merged[name] = _worst(rounds, name)
         elif name == "scheduler":
-            merged[name] = _merge_ticks([tree_at(measured, name) for measured in rounds])
+            merged[name] = _merge_ticks([tree_at(row, name) for row in rounds])
         elif name == "nodes_ready":
-            merged[name] = min(
-                (ready for measured in rounds if (ready := count_at(measured, name)) is not None), default=None
-            )
+            merged[name] = min((ready for row in rounds if (ready := count_at(row, name)) is not None), default=None)
         elif name in RESOLUTIONS and (resolutions := _subtrees(rounds, name)):
             merged[name] = max(resolutions, key=duration_sort_key)
     if "settled" in merged:
-        merged["settled"] = all(measured["settled"] for measured in rounds)
-        merged["missing"] = _prefix_with_round([texts_at(measured, "missing") for measured in rounds])
+        merged["settled"] = all(row["settled"] for row in rounds)
+        merged["missing"] = _prefix_with_round([texts_at(row, "missing") for row in rounds])
         merged["last_running"] = None  # the time until the last container ran is meaningless across rounds
         duration, polling = value_at(merged, "duration"), value_at(merged, "poll_time")
         merged["poll_share"] = 100 * polling / duration if duration and polling is not None else None
     if "first_sent" in merged:
-        merged["first_sent"] = min(
-            (sent.value for measured in rounds if (sent := read(measured, "first_sent"))), default=None
-        )
+        merged["first_sent"] = min((sent.value for row in rounds if (sent := read(row, "first_sent"))), default=None)
         merged |= _rates(rounds)
     return merged
 
@@ -130,19 +128,22 @@ def _rates(rounds: list[Row]) -> Row:
 
     Rounds in which a setting capped the rate are excluded, unless every round was capped.
     """
-    uncapped = [measured for measured in rounds if not lookup(measured, "rate.capped")]
-    total, spent, unstalled = 0, 0.0, 0.0
-    for measured in uncapped or rounds:
-        created = int(require(measured, "created") + require(measured, "found"))
-        pace, duration = value_at(measured, "rate_planned"), value_at(measured, "duration") or 0.0
-        planned = (created + (count_at(measured, "failed") or 0)) / pace if pace else 0.0
-        total += created
-        spent += max(duration, planned)
-        unstalled += max(duration - (value_at(measured, "stalled") or 0.0), planned)
-    rate = number(total / spent if spent else None, "1/s", total)
+    uncapped = [row for row in rounds if not lookup(row, "rate.capped")]
+    total_created, seconds, unstalled_seconds = 0, 0.0, 0.0
+    for row in uncapped or rounds:
+        created = int(require(row, "created") + require(row, "found"))
+        pace, duration = value_at(row, "rate_planned"), value_at(row, "duration") or 0.0
+        planned_seconds = (created + (count_at(row, "failed") or 0)) / pace if pace else 0.0
+        total_created += created
+        seconds += max(duration, planned_seconds)
+        unstalled_seconds += max(duration - (value_at(row, "stalled") or 0.0), planned_seconds)
+    rate = number(total_created / seconds if seconds else None, "1/s", total_created)
     if not uncapped:
         rate["capped"] = text_at(rounds[-1], "rate.capped")
-    return {"rate": rate, "server_rate": number(total / max(unstalled, 1e-6) if spent else None, "1/s", total)}
+    return {
+        "rate": rate,
+        "server_rate": number(total_created / max(unstalled_seconds, 1e-6) if seconds else None, "1/s", total_created),
+    }
 
 
 def _merge_reads(rounds: list[Row]) -> Row:
@@ -157,14 +158,14 @@ def _merge_reads(rounds: list[Row]) -> Row:
 def _merge_ticks(rounds: list[Row]) -> Row:
     """Return the scheduler's ticks of the round with the lowest rate, and the longest durations of any round."""
     slowest = min(rounds, key=lambda ticks: duration_sort_key(ticks.get("rate")))
-    durations = slowest.keys() & {"placing", "duration"}
-    return slowest | {name: worst_figure([tree_at(ticks, name) for ticks in rounds]) for name in durations}
+    duration_keys = slowest.keys() & {"placing", "duration"}
+    return slowest | {name: worst_figure([tree_at(ticks, name) for ticks in rounds]) for name in duration_keys}
 
 
 def _worst(rounds: list[Row], spread: str) -> Row:
     """Return a distribution in which each statistic is that of its worst round."""
-    statistics = dict.fromkeys(name for measured in rounds for name in tree_at(measured, spread))
-    return {name: worst_figure([tree_at(measured, f"{spread}.{name}") for measured in rounds]) for name in statistics}
+    statistics = dict.fromkeys(name for row in rounds for name in tree_at(row, spread))
+    return {name: worst_figure([tree_at(row, f"{spread}.{name}") for row in rounds]) for name in statistics}
 
 
 def worst_figure(figures: list[Row]) -> Row:
@@ -185,9 +186,9 @@ def with_caveats(figure: Row, others: t.Iterable[Row]) -> Row:
     If ``figure`` has a ``max`` key, it is set to the maximum of ``others``.
     """
     figure, others = dict(figure), list(others)
-    if missing := [other for other in others if other.get("missing")]:
-        worst = [value_at(other, "worst") for other in missing]
-        figure["missing"] = sum(count_at(other, "missing") or 0 for other in missing)
+    if with_missing := [other for other in others if other.get("missing")]:
+        worst = [value_at(other, "worst") for other in with_missing]
+        figure["missing"] = sum(count_at(other, "missing") or 0 for other in with_missing)
         figure["worst"] = None if None in worst else max(duration_sort_key(figure), *filter(None, worst), 0.0)
     if "max" in figure:
         figure["max"] = max(value_at(other, "max") or duration_sort_key(other) for other in others)
@@ -211,17 +212,17 @@ def duration_sort_key(figure: object) -> float:
 
 
 def _subtrees(rounds: list[Row], path: str) -> list[Row]:
-    return [subtree for measured in rounds if (subtree := tree_at(measured, path))]
+    return [subtree for row in rounds if (subtree := tree_at(row, path))]
 
 
 def _total(rounds: list[Row], name: str) -> float | None:
     """Return the sum over the rounds, or None if no round has a value. A sum of counts stays an integer."""
-    values = [value for measured in rounds if isinstance(value := measured.get(name), (int, float))]
+    values = [value for row in rounds if isinstance(value := row.get(name), (int, float))]
     return sum(values) if values else None
 
 
 def _counted(rounds: list[Row], name: str) -> dict[str, int]:
-    return dict(sum((Counter(counts_at(measured, name)) for measured in rounds), Counter()).most_common())
+    return dict(sum((Counter(counts_at(row, name)) for row in rounds), Counter()).most_common())
 
 
 # Deprecated aliases

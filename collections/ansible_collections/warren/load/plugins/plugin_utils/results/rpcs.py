@@ -49,10 +49,10 @@ def rpc_totals(
         # In a run without faults, do not count refused creates here, because another objective already covers them.
         if row["method"] == "CreateService" and not faults:
             row["refused"] = 0
-    refusing = [row for row in rows if row["refused"]]
-    refused: Measurements = {"value": sum(row["refused"] for row in refusing), "unit": "calls"}
-    if refusing:
-        refused["example"] = next(iter(refusing[0]["errors"]))
+    refused_rows = [row for row in rows if row["refused"]]
+    refused: Measurements = {"value": sum(row["refused"] for row in refused_rows), "unit": "calls"}
+    if refused_rows:
+        refused["example"] = next(iter(refused_rows[0]["errors"]))
     return {"rows": rows, "refused": refused} if rows else {}
 
 
@@ -62,21 +62,23 @@ def _rows(caller: str, tables: list[Measurements], *, strict: bool) -> Iterable[
             sum((Counter(counts_at(table, f"{method}.{key}")) for table in tables), Counter[str]())
             for key in ("answered", "failed", "refused")
         )
-        count, write = answered.total(), METHODS[method].write
-        if not count + failed.total():
+        answered_count, is_write = answered.total(), METHODS[method].write
+        if not answered_count + failed.total():
             continue
         if strict:
             refused |= sum((_from_handler(tree_at(table, method)) for table in tables), Counter[str]())
         yield {
             "method": method,
             "caller": caller,
-            "write": write,
-            "calls": count + failed.total(),
+            "write": is_write,
+            "calls": answered_count + failed.total(),
             "failed": failed.total(),
             "refused": refused.total(),
             "errors": dict([*refused.most_common(), *failed.most_common()]),
             "p50": _quantile(answered, PERCENTILES["p50"]),
-            "p99": _quantile(answered, PERCENTILES["p99"]) if has_enough_samples(count, PERCENTILES["p99"]) else None,
+            "p99": _quantile(answered, PERCENTILES["p99"])
+            if has_enough_samples(answered_count, PERCENTILES["p99"])
+            else None,
             "max": _quantile(answered, 1.0),
         }
 
@@ -89,9 +91,9 @@ def _from_handler(counts: Measurements) -> Counter[str]:
 
 
 def _quantile(histogram: Counter[str], q: float) -> float | None:
-    left = nearest_rank(histogram.total(), q) if histogram else 0
+    remaining_rank = nearest_rank(histogram.total(), q) if histogram else 0
     for bucket in sorted(histogram, key=int):
-        left -= histogram[bucket]
-        if left <= 0:
+        remaining_rank -= histogram[bucket]
+        if remaining_rank <= 0:
             return bucket_to_ms(bucket)
     return None

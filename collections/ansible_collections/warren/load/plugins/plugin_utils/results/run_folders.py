@@ -49,22 +49,24 @@ def find_run(results_dir: str, wanted: str) -> Path:
         newest = runs[-1] if runs else ""
         name = newest if wanted == "latest" else ""
     if wanted == "previous" and not name:
-        ids, target = [stored_id(home / run) for run in runs], stored_id((home / "latest").resolve())
-        before = runs[: ids.index(target)] if (home / "latest").is_symlink() and target in ids else runs[:-1]
-        name = before[-1] if before else ""
+        ids, latest_id = [stored_id(home / run) for run in runs], stored_id((home / "latest").resolve())
+        earlier_runs = (
+            runs[: ids.index(latest_id)] if (home / "latest").is_symlink() and latest_id in ids else runs[:-1]
+        )
+        name = earlier_runs[-1] if earlier_runs else ""
     elif name and not (home / name).exists():
         name = next((run for run in runs if stored_id(home / run) == wanted), name)
-    typed = Path(os.path.abspath(os.path.expanduser(wanted)))
+    typed_path = Path(os.path.abspath(os.path.expanduser(wanted)))
     candidates = [home / name / "results.json"] if name else []
     if "/" in wanted or wanted.endswith(".json"):
-        candidates += [typed, typed / "results.json"]
+        candidates += [typed_path, typed_path / "results.json"]
     for candidate in candidates:
         if candidate.is_file():
             return candidate.resolve()
     available = "the folder has no runs yet"
     if runs:
-        shown = ", ".join(reversed(runs[-5:]))
-        available = f"the folder has {shown}" + (f" and {len(runs) - 5} older" if len(runs) > 5 else "")
+        newest_names = ", ".join(reversed(runs[-5:]))
+        available = f"the folder has {newest_names}" + (f" and {len(runs) - 5} older" if len(runs) > 5 else "")
     missing = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
     raise ResultsError(f"There are {missing} in {home}: {available}; give a run id, `latest`, `previous`, or a path.")
 
@@ -81,8 +83,10 @@ def runs_in(home: Path) -> list[str]:
     except OSError:
         return []
     name_by_id: dict[str, str] = {}
-    keyed = ((*_time_and_id(folder), folder.name) for folder in folders if not folder.name.startswith("."))
-    for _time, identifier, name in sorted(keyed, key=lambda key: (key[0], key[1], key[1] != key[2], key[2])):
+    entries = ((*_time_and_id(folder), folder.name) for folder in folders if not folder.name.startswith("."))
+    for _time, identifier, name in sorted(
+        entries, key=lambda entry: (entry[0], entry[1], entry[1] != entry[2], entry[2])
+    ):
         name_by_id.setdefault(identifier, name)
     return list(name_by_id.values())
 
@@ -172,12 +176,12 @@ def unlink_previous_results(home: Path, *, junit: bool) -> list[str]:
 def point_latest(folder: Path, name: str = "latest") -> bool:
     """Point the symbolic link ``name``, which is next to ``folder``, at that folder. Return False on failure."""
     latest = folder.parent / name
-    part = folder.parent / f".latest.{os.getpid()}"
+    temporary_link = folder.parent / f".latest.{os.getpid()}"
     try:
         if latest.exists() and not latest.is_symlink():
             return False
-        part.symlink_to(folder.name)
-        os.replace(part, latest)
+        temporary_link.symlink_to(folder.name)
+        os.replace(temporary_link, latest)
         sudo_owner.hand_over(latest)
     except OSError:
         return False

@@ -17,8 +17,8 @@ def with_side_effects(measurements: Measurements, records: Iterable[Record]) -> 
     """Add each step's side effects to its measurements, and those of the worst step to the run's."""
     by_step: dict[str, Measurements] = {}
     for record in records:
-        damaged = tree_at(record, "measurements.invariants").get("unreadable")
-        gap = {"complete": False, "coverage": "unreadable records in the run's journal"} if damaged else {}
+        unreadable = tree_at(record, "measurements.invariants").get("unreadable")
+        gap = {"complete": False, "coverage": "unreadable records in the run's journal"} if unreadable else {}
         for key, effects in tree_at(record, f"measurements.{KEY}").items():
             harmed = {"value": count_at(effects, "harmed"), "unit": "services", **gap}
             by_step[key] = tree_at(effects) | {"harmed": harmed}

@@ -91,12 +91,12 @@ class Run(t.NamedTuple):
         return sighting._replace(doubt=self.trouble) if sighting.times and not self.total("faults.count") else None
 
 
-def _share(times: int, chances: int, noun: str, what: str) -> Sighting | None:
-    return Sighting(times, chances, f"{times} of {pluralize(chances, noun)} {what}") if chances else None
+def _share(times: int, chances: int, noun: str, predicate: str) -> Sighting | None:
+    return Sighting(times, chances, f"{times} of {pluralize(chances, noun)} {predicate}") if chances else None
 
 
-def _only_seen(times: int, noun: str, what: str) -> Sighting | None:
-    return Sighting(times, times, f"{pluralize(times, noun)} {what}") if times else None
+def _only_seen(times: int, noun: str, predicate: str) -> Sighting | None:
+    return Sighting(times, times, f"{pluralize(times, noun)} {predicate}") if times else None
 
 
 def _placed_by_node(run: Run) -> list[int]:
@@ -104,8 +104,8 @@ def _placed_by_node(run: Run) -> list[int]:
         return list(counts.values())
     # A crash or overload can prevent the checks, and a journal of release 0.6 has only their totals.
     placed, nodes = run.total("defect_signs.placement.containers"), run.total("defect_signs.placement.nodes")
-    awaited = [] if run.total("faults.count") else list(counts_at(run.measurements, "await.placement").values())
-    return awaited if nodes in (0, len(awaited)) else [(placed + at) // nodes for at in range(nodes)]
+    await_counts = [] if run.total("faults.count") else list(counts_at(run.measurements, "await.placement").values())
+    return await_counts if nodes in (0, len(await_counts)) else [(placed + index) // nodes for index in range(nodes)]
 
 
 def _placement(run: Run) -> Sighting | None:
@@ -125,11 +125,20 @@ def _placement(run: Run) -> Sighting | None:
         return None
     chance = chance_of_crowding(counts, workers)
     if chance <= CROWDED:
-        full = [count for count in counts if count > placed / workers]
-        return _share(sum(full), placed, "container", f"on {len(full) if full[1:] else 'one'} of {workers} nodes")
+        crowded_counts = [count for count in counts if count > placed / workers]
+        return _share(
+            sum(crowded_counts),
+            placed,
+            "container",
+            f"on {len(crowded_counts) if crowded_counts[1:] else 'one'} of {workers} nodes",
+        )
     # v1.6.0 also fills two nodes evenly, one after the other, if the first goes down.
-    mixed = 0 < services <= 3 * spread
-    return Sighting(0, placed, f"{placed} containers on {len(counts)} nodes") if mixed and chance >= EVEN else None
+    services_are_spread = 0 < services <= 3 * spread
+    return (
+        Sighting(0, placed, f"{placed} containers on {len(counts)} nodes")
+        if services_are_spread and chance >= EVEN
+        else None
+    )
 
 
 def _heartbeats(run: Run) -> Sighting | None:
@@ -138,22 +147,24 @@ def _heartbeats(run: Run) -> Sighting | None:
     The commits come from the leader's /metrics under steady load, less those that the run's own writes can explain.
     Hollow workers that report only changes cannot rule the defect out.
     """
-    containers, reports, commits, others, most = (
+    containers, reports, commits, other_commits, max_other_commits = (
         run.total(f"defect_signs.heartbeats.{name}")
         for name in ("containers", "reports", "commits", "others", "others_most")
     )
     if reports < MIN_REPORTS:
         return None
-    sighting = _share(min(commits - others, reports), reports, "unchanged report", "made a commit")
-    if commits - most >= reports / 4:
+    sighting = _share(min(commits - other_commits, reports), reports, "unchanged report", "made a commit")
+    if commits - max_other_commits >= reports / 4:
         return sighting
-    if run.trouble and commits - most >= containers / 2:  # the defect's own overload keeps reports from being committed
+    if (
+        run.trouble and commits - max_other_commits >= containers / 2
+    ):  # the defect's own overload keeps reports from being committed
         return run.at_usual_pace(sighting)
-    in_full = run.real_workers or text_at(run.measurements, "hollow.mode") == "full"
-    reported = run.total("defect_signs.heartbeats.acknowledged") or (in_full and run.undisturbed)
+    reports_in_full = run.real_workers or text_at(run.measurements, "hollow.mode") == "full"
+    reports_arrived = run.total("defect_signs.heartbeats.acknowledged") or (reports_in_full and run.undisturbed)
     # The second limit holds for a worker that reports less often, too.
-    few = commits - others < reports / 4 and commits - most < containers / 2
-    if few and reported and others <= 2 * reports:
+    few_commits = commits - other_commits < reports / 4 and commits - max_other_commits < containers / 2
+    if few_commits and reports_arrived and other_commits <= 2 * reports:
         return Sighting(0, reports, f"{pluralize(commits, 'commit')} in all, beside {reports} unchanged reports")
     return None
 
@@ -204,9 +215,9 @@ def _orphans(run: Run) -> Sighting | None:
 
 
 def _revived_records(run: Run) -> Sighting | None:
-    back = run.total("defect_signs.revived")
+    revived = run.total("defect_signs.revived")
     retired = run.total("retired.observed", "failing.ended") + _deletion_outcomes(run).removed
-    return _share(back, max(back, retired), "retired record", "came back")
+    return _share(revived, max(revived, retired), "retired record", "came back")
 
 
 def _back_off(run: Run) -> Sighting | None:
@@ -219,13 +230,13 @@ def _back_off(run: Run) -> Sighting | None:
     if not (replaced and replicas):
         return None
     cycle = (value_at(run.measurements, "failing.seconds") or 0.0) / (1 + replaced / replicas)
-    scaled = cycle * run.clock_factor
+    scaled_cycle = cycle * run.clock_factor
     note = f"{pluralize(replaced, 'replacement')}, of each replica every {number(cycle)} s"
-    if scaled <= PROMPT_CYCLE and replaced >= MIN_REPLACEMENTS * replicas:
+    if scaled_cycle <= PROMPT_CYCLE and replaced >= MIN_REPLACEMENTS * replicas:
         return Sighting(replaced, replaced, note)
     # Containers that live long before they exit also make the cycle long, but leave no gaps.
     occupied = value_at(run.measurements, "failing.occupied")
-    held_back = scaled >= SLOW_CYCLE and occupied is not None and occupied < 50
+    held_back = scaled_cycle >= SLOW_CYCLE and occupied is not None and occupied < 50
     return Sighting(0, replaced, note) if held_back and run.undisturbed else None
 
 
@@ -246,8 +257,10 @@ def _stop_reports(run: Run) -> Sighting | None:
 
 def _reply_size(run: Run) -> Sighting | None:
     logs = [tree_at(row, "log") for row in worker_rows(tree_at(run.measurements, "resources")) if run.real_workers]
-    rejecting = sum(any(_TOO_LARGE in text_at(log, key) for key in ("first_error", "first_refused")) for log in logs)
-    return _only_seen(rejecting, "worker", "rejected a reply")
+    rejecting_workers = sum(
+        any(_TOO_LARGE in text_at(log, key) for key in ("first_error", "first_refused")) for log in logs
+    )
+    return _only_seen(rejecting_workers, "worker", "rejected a reply")
 
 
 def _exempt_stops(run: Run, defect: known.Defect) -> tuple[int, int]:
@@ -259,12 +272,14 @@ def _forgotten_containers(run: Run) -> Sighting | None:
 
     Absent if containers exited, and the workers removed all of them.
     """
-    left = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)[0]
-    stopped = count_at(run.measurements, "containers.left_stopped")
+    not_stopped = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)[0]
+    left_stopped = count_at(run.measurements, "containers.left_stopped")
     # Our purge can leave a container too, and so can a worker that we killed. Only exits give evidence.
-    exits = 0 if stopped is None or (left and not run.undisturbed) else run.total("containers.exited")
-    sighting = _share(left + min(stopped or 0, exits), left + exits, "container", "stayed in containerd")
-    return sighting if left else run.at_usual_pace(sighting)
+    exits = 0 if left_stopped is None or (not_stopped and not run.undisturbed) else run.total("containers.exited")
+    sighting = _share(
+        not_stopped + min(left_stopped or 0, exits), not_stopped + exits, "container", "stayed in containerd"
+    )
+    return sighting if not_stopped else run.at_usual_pace(sighting)
 
 
 def _rolling_update(run: Run) -> Sighting | None:
@@ -272,16 +287,16 @@ def _rolling_update(run: Run) -> Sighting | None:
 
     Absent if every update finished, and no such loss can have fallen between two polls.
     """
-    down = tested = 0
+    services_down = tested = 0
     certain = True
     for update in rollouts(run.measurements).values():
         services, replicas, lost = (count_at(update, name) or 0 for name in ("services", "before", "services_down"))
         if "images" in update and update["retired"] and replicas > services:
             # Any update may stop a service's only replica. With a mean below two, all services but one may have one.
-            single = services - 1 if replicas < 2 * services else 0
-            down, tested = down + max(0, lost - single), tested + services - single
+            single_replica = services - 1 if replicas < 2 * services else 0
+            services_down, tested = services_down + max(0, lost - single_replica), tested + services - single_replica
             certain = certain and not (update["unconverged"] or value_at(update, "services_down.high"))
-    return _share(down, tested, "service", "lost all replicas at once") if down or certain else None
+    return _share(services_down, tested, "service", "lost all replicas at once") if services_down or certain else None
 
 
 def _data_folder(run: Run) -> Sighting | None:
@@ -307,13 +322,13 @@ def _manager_restart(run: Run) -> Sighting | None:
     restarts = [
         restart for episode in fault_episodes.each(run.measurements) for restart in fault_restarts.recorded(episode)
     ]
-    if failed := [restart for restart in restarts if restart.failed]:
-        full_disk = all(lookup(restart.crash, "full_disk") for restart in failed)
-        note = f"{len(failed)} of {pluralize(len(restarts), 'restart')} failed"
-        return Sighting(len(failed), len(restarts), note, "the disk was full" if full_disk else "")
+    if failed_restarts := [restart for restart in restarts if restart.failed]:
+        full_disk = all(lookup(restart.crash, "full_disk") for restart in failed_restarts)
+        note = f"{len(failed_restarts)} of {pluralize(len(restarts), 'restart')} failed"
+        return Sighting(len(failed_restarts), len(restarts), note, "the disk was full" if full_disk else "")
     # If a manager exits later, its stored data may be the cause.
-    crashed = texts_at(run.measurements, "resources.crashed_nodes")
-    if not restarts or not all(restart.served and restart.manager not in crashed for restart in restarts):
+    crashed_nodes = texts_at(run.measurements, "resources.crashed_nodes")
+    if not restarts or not all(restart.served and restart.manager not in crashed_nodes for restart in restarts):
         return None
     snapshots = sum(bool(restart.snapshot) for restart in restarts)
     return Sighting(0, len(restarts), f"{pluralize(len(restarts), 'restart')}, {snapshots or 'none'} after a snapshot")
@@ -324,8 +339,8 @@ def _manager_faults(run: Run) -> Iterator[tuple[Run, str, float]]:
     for episode in fault_episodes.each(run.measurements):
         for fault in rows_at(episode, "faults.faults")[-1:] if episode.get("loss") else ():
             kind = text_at(fault, "kind")
-            hit = fault["target"] == lookup(episode, "failover.was") and not lookup(fault, "evidence.miss")
-            if hit and kind in UNRESPONSIVE_KINDS:
+            hit_manager = fault["target"] == lookup(episode, "failover.was") and not lookup(fault, "evidence.miss")
+            if hit_manager and kind in UNRESPONSIVE_KINDS:
                 end = value_at(fault, "end") or value_at(episode, "recovery.ended") or 0.0
                 yield run._replace(measurements=episode), kind, end - (value_at(fault, "start") or end)
 
@@ -336,37 +351,37 @@ def _manager_outage(run: Run) -> Sighting | None:
     Also seen if a worker's share of the containers, or half of them, ended after a cut of at least NODE_DOWN_WITHIN.
     Otherwise absent if the manager marked no worker down after such a cut.
     """
-    down = workers = 0
-    for episode, kind, held in _manager_faults(run):
-        marked = episode.total("loss.down")
+    workers_down = workers = 0
+    for episode, kind, held_seconds in _manager_faults(run):
+        marked_down = episode.total("loss.down")
         # A worker that is marked down later was slow to return. After a pause, heartbeats race the reconciler.
-        promptly = (value_at(episode.measurements, "loss.detection.low") or 0.0) <= held + RECONCILER_TICK
-        long_cut = kind == "cut" and held * run.clock_factor >= NODE_DOWN_WITHIN
+        promptly = (value_at(episode.measurements, "loss.detection.low") or 0.0) <= held_seconds + RECONCILER_TICK
+        long_cut = kind == "cut" and held_seconds * run.clock_factor >= NODE_DOWN_WITHIN
         outlasted = long_cut and lookup(episode.measurements, "failover.recovered")
         # Workers can be back before the first poll. The only sign is then that Warren gave up their containers.
         stopped, expected = episode.total("loss.bystanders"), episode.total("recovery.expected")
         gave_up = stopped * max(2, episode.total("loss.workers")) >= expected > 0
-        if outlasted and not marked and gave_up and lookup(episode.measurements, "failover.imposed"):
+        if outlasted and not marked_down and gave_up and lookup(episode.measurements, "failover.imposed"):
             return _share(min(stopped, expected), expected, "container", "ended with the outage")
-        if (promptly if marked else outlasted) and lookup(episode.measurements, "failover.imposed"):
-            down, workers = down + marked, workers + episode.total("loss.workers")
-    return _share(down, workers, "worker", "went down")
+        if (promptly if marked_down else outlasted) and lookup(episode.measurements, "failover.imposed"):
+            workers_down, workers = workers_down + marked_down, workers + episode.total("loss.workers")
+    return _share(workers_down, workers, "worker", "went down")
 
 
 def _failover(run: Run) -> Sighting | None:
     """Seen if real workers stayed down after a leader change. Absent if all reached the new leader after a kill."""
-    lost = workers = 0
+    total_lost = workers = 0
     for episode, kind, _held in _manager_faults(run) if run.real_workers else ():
-        gone, back = (
+        workers_lost, return_times = (
             episode.total("loss.workers") - episode.total("loss.ready_end"),
             tree_at(episode.measurements, "recovery.back"),
         )
         # A hybrid manager's worker goes down with it. A manager that comes back may forward the workers' calls.
-        gone -= text_at(episode.measurements, "failover.was") in back and gone > 0
-        followed = kind in FATAL and back and all(back.values())
-        if lookup(episode.measurements, "failover.leader") and (gone or followed):
-            lost, workers = lost + gone, workers + episode.total("loss.workers")
-    return _share(lost, workers, "worker", "did not follow the leader")
+        workers_lost -= text_at(episode.measurements, "failover.was") in return_times and workers_lost > 0
+        followed = kind in FATAL and return_times and all(return_times.values())
+        if lookup(episode.measurements, "failover.leader") and (workers_lost or followed):
+            total_lost, workers = total_lost + workers_lost, workers + episode.total("loss.workers")
+    return _share(total_lost, workers, "worker", "did not follow the leader")
 
 
 RULES: dict[known.Defect, Callable[[Run], Sighting | None]] = {

@@ -30,23 +30,23 @@ def truncate_to_fit(document: Results, limit: int = LIMIT) -> Results:
         return document
     document = copy.deepcopy(document)
     cuts: dict[str, Truncation] = {}
-    measured = ("measurements", "audit", "cleanup", "plan")
-    for parts, least in ((measured, _TRUNCATION_THRESHOLD), (tuple(document), 4)):
+    measurement_parts = ("measurements", "audit", "cleanup", "plan")
+    for parts, min_length in ((measurement_parts, _TRUNCATION_THRESHOLD), (tuple(document), 4)):
         while len(encode(_with_truncation_notice(document, cuts))) > limit:
             oversized = [
                 entry
                 for part in parts
                 for entry in _nested_collections(document.get(part), part)
-                if len(entry[1]) > (least if isinstance(entry[1], list) else _TRUNCATION_THRESHOLD)
+                if len(entry[1]) > (min_length if isinstance(entry[1], list) else _TRUNCATION_THRESHOLD)
             ]
             longest = max((len(entry) for _path, entry in oversized), default=0)
             if not longest:
                 break
             for path, entry in oversized:
                 if len(entry) > longest // 2:
-                    kept = max(longest // 2, least)
-                    cuts.setdefault(path, {"path": path, "of": len(entry), "kept": kept})["kept"] = kept
-                    _truncate(entry, kept)
+                    new_length = max(longest // 2, min_length)
+                    cuts.setdefault(path, {"path": path, "of": len(entry), "kept": new_length})["kept"] = new_length
+                    _truncate(entry, new_length)
     document = _with_truncation_notice(document, cuts)
     if len(encode(document)) > limit:
         raise ResultsError(
@@ -59,11 +59,11 @@ def _with_truncation_notice(document: Results, cuts: dict[str, Truncation]) -> R
     """Return the document with its truncations listed under the key ``truncated`` and reported in a finding."""
     if not cuts:
         return document
-    described = [f"{cut['path']} ({cut['kept']} of {cut['of']} entries kept)" for cut in cuts.values()]
+    descriptions = [f"{cut['path']} ({cut['kept']} of {cut['of']} entries kept)" for cut in cuts.values()]
     finding: FindingRow = {
         "id": "truncated",
         "severity": "warning",
-        "sentence": f"The results were too large for one document, and were truncated: {truncate_list(described)}.",
+        "sentence": f"The results were too large for one document, and were truncated: {truncate_list(descriptions)}.",
         "because": "results.json is limited to 1 MB, and its key `truncated` lists what was cut. The complete "
         "series are in samples/.",
     }
@@ -78,12 +78,12 @@ def _nested_collections(value: object, path: str) -> Iterator[tuple[str, _Contai
             yield from _nested_collections(entry, f"{path}.{name}")
 
 
-def _truncate(value: _Container, kept: int) -> None:
-    """Truncate a list or mapping in place to its first ``kept`` entries."""
+def _truncate(value: _Container, new_length: int) -> None:
+    """Truncate a list or mapping in place to its first ``new_length`` entries."""
     if isinstance(value, list):
-        del value[kept:]
+        del value[new_length:]
     else:
-        for name in list(value)[kept:]:
+        for name in list(value)[new_length:]:
             del value[name]
 
 

@@ -27,17 +27,17 @@ def counted(measurements: Measurements, crashes: Sequence[Crash]) -> Measurement
     """Return the measurements that record ``crashes``, and that count them among the crashes that the samplers saw."""
     updates: Measurements = {"start_crashes": list(crashes)} if crashes else {}
     resources = tree_at(measurements, "resources")
-    killed = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
+    killed_nodes = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
     rows = rows_at(resources, "managers") + rows_at(resources, "workers")
-    ended = {text_at(row, "name") for row in rows if any(own_exits(row, measurements))}
-    unseen = {crash["node"] for crash in crashes} - ended - killed
-    if ended | unseen and resources:
+    exited_nodes = {text_at(row, "name") for row in rows if any(own_exits(row, measurements))}
+    unsampled_nodes = {crash["node"] for crash in crashes} - exited_nodes - killed_nodes
+    if exited_nodes | unsampled_nodes and resources:
         totals = {
-            name: total | {"value": (count_at(total, "value") or 0) + len(unseen)}
+            name: total | {"value": (count_at(total, "value") or 0) + len(unsampled_nodes)}
             for name in ("ended", "crashed")
             if (total := tree_at(resources, name))
         }
-        updates["resources"] = resources | totals | {"crashed_nodes": sorted(ended | unseen)}
+        updates["resources"] = resources | totals | {"crashed_nodes": sorted(exited_nodes | unsampled_nodes)}
     return updates
 
 
@@ -46,7 +46,7 @@ def distinct(measurements: object) -> list[Crash]:
     by_stack: dict[tuple[object, ...], list[Crash]] = {}
     for crash in recorded(measurements):
         by_stack.setdefault(tuple(crash["stack"]) or (crash["code"],), []).append(crash)
-    return [{**same[0], "node": _nodes(same)} for same in by_stack.values()]
+    return [{**group[0], "node": _nodes(group)} for group in by_stack.values()]
 
 
 def _nodes(crashes: Sequence[Crash]) -> str:
@@ -55,11 +55,11 @@ def _nodes(crashes: Sequence[Crash]) -> str:
 
 
 def title(crash: Crash) -> str:
-    code, start = crash["code"], f"{crash['node']} crashed at start-up"
+    code, headline = crash["code"], f"{crash['node']} crashed at start-up"
     if crash["stack"]:
-        known = " in every attempt (start-panic)" if crash["known"] else ""
-        return f"{start}{known}: {crash['stack'][0]}"
-    return start if code is None else f"{start}, with {'signal' if code < 0 else 'exit code'} {abs(code)}"
+        defect_note = " in every attempt (start-panic)" if crash["known"] else ""
+        return f"{headline}{defect_note}: {crash['stack'][0]}"
+    return headline if code is None else f"{headline}, with {'signal' if code < 0 else 'exit code'} {abs(code)}"
 
 
 def frames(stack: Sequence[str]) -> list[str]:

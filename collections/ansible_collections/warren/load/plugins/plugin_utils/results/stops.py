@@ -31,34 +31,34 @@ def retired_metrics(
 
     ``retired`` is from module_utils/checks/retirements.py. ``uncertainties`` are those of the hosts' clocks.
     """
-    killed = {text_at(row, "host") for row in worker_rows(resources) if row["ended"] or row["restarts"]}
-    seen, late = 0, []
+    hosts_with_exits = {text_at(row, "host") for row in worker_rows(resources) if row["ended"] or row["restarts"]}
+    observed_count, overruns = 0, []
     exempt: dict[str, list[bool]] = {}  # by the known defect that exempts them, whether each container ran too long
     for result in samplers:
         host = text_at(result, "item.host")
-        within = uncertainties.get(host, 0.0)
+        uncertainty = uncertainties.get(host, 0.0)
         for name, start, end in _lives(result):
             if not (retirement := tree_at(retired.get(name))):
                 continue
-            ran_on = end is None or end - within > require(retirement, "due")
-            if host in killed and name not in tree_at(result, "_stops"):
+            ran_on = end is None or end - uncertainty > require(retirement, "due")
+            if host in hosts_with_exits and name not in tree_at(result, "_stops"):
                 exempt.setdefault(FORGOTTEN_CONTAINERS.id, []).append(ran_on)
-            elif start is not None and start + within > require(retirement, "wanted_until"):
+            elif start is not None and start + uncertainty > require(retirement, "wanted_until"):
                 # A slow start leaves less time for the stop, so only a container that never ended counts.
                 exempt.setdefault(EARLY_STOPS.id, []).append(end is None)
             else:
-                seen += 1
-                late += (
+                observed_count += 1
+                overruns += (
                     [(text_at(retirement, "node"), text_at(retirement, "service"), name, retirement)] if ran_on else []
                 )
-    metrics: Measurements = {"observed": seen, "not_stopped": len(late)} if seen else {}
+    metrics: Measurements = {"observed": observed_count, "not_stopped": len(overruns)} if observed_count else {}
     if exempt:
         metrics["exempt"] = {
             name: {"observed": len(overran), "not_stopped": sum(overran)} for name, overran in exempt.items()
         }
-    if late:
-        node, service, name, retirement = min(late, key=lambda overrun: overrun[:3])
-        metrics["nodes"] = dict(Counter(overrun[0] for overrun in late).most_common())
+    if overruns:
+        node, service, name, retirement = min(overruns, key=lambda overrun: overrun[:3])
+        metrics["nodes"] = dict(Counter(overrun[0] for overrun in overruns).most_common())
         metrics["timeout"] = round(require(retirement, "due") - require(retirement, "since"), 1)
         metrics["example"] = f"{name} of {service} on {node}"
     return metrics

@@ -20,17 +20,19 @@ def caller() -> tuple[int, int] | None:
     return int(user), int(group)
 
 
-def is_callers(folder: os.stat_result) -> bool:
+def is_callers(folder_status: os.stat_result) -> bool:
     """Return whether a folder belongs to the caller of sudo, or is open to all, like /tmp or a checkout on GitLab."""
     owner = caller()
-    return owner is not None and (folder.st_uid == owner[0] or bool(folder.st_mode & (stat.S_IWOTH | stat.S_ISVTX)))
+    return owner is not None and (
+        folder_status.st_uid == owner[0] or bool(folder_status.st_mode & (stat.S_IWOTH | stat.S_ISVTX))
+    )
 
 
 def make_folder(folder: Path, mode: int = 0o777) -> None:
     """Create a folder and its parents, and give the new ones to the caller of sudo. Raises OSError."""
-    created = [path for path in (folder, *folder.parents) if not path.exists()]
+    new_folders = [path for path in (folder, *folder.parents) if not path.exists()]
     folder.mkdir(mode, parents=True, exist_ok=True)
-    for path in reversed(created):
+    for path in reversed(new_folders):
         hand_over(path, contents=False)
 
 
@@ -42,33 +44,33 @@ def hand_over(path: Path, *, contents: bool = True) -> None:
     if not caller():
         return
     with contextlib.suppress(OSError):
-        parent = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY)
+        parent_fd = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY)
         try:
-            if is_callers(os.fstat(parent)):
-                give(parent, path.name, contents=contents)
+            if is_callers(os.fstat(parent_fd)):
+                give(parent_fd, path.name, contents=contents)
         finally:
-            os.close(parent)
+            os.close(parent_fd)
 
 
-def give(parent: int, name: str, *, contents: bool) -> None:
+def give(parent_fd: int, name: str, *, contents: bool) -> None:
     """Give an entry of an open folder to the caller of sudo, if it is root's and the file system allows it."""
     if not (owner := caller()):
         return
     with contextlib.suppress(OSError):
-        status = os.stat(name, dir_fd=parent, follow_symlinks=False)
+        status = os.stat(name, dir_fd=parent_fd, follow_symlinks=False)
         if status.st_uid and not stat.S_ISDIR(status.st_mode):
             return
         if stat.S_ISLNK(status.st_mode):
-            os.chown(name, *owner, dir_fd=parent, follow_symlinks=False)
+            os.chown(name, *owner, dir_fd=parent_fd, follow_symlinks=False)
             return
         # Work on the open file, so that the user cannot swap it for another between the check and the change.
-        opened = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=parent)
+        entry_fd = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=parent_fd)
         try:
-            status = os.fstat(opened)
-            folder = stat.S_ISDIR(status.st_mode)
-            if status.st_uid == 0 and (folder or (stat.S_ISREG(status.st_mode) and status.st_nlink == 1)):
-                os.fchown(opened, *owner)
-            for child in os.listdir(opened) if contents and folder and status.st_uid in (0, owner[0]) else ():
-                give(opened, child, contents=True)
+            status = os.fstat(entry_fd)
+            is_folder = stat.S_ISDIR(status.st_mode)
+            if status.st_uid == 0 and (is_folder or (stat.S_ISREG(status.st_mode) and status.st_nlink == 1)):
+                os.fchown(entry_fd, *owner)
+            for child in os.listdir(entry_fd) if contents and is_folder and status.st_uid in (0, owner[0]) else ():
+                give(entry_fd, child, contents=True)
         finally:
-            os.close(opened)
+            os.close(entry_fd)

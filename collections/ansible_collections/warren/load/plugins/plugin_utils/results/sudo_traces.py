@@ -40,13 +40,13 @@ def prevent() -> None:
 
 def _leave_kept_home() -> None:
     """`sudo -E`, and sudo on macOS, keep HOME. If root owned ~/.ansible, the caller's Ansible could no longer start."""
-    home, roots = Path(os.path.expanduser("~")), os.path.expanduser("~root")
+    home, root_home = Path(os.path.expanduser("~")), os.path.expanduser("~root")
     with contextlib.suppress(OSError):
         if not home.stat().st_uid:
             return
-        if os.access(roots, os.W_OK):
-            os.environ.setdefault("ANSIBLE_LOCAL_TEMP", f"{roots}/.ansible/tmp")  # too late for all but child runs
-            os.environ.setdefault("ANSIBLE_SSH_CONTROL_PATH_DIR", f"{roots}/.ansible/cp")
+        if os.access(root_home, os.W_OK):
+            os.environ.setdefault("ANSIBLE_LOCAL_TEMP", f"{root_home}/.ansible/tmp")  # too late for all but child runs
+            os.environ.setdefault("ANSIBLE_SSH_CONTROL_PATH_DIR", f"{root_home}/.ansible/cp")
         for name in (".ansible", ".ansible/tmp", ".ansible/cp", ".ansible/debug", ".ansible_async"):
             sudo_owner.hand_over(home / name, contents=False)
 
@@ -67,13 +67,13 @@ def _hand_over_traces() -> None:
 def hand_over_bytecode(tree: str) -> None:
     """Give the caller of sudo each __pycache__ in their own folders that holds only bytecode. Follows no link."""
     with contextlib.suppress(OSError):
-        for path, folders, files, opened in os.fwalk(tree):
+        for path, folders, files, folder_fd in os.fwalk(tree):
             if os.path.basename(path) == "__pycache__":
                 if not folders and all(map(BYTECODE.fullmatch, files)):
                     for name in (".", *files):
-                        sudo_owner.give(opened, name, contents=False)
+                        sudo_owner.give(folder_fd, name, contents=False)
                 folders.clear()
-            elif sudo_owner.is_callers(os.fstat(opened)):
+            elif sudo_owner.is_callers(os.fstat(folder_fd)):
                 folders[:] = filter(str.isidentifier, folders)  # nothing else can be a package
             else:
                 folders.clear()

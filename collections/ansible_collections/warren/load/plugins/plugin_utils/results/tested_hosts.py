@@ -36,19 +36,19 @@ def tested_hosts(answers: t.Mapping[str, Answer]) -> TestedHosts:
     ``program``: a description of the first manager's Warren binary, or {}.
     """
     reports = [{"name": name, **answer} for name, answer in answers.items() if answer and "skipped" not in answer]
-    known = [report for report in reports if "host" in report]
+    host_reports = [report for report in reports if "host" in report]
     return {
         "reports": reports,
-        "hosts": [_host(report, known) for report in known],
+        "hosts": [_host(report, host_reports) for report in host_reports],
         "program": next((program for report in reports for program in _programs(report)), {}),
     }
 
 
-def _host(report: Answer, known: list[Measurements]) -> Measurements:
+def _host(report: Answer, host_reports: list[Measurements]) -> Measurements:
     facts = tree_at(report, "host")
-    mates = [mate for mate in known if lookup(mate, "host.machine") == facts["machine"]]
-    names = [lookup(mate, "host.name") for mate in mates]
-    names += [process["name"] for mate in mates for process in rows_at(mate, "processes")]
+    same_machine = [neighbour for neighbour in host_reports if lookup(neighbour, "host.machine") == facts["machine"]]
+    names = [lookup(neighbour, "host.name") for neighbour in same_machine]
+    names += [process["name"] for neighbour in same_machine for process in rows_at(neighbour, "processes")]
     return {
         **{name: value for name, value in facts.items() if name not in INTERNAL},
         "shared_with": [name for name in dict.fromkeys(names) if name != facts["name"]],

@@ -45,17 +45,19 @@ def notice_metrics(
     """Return the counts ``noticed`` and ``unnoticed``. A container that ended just before the last poll is neither."""
     noticed = unnoticed = 0
     for result in samplers:
-        within = uncertainties.get(text_at(result, "item.host"), 0.0)
-        for end in _exits(result, hollow_speed_up):
-            if end.container not in reported["containers"]:
+        uncertainty = uncertainties.get(text_at(result, "item.host"), 0.0)
+        for container_exit in _exits(result, hollow_speed_up):
+            if container_exit.container not in reported["containers"]:
                 continue
-            node, ran, ended = reported["containers"][end.container]
-            margin = HEARTBEAT / end.speed_up
-            silences = [(at - margin, at + margin) for at in end.missed_heartbeats]
+            node, last_running, recorded_end = reported["containers"][container_exit.container]
+            margin = HEARTBEAT / container_exit.speed_up
+            silences = [(at - margin, at + margin) for at in container_exit.missed_heartbeats]
             silences += [(since, until or math.inf) for since, until in reported["silences"].get(node, ())]
-            if _in_contact(end.at + within, ran or 0.0, silences) > max(MIN_TIMEOUT, TIMEOUT / end.speed_up):
+            if _in_contact(container_exit.at + uncertainty, last_running or 0.0, silences) > max(
+                MIN_TIMEOUT, TIMEOUT / container_exit.speed_up
+            ):
                 unnoticed += 1
-            elif ended is not None and end.at - within <= ended:
+            elif recorded_end is not None and container_exit.at - uncertainty <= recorded_end:
                 noticed += 1
     return {"noticed": noticed, "unnoticed": unnoticed}
 
@@ -66,10 +68,10 @@ def _exits(result: Mapping[str, object], hollow_speed_up: float) -> Iterator[Exi
         yield Exit(name, at, misses.get(node, ()), hollow_speed_up)
     if watch := t.cast("Watch | None", lookup(result, "containerd")):
         logs = (counters.decode(text_at(row, "counters.heartbeats_failed")) for row in rows_at(result, "rows"))
-        failed = [at for log in logs for series in log for at, _count in series]
+        failure_times = [at for log in logs for series in log for at, _count in series]
         for name, start, end, _code, _out_of_memory in watch["lives"]:
             if end is not None and end >= (start or 0.0):  # otherwise the worker has restarted it
-                yield Exit(name, end, failed)
+                yield Exit(name, end, failure_times)
 
 
 def _in_contact(since: float, until: float, silences: Iterable[tuple[float, float]]) -> float:

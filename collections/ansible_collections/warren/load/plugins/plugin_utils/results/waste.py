@@ -62,8 +62,10 @@ def costs(resources: Measurements) -> Measurements:
     paths = {"written": "disk.written", "folder_growth": "disk.folder_growth", "log": "log.size"}
     highest: Measurements = {}
     for kind, (name, path) in itertools.product(("manager", "worker"), paths.items()):
-        known = [cost for row in rows_at(resources, f"{kind}s") if (cost := tree_at(row, path))]
-        highest |= {f"{kind}_{name}": max(known, key=lambda cost: value_at(cost) or 0.0)} if known else {}
+        process_costs = [cost for row in rows_at(resources, f"{kind}s") if (cost := tree_at(row, path))]
+        highest |= (
+            {f"{kind}_{name}": max(process_costs, key=lambda cost: value_at(cost) or 0.0)} if process_costs else {}
+        )
     return highest
 
 
@@ -79,11 +81,11 @@ def find_waste(
         cpu, start = _series(row, "cpu"), began or 0.0
         if cpu and not row["restarts"]:
             work = _work(row, measurements, max(0.0, cpu[-1][0] - start), fixed)
-            for what, used, allowed, unit in (*_cpu(row, cpu, start, work), *_disk_and_log(row, start, work)):
+            for cost_name, used, allowed, unit in (*_cpu(row, cpu, start, work), *_disk_and_log(row, start, work)):
                 if used > allowed:
                     amounts = {"used": number(used, unit), "allowed": number(allowed, unit)}
                     counts = {name: round(amount) for name, amount in work._asdict().items()}
-                    waste.append({"process": row["name"], "what": what, **amounts, **counts})
+                    waste.append({"process": row["name"], "what": cost_name, **amounts, **counts})
     return waste
 
 
@@ -97,45 +99,47 @@ def _work(row: Measurements, measurements: Measurements, seconds: float, fixed: 
         count_at(measurements, "await.expected") or 0, count_at(measurements, "cleanup.containers_found") or 0
     )
     if row["kind"] == "worker":
-        hosted = count_at(row, "containers.count_peak") or containers
-        return _Work(seconds, 0, hosted, hosted)
+        hosted_containers = count_at(row, "containers.count_peak") or containers
+        return _Work(seconds, 0, hosted_containers, hosted_containers)
     calls = {(rpc["caller"], rpc["method"]): count_at(rpc, "calls") or 0 for rpc in rows_at(measurements, "rpcs.rows")}
     # A manager may scan all containers to answer one worker's poll.
     sizes = {"ListServices": services, "ListContainers": containers}
-    listed = sum(count * sizes.get(str(method), 0) for (_caller, method), count in calls.items())
-    commits = _series(row, "commits")
+    listed_records = sum(count * sizes.get(str(method), 0) for (_caller, method), count in calls.items())
+    commit_series = _series(row, "commits")
     # The known defect `heartbeats` adds a commit for each container in each heartbeat. Those count unless it is fixed.
-    committed = commits[-1][1] - commits[0][1] if commits[1:] else containers * seconds / HEARTBEAT
+    commit_count = commit_series[-1][1] - commit_series[0][1] if commit_series[1:] else containers * seconds / HEARTBEAT
     if HEARTBEATS.id in fixed:
-        beats = (count_at(measurements, "await.nodes_ready") or 0) * seconds / HEARTBEAT
+        heartbeats = (count_at(measurements, "await.nodes_ready") or 0) * seconds / HEARTBEAT
         replaced = count_at(measurements, "failing.ended", "retired.observed") or 0
-        needed = sum(calls.values()) + beats + COMMITS_PER_CONTAINER * (containers + replaced)
-        committed = min(committed, needed) if commits[1:] else needed
-    return _Work(sum(calls.values()), listed, committed, services + containers)
+        needed_commits = sum(calls.values()) + heartbeats + COMMITS_PER_CONTAINER * (containers + replaced)
+        commit_count = min(commit_count, needed_commits) if commit_series[1:] else needed_commits
+    return _Work(sum(calls.values()), listed_records, commit_count, services + containers)
 
 
 def _cpu(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
     """Yield the CPU use before the load, and what the load added to it. Both are in percent of a core."""
     split = max(1, bisect.bisect(cpu, (start, 0.0)))
-    before, during = _rate(cpu[:split]), _rate(cpu[split - 1 :])
-    if before is not None:
+    idle_rate, load_rate = _rate(cpu[:split]), _rate(cpu[split - 1 :])
+    if idle_rate is not None:
         # A cluster that is not empty has services, and commits for the containers in its heartbeats.
-        commits = _rate([point for point in _series(row, "commits") if point[0] <= start]) or 0.0
-        records = (value_at(row, "metrics.warren_services_total.start") or 0.0) + commits * HEARTBEAT
+        commit_rate = _rate([point for point in _series(row, "commits") if point[0] <= start]) or 0.0
+        records = (value_at(row, "metrics.warren_services_total.start") or 0.0) + commit_rate * HEARTBEAT
         yield (
             "idle_cpu",
-            100 * before,
-            100 * (3 * IDLE_CORES + commits * CPU_PER_COMMIT + records * CORES_PER_RECORD),
+            100 * idle_rate,
+            100 * (3 * IDLE_CORES + commit_rate * CPU_PER_COMMIT + records * CORES_PER_RECORD),
             "%",
         )
-    if during is not None:
-        priced = work.calls * CPU_PER_CALL + work.listed * CPU_PER_LISTED + work.commits * CPU_PER_COMMIT
+    if load_rate is not None:
+        work_seconds = work.calls * CPU_PER_CALL + work.listed * CPU_PER_LISTED + work.commits * CPU_PER_COMMIT
         allowed = (
-            max(IDLE_CORES, before or 0.0) + work.records * CORES_PER_RECORD + priced / (cpu[-1][0] - cpu[split - 1][0])
+            max(IDLE_CORES, idle_rate or 0.0)
+            + work.records * CORES_PER_RECORD
+            + work_seconds / (cpu[-1][0] - cpu[split - 1][0])
         )
         if row.get("hybrid"):  # it also does a worker's job
             allowed += IDLE_CORES + (count_at(row, "containers.count_peak") or 0) * CORES_PER_RECORD
-        yield "cpu", 100 * during, 100 * allowed, "%"
+        yield "cpu", 100 * load_rate, 100 * allowed, "%"
 
 
 def _rate(points: Series) -> float | None:
@@ -144,13 +148,13 @@ def _rate(points: Series) -> float | None:
 
 
 def _disk_and_log(row: Measurements, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
-    if (grown := value_at(row, "disk.folder_growth")) is not None:
-        yield "folder_growth", grown, (FOLDER_SLACK + work.commits * FOLDER_PER_COMMIT) / MB, "MB"
-    if (written := value_at(row, "disk.written")) is not None:
-        usual = min(MAX_WRITTEN_PER_COMMIT, WRITTEN_FACTOR * _usual_write(row, start))
-        yield "written", written, written - (_excess_writes(row, work, usual) - WRITTEN_SLACK) / MB, "MB"
-    if (logged := value_at(row, "log.size")) is not None:
-        yield "log", logged * KB / MB, (LOG_SLACK + (work.calls + work.commits) * LOG_PER_EVENT) / MB, "MB"
+    if (growth_mb := value_at(row, "disk.folder_growth")) is not None:
+        yield "folder_growth", growth_mb, (FOLDER_SLACK + work.commits * FOLDER_PER_COMMIT) / MB, "MB"
+    if (written_mb := value_at(row, "disk.written")) is not None:
+        per_commit = min(MAX_WRITTEN_PER_COMMIT, WRITTEN_FACTOR * _usual_write(row, start))
+        yield "written", written_mb, written_mb - (_excess_writes(row, work, per_commit) - WRITTEN_SLACK) / MB, "MB"
+    if (log_kb := value_at(row, "log.size")) is not None:
+        yield "log", log_kb * KB / MB, (LOG_SLACK + (work.calls + work.commits) * LOG_PER_EVENT) / MB, "MB"
 
 
 def _intervals(row: Measurements) -> list[_Interval]:
@@ -160,11 +164,11 @@ def _intervals(row: Measurements) -> list[_Interval]:
     """
     commits = _series(row, "commits")
     # The commits are recorded only when they change, but the allocations at every answer.
-    answered = sorted(when for when, _value in (*commits, *_series(row, "allocated")))
+    answer_times = sorted(when for when, _value in (*commits, *_series(row, "allocated")))
     totals = [
         (when, written, commits_at(commits, when))
         for when, written in (_series(row, "written") if commits[1:] else ())
-        if bisect.bisect(answered, when - 0.5) < bisect.bisect(answered, when + 0.5)
+        if bisect.bisect(answer_times, when - 0.5) < bisect.bisect(answer_times, when + 0.5)
     ]
     return [
         _Interval(current[0], *(b - a for a, b in zip(previous, current, strict=True)))
@@ -178,14 +182,14 @@ def _usual_write(row: Measurements, start: float) -> float:
     The background write rate, as measured before the load without the commits, is subtracted.
     """
     intervals = _intervals(row)
-    before = (
+    idle_rates = (
         (interval.size - interval.commits * MAX_WRITTEN_PER_COMMIT) / interval.seconds
         for interval in intervals
         if interval.end <= start
     )
-    idle = max(0.0, min(before, default=0.0))
+    idle_rate = max(0.0, min(idle_rates, default=0.0))
     sizes = [
-        max(0.0, interval.size - idle * interval.seconds) / interval.commits
+        max(0.0, interval.size - idle_rate * interval.seconds) / interval.commits
         for interval in intervals
         if interval.commits
     ]
@@ -199,6 +203,6 @@ def _excess_writes(row: Measurements, work: _Work, per_commit: float) -> float:
     the median commit writes 50 KB, an interval with 100 commits may write 15 MB. If the interval writes 100 MB,
     the excess of 85 MB is more than the spare 64 MB (WRITTEN_SLACK), and is reported.
     """
-    parts = [(interval.size, interval.commits) for interval in _intervals(row)]
-    whole = [((value_at(row, "disk.written") or 0.0) * MB, work.commits)]
-    return sum(max(0.0, size - commits * per_commit) for size, commits in parts or whole)
+    intervals = [(interval.size, interval.commits) for interval in _intervals(row)]
+    whole_run = [((value_at(row, "disk.written") or 0.0) * MB, work.commits)]
+    return sum(max(0.0, size - commits * per_commit) for size, commits in intervals or whole_run)

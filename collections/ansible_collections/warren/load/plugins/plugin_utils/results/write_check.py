@@ -32,23 +32,23 @@ def combine(load: Measurements | None, faults: Sequence[AtRisk]) -> Measurements
 
     The sum cannot pass unless writes were at risk in every fault, and all were checked.
     """
-    parts = [fault.canaries for fault in faults]
+    fault_canaries = [fault.canaries for fault in faults]
     last_second = [
         sum(start - WINDOW <= moment <= start for moment in fault.acknowledged_at)
         for fault in faults
         for start in fault.starts
     ]
-    canaries = _totals(parts, (*_SENT, *_DEFECTS))
+    canaries = _totals(fault_canaries, (*_SENT, *_DEFECTS))
     for name in ("lost_by", "undeleted_by"):
-        canaries[name] = dict(sum((Counter(counts_at(part, name)) for part in parts), Counter[str]()))
+        canaries[name] = dict(sum((Counter(counts_at(part, name)) for part in fault_canaries), Counter[str]()))
     combined = {
         **(load or {}),
-        **_totals([load or {}, *parts], _DEFECTS),
+        **_totals([load or {}, *fault_canaries], _DEFECTS),
         "canaries": canaries,
         "last_second": last_second,
     }
     gap = text_at(load, "broken.coverage")
-    if any(part is not None and "broken" not in part for part in (load, *parts)):
+    if any(part is not None and "broken" not in part for part in (load, *fault_canaries)):
         gap = "not all writes were checked"
     elif not all(last_second):
         gap = "no write was acknowledged in the last second before the fault"
@@ -59,7 +59,7 @@ def combine(load: Measurements | None, faults: Sequence[AtRisk]) -> Measurements
 
 def _totals(parts: Sequence[Measurements], names: Sequence[str]) -> Measurements:
     """Return the sum of each count that any part has, and the parts' examples."""
-    counted = (name for name in names if any(name in part for part in parts))
+    present_names = (name for name in names if any(name in part for part in parts))
     kinds = dict.fromkeys(kind for part in parts for kind in tree_at(part, "examples"))
     examples = {kind: [name for part in parts for name in texts_at(part, f"examples.{kind}")][:SHOWN] for kind in kinds}
-    return {**{name: sum(count_at(part, name) or 0 for part in parts) for name in counted}, "examples": examples}
+    return {**{name: sum(count_at(part, name) or 0 for part in parts) for name in present_names}, "examples": examples}

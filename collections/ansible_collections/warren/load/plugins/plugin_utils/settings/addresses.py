@@ -29,65 +29,73 @@ def read_endpoint(public: Public) -> str:
     return endpoint
 
 
-def manager_addresses(public: Public, around: Surroundings, host: str, port: int | None, real: bool) -> Manager:
+def manager_addresses(
+    public: Public, surroundings: Surroundings, host: str, port: int | None, is_real_warren: bool
+) -> Manager:
     """Return a manager's API, Raft and HTTP addresses.
 
     Addresses set in the host's variables override the defaults. In the sandbox, the defaults are consecutive loopback
     ports that start at ``port``. Elsewhere they are Warren's default ports.
     """
-    ip = _node_address(around, host)
+    ip = _node_address(surroundings, host)
     ip = f"[{ip}]" if ":" in ip and not ip.startswith("[") else ip
     defaults = [f"{ip}:8080", f"{ip}:7946", "127.0.0.1:9090"]
     # In the sandbox, the ports count up from `port`, except that a real Warren always serves HTTP on port 9090.
     if port is not None:
-        defaults = [f"127.0.0.1:{number}" for number in (port, port + 1, 9090 if real else port + 2)]
+        defaults = [f"127.0.0.1:{number}" for number in (port, port + 1, 9090 if is_real_warren else port + 2)]
     manager = {"name": host}
     for name, default in zip(MANAGER_ADDRESS_SETTINGS, defaults, strict=True):
-        given = around.variables_of(host).get(f"warren_load_{name}")
-        if given and not _is_address(str(given)):
-            public.errors.append(f"warren_load_{name} of {host} is {truncated_text(given)!r}: give {ADDRESS_FORM}.")
-        manager[name] = str(given or default)
+        configured = surroundings.variables_of(host).get(f"warren_load_{name}")
+        if configured and not _is_address(str(configured)):
+            public.errors.append(
+                f"warren_load_{name} of {host} is {truncated_text(configured)!r}: give {ADDRESS_FORM}."
+            )
+        manager[name] = str(configured or default)
     return t.cast("Manager", manager)
 
 
-def free_port_base(first: int, nodes: int) -> int:
+def free_port_base(first_port: int, nodes: int) -> int:
     """Return the start of a range of free loopback ports that is large enough for ``nodes`` nodes.
 
-    The search begins at ``first`` and goes up in steps of 100. Returns ``first`` if no range is free.
+    The search begins at ``first_port`` and goes up in steps of 100. Returns ``first_port`` if no range is free.
     """
-    count = PORTS_PER_NODE * nodes
-    bases = range(first, 65536 - count, 100)
+    port_count = PORTS_PER_NODE * nodes
+    bases = range(first_port, 65536 - port_count, 100)
     return next(
-        (base for base in bases if not any(ports.is_in_use(f"127.0.0.1:{base + n}") for n in range(count))),
-        first,
+        (base for base in bases if not any(ports.is_in_use(f"127.0.0.1:{base + n}") for n in range(port_count))),
+        first_port,
     )
 
 
-def raft_hostname_errors(around: Surroundings, hosts: list[str]) -> t.Iterator[str]:
+def raft_hostname_errors(surroundings: Surroundings, hosts: list[str]) -> t.Iterator[str]:
     """Yield an error for each manager whose Raft address is a host name instead of an IP address.
 
     Warren needs an IP address both for a manager's certificate and to determine whether the manager is the leader.
     """
     for host in hosts:
-        given = str(around.variables_of(host).get("warren_load_raft_address") or "")
-        raft = given or _node_address(around, host)
-        if not _is_ip(raft.rpartition(":")[0] if given else raft):
+        configured = str(surroundings.variables_of(host).get("warren_load_raft_address") or "")
+        raft = configured or _node_address(surroundings, host)
+        if not _is_ip(raft.rpartition(":")[0] if configured else raft):
             yield (
                 f"{host} would listen on {raft}, but Warren needs an IP address, not a host name: set this host's "
                 "warren_load_node_address to an address that the other nodes can reach."
             )
 
 
-def _node_address(around: Surroundings, host: str) -> str:
-    variables = around.variables_of(host)
-    if given := variables.get("warren_load_node_address"):
-        return str(given)
+def _node_address(surroundings: Surroundings, host: str) -> str:
+    variables = surroundings.variables_of(host)
+    if configured := variables.get("warren_load_node_address"):
+        return str(configured)
     name = str(variables.get("ansible_host") or host)
     # Another generator may know a name that this machine does not, and a forwarded SSH port says nothing about the API.
-    if _is_ip(name) or not is_controller(around, next(iter(around.groups.get("generators", ())), "localhost")):
+    if _is_ip(name) or not is_controller(
+        surroundings, next(iter(surroundings.groups.get("generators", ())), "localhost")
+    ):
         return name
-    real = around.real_name(name, variables)
-    return name if LOOPBACK.match(f"[{real}]" if ":" in real else f"{real}:") else real
+    resolved_name = surroundings.real_name(name, variables)
+    return (
+        name if LOOPBACK.match(f"[{resolved_name}]" if ":" in resolved_name else f"{resolved_name}:") else resolved_name
+    )
 
 
 def _is_address(text: str) -> bool:

@@ -49,9 +49,9 @@ OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "w
 SIMULATED = "Simulated managers have no profiles: to profile a real Warren, give its path in warren_load_binary."
 
 
-def derive(public: Public, around: Surroundings) -> Settings:
+def derive(public: Public, surroundings: Surroundings) -> Settings:
     """Return all settings that the roles and playbooks read. Invalid settings are reported under the `errors` key."""
-    cluster = Cluster(public, around)
+    cluster = Cluster(public, surroundings)
     # Skip port_base, which Cluster has already parsed because its maximum depends on the cluster.
     declared = t.cast(Declared, {name: public.get(name) for name in PASS_THROUGH if name != "port_base"})
     declared["repairs"], declared["fixed"] = _repairs(cluster), cluster.fixed
@@ -64,13 +64,13 @@ def derive(public: Public, around: Surroundings) -> Settings:
         **_connection(cluster),
         **(monitoring := _processes(cluster)),
         **_load(cluster, monitoring["samplers"]),
-        "judged_fixed": [] if around.is_base else cluster.fixed,
+        "judged_fixed": [] if surroundings.is_base else cluster.fixed,
         "_flags": {},
         "_notes": cluster.notes() + _idle_repair_notes(cluster, declared["repairs"]),
         "_start_errors": cluster.start_errors,
         "_at_start": cluster.at_start,
         "_other_shape": cluster.other_shape,
-        "_cuts_power": around.cuts_power,
+        "_cuts_power": surroundings.cuts_power,
         "_embedded": cluster.embedded,
         "_network": _network(cluster),
         "errors": list(dict.fromkeys(public.errors)),
@@ -96,22 +96,24 @@ def _network(cluster: Cluster) -> SandboxNetwork:
 
 def _repairs(cluster: Cluster) -> list[str]:
     """Return the repairs that were given, or else those of the running sandbox. Records an error for unknown ones."""
-    given, known = cluster.public.get("repairs"), sorted({*OF_THE_SIMULATOR, *OF_HOLLOW_WORKERS})
-    if not set(given) <= set(known):
-        cluster.public.record_invalid("repairs", cluster.public.given("repairs"), f"choose from {', '.join(known)}")
-    return given or [name for name in cluster.found.get("repairs", "").split(",") if name]
+    requested, valid_names = cluster.public.get("repairs"), sorted({*OF_THE_SIMULATOR, *OF_HOLLOW_WORKERS})
+    if not set(requested) <= set(valid_names):
+        cluster.public.record_invalid(
+            "repairs", cluster.public.given("repairs"), f"choose from {', '.join(valid_names)}"
+        )
+    return requested or [name for name in cluster.found.get("repairs", "").split(",") if name]
 
 
 def _idle_repair_notes(cluster: Cluster, repairs: list[str]) -> list[str]:
     """Return a note if only the workers' repairs can take effect. If none can, the whole setting counts as unused."""
-    idle = [] if cluster.simulated else [name for name in repairs if name in OF_THE_SIMULATOR]
-    if not idle or not set(repairs) & set(OF_HOLLOW_WORKERS):
+    idle_repairs = [] if cluster.simulated else [name for name in repairs if name in OF_THE_SIMULATOR]
+    if not idle_repairs or not set(repairs) & set(OF_HOLLOW_WORKERS):
         return []
-    return [f"In warren_load_repairs, {' and '.join(idle)} can have no effect: the managers are not simulated."]
+    return [f"In warren_load_repairs, {' and '.join(idle_repairs)} can have no effect: the managers are not simulated."]
 
 
 def _nodes(cluster: Cluster) -> NodeSettings:
-    public, around = cluster.public, cluster.around
+    public, surroundings = cluster.public, cluster.around
     rate = public.get("memory_profile_rate")
     source = public.get("binary") or cluster.found.get("binary", "")
     return {
@@ -128,84 +130,90 @@ def _nodes(cluster: Cluster) -> NodeSettings:
         "program": os.path.basename(displayable_url(source if cluster.binary else "")) or "warren",
         "environment": {"GODEBUG": f"memprofilerate={rate}"} if rate else {},
         "kept_nodes": [node["node"] for node in cluster.running if node["labels"].get("run", "") != "yes"],
-        "lost_nodes": around.lost(cluster.dir) if cluster.sandbox and not cluster.found else [],
+        "lost_nodes": surroundings.lost(cluster.dir) if cluster.sandbox and not cluster.found else [],
         "running_managers": [node["node"] for node in cluster.running if node["labels"].get("role") == "manager"],
         "hollow_workers": cluster.hollow,
         "workers_apart": cluster.apart,
         "fleet_hosts": cluster.fleet_hosts,
         "fleets": cluster.fleets,
-        "fleet": cluster.fleet(around.host),
+        "fleet": cluster.fleet(surroundings.host),
         # Outside the sandbox, hollow workers get their own name prefix, so they cannot replace a real worker's record.
         "hollow_prefix": "worker-" if cluster.sandbox else "wl-hollow-",
     }
 
 
 def _hosts(cluster: Cluster) -> HostSettings:
-    public, around = cluster.public, cluster.around
+    public, surroundings = cluster.public, cluster.around
     # Cloud hosts created by the hosts-up playbook are marked with the variable warren_load_host_id.
     # Lima VMs created by hosts-up are marked with lima_owner, because the Lima inventory also lists other VMs.
-    mark = OWNER_MARKS.get(public.get("provider"))
-    created_by_us = bool(mark and around.variables_of(around.host).get(mark))
-    remote = inventory.hosts_to_check(around, include_root=True)
+    owner_variable = OWNER_MARKS.get(public.get("provider"))
+    created_by_us = bool(owner_variable and surroundings.variables_of(surroundings.host).get(owner_variable))
+    remote_hosts = inventory.hosts_to_check(surroundings, include_root=True)
     # The nodes of an externally managed cluster need no root access, because we only read their memory usage.
-    need_root = inventory.hosts_to_check(around) if cluster.ours else [cluster.generator]
+    root_hosts = inventory.hosts_to_check(surroundings) if cluster.ours else [cluster.generator]
     return {
-        "local": around.local,
-        "logins": remote,
-        "refusals": list(inventory.login_errors(around, need_root)),
+        "local": surroundings.local,
+        "logins": remote_hosts,
+        "refusals": list(inventory.login_errors(surroundings, root_hosts)),
         # The run's lock is stored on a manager host, where all controllers can see it even if Warren is down.
         # lock_host is empty if the inventory has no manager host that we log in to.
         "lock_host": "" if cluster.embedded else next(iter(cluster.inventory), ""),
-        "_own_vms": [host for host in remote if around.variables_of(host).get(OWNER_MARKS["lima"])],
+        "_own_vms": [host for host in remote_hosts if surroundings.variables_of(host).get(OWNER_MARKS["lima"])],
         "manager_hosts": cluster.hosts,
         "worker_hosts": cluster.workers,
         "workers_to_spare": int(len(cluster.workers) * public.get("missing_workers") / 100),
-        "worker_kind": cluster.kinds.get(around.host, ""),
+        "worker_kind": cluster.kinds.get(surroundings.host, ""),
         "install_runtime": public.get("install_runtime", created_by_us),
-        "python": str(around.variables_of(cluster.generator).get("generator_python") or around.playbook_python),
+        "python": str(
+            surroundings.variables_of(cluster.generator).get("generator_python") or surroundings.playbook_python
+        ),
     }
 
 
 def _folders(cluster: Cluster) -> PathSettings:
-    public, around = cluster.public, cluster.around
-    controller = replace(around, local=True)  # the controller's paths, whichever host runs the lookup
-    state_dir, controller_state = folders.state_dir(public, around), folders.state_dir(public, controller)
+    public, surroundings = cluster.public, cluster.around
+    controller = replace(surroundings, local=True)  # the controller's paths, whichever host runs the lookup
+    state_dir, controller_state = folders.state_dir(public, surroundings), folders.state_dir(public, controller)
     controller_dir = folders.cluster_dir(public, controller, cluster.name)
-    sees_controller = around.local or around.variables_of(around.host).get("ansible_connection") == NETNS_CONNECTION
+    sees_controller = (
+        surroundings.local or surroundings.variables_of(surroundings.host).get("ansible_connection") == NETNS_CONNECTION
+    )
     # Hollow workers in network namespaces use the generator's Python, but cannot see the generator's state folder.
     # Use the libraries in the controller's state folder on every host that can see the controller's files.
     libraries_dir = f"{controller_state if sees_controller else state_dir}/libraries"
-    first = next(iter(cluster.inventory), around.host)
-    wheels = path_setting(public, around, "wheels")
-    if wheels and not around.is_folder(wheels):
+    first_manager = next(iter(cluster.inventory), surroundings.host)
+    wheels = path_setting(public, surroundings, "wheels")
+    if wheels and not surroundings.is_folder(wheels):
         public.errors.append(
             f"warren_load_wheels is {wheels}, which is not a folder on the controller: give a folder of "
             "wheels, or leave it out."
         )
     return {
         "wheels": wheels,
-        "image_archive": path_setting(public, around, "image_archive")
+        "image_archive": path_setting(public, surroundings, "image_archive")
         or (f"{controller_dir}/{SLEEP_IMAGE}" if cluster.sandbox_range else ""),
-        "objectives_file": path_setting(public, around, "objectives_file"),
-        "services_file": path_setting(public, around, "services_file"),
-        "results_dir": path_setting(public, around, "results_dir") or around.results_home,
+        "objectives_file": path_setting(public, surroundings, "objectives_file"),
+        "services_file": path_setting(public, surroundings, "services_file"),
+        "results_dir": path_setting(public, surroundings, "results_dir") or surroundings.results_home,
         "controller_dir": controller_dir,
-        "programs_dir": folders.downloads_dir(public, around),
+        "programs_dir": folders.downloads_dir(public, surroundings),
         "packed_dir": f"{controller_state}/packed",
         "state_dir": state_dir,
         "libraries_dir": libraries_dir,
         "venv": libraries_dir,  # deprecated
         "dir": cluster.dir,
-        "node_dir": f"{cluster.dir}/{around.host}",
+        "node_dir": f"{cluster.dir}/{surroundings.host}",
         # Several generators may be aliases of one machine, so each needs its own folder.
-        "shares_dir": f"{cluster.dir}/share-{WORDS.sub('_', around.host)}",
-        "first_manager_dir": f"{cluster.dir_on(first)}/{first}",
-        "worker_dir": f"{cluster.dir}/{cluster.worker(around.host)}",
+        "shares_dir": f"{cluster.dir}/share-{WORDS.sub('_', surroundings.host)}",
+        "first_manager_dir": f"{cluster.dir_on(first_manager)}/{first_manager}",
+        "worker_dir": f"{cluster.dir}/{cluster.worker(surroundings.host)}",
         "lock_file": f"{cluster.dir}/locks/{cluster.name}.json",
         "simulator": f"{controller_dir if sees_controller else cluster.dir}/warren-simulator.pyz",
         # Skip cryptography on remote hosts: only simulated managers need it, and they never run remotely.
         "requirements": [
-            library for library in around.requirements if sees_controller or not library.startswith("cryptography")
+            library
+            for library in surroundings.requirements
+            if sees_controller or not library.startswith("cryptography")
         ],
     }
 
@@ -213,11 +221,11 @@ def _folders(cluster: Cluster) -> PathSettings:
 def _connection(cluster: Cluster) -> ApiSettings:
     public, managers = cluster.public, cluster.managers
     # Make TLS paths on the controller absolute, because modules run in the playbook's folder and not in the user's.
-    sender = cluster.around if inventory.is_controller(cluster.around, cluster.generator) else None
-    ca_file = path_setting(public, sender, "ca_file")
+    path_context = cluster.around if inventory.is_controller(cluster.around, cluster.generator) else None
+    ca_file = path_setting(public, path_context, "ca_file")
     cert_file, key_file = (
-        path_setting(public, sender, "client_cert_file"),
-        path_setting(public, sender, "client_key_file"),
+        path_setting(public, path_context, "client_cert_file"),
+        path_setting(public, path_context, "client_key_file"),
     )
     if cluster.tls != "plaintext" and cluster.hosts:
         folder = cluster.dir_on(cluster.generator)
@@ -256,8 +264,8 @@ def _connection(cluster: Cluster) -> ApiSettings:
 def _sandbox_ca(cluster: Cluster) -> str:
     """Return the first manager's copy of the CA certificate, or a running manager's if that one was wiped."""
     names = [cluster.hosts[0], *(node["node"] for node in cluster.running if node["node"] in cluster.hosts)]
-    copies = [f"{cluster.dir}/{name}/home/.warren/certs/manager-{name}/ca.crt" for name in names]
-    return next(filter(cluster.around.is_file, copies), copies[0])
+    ca_paths = [f"{cluster.dir}/{name}/home/.warren/certs/manager-{name}/ca.crt" for name in names]
+    return next(filter(cluster.around.is_file, ca_paths), ca_paths[0])
 
 
 def _processes(cluster: Cluster) -> MonitoringSettings:
@@ -279,7 +287,7 @@ def _processes(cluster: Cluster) -> MonitoringSettings:
 
 
 def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
-    public, earlier = cluster.public, len(cluster.public.errors)
+    public, earlier_error_count = cluster.public, len(cluster.public.errors)
     size = load_plan.workload(cluster)
     clock_factor = float(public.get("clock_factor", cluster.found.get("clock_factor")))
     fault = _fault(cluster, samplers, size["services"])
@@ -302,7 +310,7 @@ def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
         "remove_orphans": public.get("orphans") == "remove",
     }
     if not cluster.around.plans_load:  # such a playbook gets only some of a load's settings, such as its scale
-        del public.errors[earlier:]
+        del public.errors[earlier_error_count:]
     return load
 
 
@@ -310,37 +318,42 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
     public, role = cluster.public, cluster.public.get("fault_target")
     if not role:
         return None
-    nodes, count = {host: host for host in cluster.hosts}, len(cluster.hosts)
+    nodes, node_count = {host: host for host in cluster.hosts}, len(cluster.hosts)
     if role == "worker":
         nodes = {cluster.worker(host): host for host in cluster.workers} | {name: name for name in cluster.apart}
-        count = len(cluster.workers) or cluster.hollow
+        node_count = len(cluster.workers) or cluster.hollow
     rate = public.get("create_rate")
-    earlier = set(public.errors)
-    why_one = cluster.why_one_manager if cluster.single_manager else ""
-    fault = fault_plans.fault_plan(public, role, count, services, rate, cluster.endpoint, why_one)
+    earlier_errors = set(public.errors)
+    why_one_manager = cluster.why_one_manager if cluster.single_manager else ""
+    fault = fault_plans.fault_plan(public, role, node_count, services, rate, cluster.endpoint, why_one_manager)
     fault = power_loss.final_unless_restartable(fault, cluster.fixed)
     fault["candidates"] = fault_plans.candidates(fault, samplers, nodes, cluster.managers, cluster.around.shares_kernel)
-    public.errors.extend(fault_plans.restart_errors(fault, cluster.fixed, count, simulated=cluster.simulated))
+    public.errors.extend(fault_plans.restart_errors(fault, cluster.fixed, node_count, simulated=cluster.simulated))
     # Refuse a fault that also hits the generator's host, except in the sandbox, where all nodes share that host.
     if not cluster.sandbox:
         public.errors.extend(fault_plans.generator_host_errors(fault, cluster.generator))
-    cluster.start_errors += [error for error in public.errors if error not in earlier]
+    cluster.start_errors += [error for error in public.errors if error not in earlier_errors]
     return fault
 
 
 def node_flags(facts: Settings) -> dict[str, list[str]]:
     """Return the command-line flags that the settings add for a simulated manager and for hollow workers."""
-    both = ["--dialect", facts["dialect"], "--clock-factor", f"{facts['clock_factor']}"]
-    manager = [*(["--manager-only"] if facts["dialect"] == "containers" else []), *both, "--costs", facts["costs"]]
-    manager += [word for name in facts["defects"] for word in ("--defect", name)]
-    manager += [word for name in facts["repairs"] if name not in OF_HOLLOW_WORKERS for word in ("--repair", name)]
-    hollow = [*both, "--heartbeats", facts["heartbeats"], "--server-name", facts["tls_name"]]
-    hollow += [word for name in hollow_repairs(facts["repairs"], facts["fixed"]) for word in ("--repair", name)]
+    shared_flags = ["--dialect", facts["dialect"], "--clock-factor", f"{facts['clock_factor']}"]
+    manager_flags = [
+        *(["--manager-only"] if facts["dialect"] == "containers" else []),
+        *shared_flags,
+        "--costs",
+        facts["costs"],
+    ]
+    manager_flags += [word for name in facts["defects"] for word in ("--defect", name)]
+    manager_flags += [word for name in facts["repairs"] if name not in OF_HOLLOW_WORKERS for word in ("--repair", name)]
+    hollow_flags = [*shared_flags, "--heartbeats", facts["heartbeats"], "--server-name", facts["tls_name"]]
+    hollow_flags += [word for name in hollow_repairs(facts["repairs"], facts["fixed"]) for word in ("--repair", name)]
     # Nothing really runs in the sandbox or on the simulator, so hollow workers take any service there.
-    hollow += [] if facts["sandbox"] or facts["simulated"] else ["--load-only"]
-    hollow += ["--managers", facts["raft_map"]] if facts["raft_map"] else []
-    hollow += ["--plaintext"] if facts["tls"] == "plaintext" else []
+    hollow_flags += [] if facts["sandbox"] or facts["simulated"] else ["--load-only"]
+    hollow_flags += ["--managers", facts["raft_map"]] if facts["raft_map"] else []
+    hollow_flags += ["--plaintext"] if facts["tls"] == "plaintext" else []
     # These are for hollow workers that see the generator's files.
     files = {"--client-cert-file": facts["client_cert_file"], "--client-key-file": facts["client_key_file"]}
-    client = [word for flag, path in files.items() if path for word in (flag, path)]
-    return {"manager": manager, "hollow": hollow, "client": client}
+    client_flags = [word for flag, path in files.items() if path for word in (flag, path)]
+    return {"manager": manager_flags, "hollow": hollow_flags, "client": client_flags}

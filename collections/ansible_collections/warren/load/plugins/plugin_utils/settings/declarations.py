@@ -84,28 +84,28 @@ class Setting:
         seconds = duration_seconds(text, unit)
         if self.minimum * unit <= seconds < NUMBER_LIMIT and seconds <= self.maximum * unit:
             return seconds / unit
-        least = self._format_duration(self.minimum) if self.minimum else "0"
-        most = self._format_duration(self.maximum) if self.maximum < NUMBER_LIMIT else "30 years"
-        bare = "90" if self.unit == "seconds" else f"90 ({self.unit})"
-        raise ValueError(f"give a time from {least} to {most}, such as {bare}, 15m or 1h30m")
+        minimum_text = self._format_duration(self.minimum) if self.minimum else "0"
+        maximum_text = self._format_duration(self.maximum) if self.maximum < NUMBER_LIMIT else "30 years"
+        plain_example = "90" if self.unit == "seconds" else f"90 ({self.unit})"
+        raise ValueError(f"give a time from {minimum_text} to {maximum_text}, such as {plain_example}, 15m or 1h30m")
 
     def _format_duration(self, value: float) -> str:
         return f"{value:.10g} {self.unit.removesuffix('s') if value == 1 else self.unit}"
 
     def _parse_number(self, text: str) -> float:
-        whole = self.kind == "Integer"
+        is_integer = self.kind == "Integer"
         try:
             number = float(text)
         except ValueError:
             number = math.nan
         has_maximum = self.maximum != NUMBER_LIMIT
         small_enough = number <= self.maximum if has_maximum else number < NUMBER_LIMIT
-        if self.minimum <= number and small_enough and (number.is_integer() or not whole):
-            return int(number) if whole else number
+        if self.minimum <= number and small_enough and (number.is_integer() or not is_integer):
+            return int(number) if is_integer else number
         allowed = f"less than {NUMBER_LIMIT:.0f}" if number >= NUMBER_LIMIT else f"{self.minimum:g} or more"
         if has_maximum:
             allowed = f"{self.minimum:g} to {self.maximum:.10g}"
-        raise ValueError(f"it must be {'a whole number' if whole else 'a number'}, {allowed}")
+        raise ValueError(f"it must be {'a whole number' if is_integer else 'a number'}, {allowed}")
 
 
 def as_text(value: object) -> str:
@@ -118,20 +118,20 @@ def as_text(value: object) -> str:
 
 def _parse_option(name: str, section: str, option: _Option) -> Setting:
     description = option["description"]
-    form = t.cast(
+    type_match = t.cast(
         "re.Match[str]", TYPE_PATTERN.search(description if isinstance(description, str) else description[-1])
     )
-    kind = form["kind"] or "Text"
+    kind = type_match["kind"] or "Text"
     return Setting(
         name=name,
         section=section,
         kind=kind,
         default=option.get("default"),
-        short=form["short"] or "",
-        choices=tuple(re.findall(r"V\((.+?)\)", form["choices"] or "")),
-        unit=form["unit"] or "",
-        minimum=float(form["minimum"] or 0),
-        maximum=float(form["maximum"] or NUMBER_LIMIT),
+        short=type_match["short"] or "",
+        choices=tuple(re.findall(r"V\((.+?)\)", type_match["choices"] or "")),
+        unit=type_match["unit"] or "",
+        minimum=float(type_match["minimum"] or 0),
+        maximum=float(type_match["maximum"] or NUMBER_LIMIT),
     )
 
 

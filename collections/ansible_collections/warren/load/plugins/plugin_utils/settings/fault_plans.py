@@ -73,17 +73,23 @@ def fault_plan(
         why_one_manager: The reason why no second manager can join, or "" if one can.
     """
     # v1.6.0 cannot restart a manager on its data, so by default the only one is cut off until all workers are overdue.
-    alone = role == "leader" and node_count == 1
-    kind = "cut" if alone and public.given("fault") is None else public.get("fault")
+    is_only_manager = role == "leader" and node_count == 1
+    kind = "cut" if is_only_manager and public.given("fault") is None else public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
-    factor = public.get("clock_factor")
+    clock_factor = public.get("clock_factor")
     if kind in UNRESPONSIVE_KINDS and kind not in (*FATAL, *RESTARTING) and public.given("fault_seconds") is None:
-        seconds = DEFAULT_OUTAGE / factor if role == "worker" else NODE_DOWN_WITHIN / factor if alone else seconds
-    after = public.get("fault_after", DEFAULT_DELAYS[role])
+        seconds = (
+            DEFAULT_OUTAGE / clock_factor
+            if role == "worker"
+            else NODE_DOWN_WITHIN / clock_factor
+            if is_only_manager
+            else seconds
+        )
+    delay = public.get("fault_after", DEFAULT_DELAYS[role])
     anyway = public.get("fault_anyway")
     # Repeated faults start `seconds` apart. Each lasts that long, except for a kill, which is instantaneous.
-    last = after + (count - 1 if kind in FATAL else count) * seconds
-    span = services / create_rate if create_rate else last + MARGIN
+    fault_end = delay + (count - 1 if kind in FATAL else count) * seconds
+    create_seconds = services / create_rate if create_rate else fault_end + MARGIN
     if endpoint:
         public.errors.append(
             "A fault needs access to the target hosts, but warren_load_endpoint is only an address: give an inventory "
@@ -106,11 +112,11 @@ def fault_plan(
     return {
         "role": role,
         "kind": kind,
-        "after": after,
+        "after": delay,
         "seconds": seconds,
         "count": count,
-        "alone": alone,
-        "noticed": kind in FATAL or seconds * factor >= NODE_DOWN_WITHIN,
+        "alone": is_only_manager,
+        "noticed": kind in FATAL or seconds * clock_factor >= NODE_DOWN_WITHIN,
         "together": public.get("fault_together"),
         "anyway": anyway,
         "ask": {
@@ -121,17 +127,17 @@ def fault_plan(
             "bytes_per_second": public.get("fault_disk_rate"),
             "iops": public.get("fault_disk_iops"),
         },
-        "last": last,
-        "span": span,
-        "create_rate": create_rate or _fitting_rate(services, last),
+        "last": fault_end,
+        "span": create_seconds,
+        "create_rate": create_rate or _fitting_rate(services, fault_end),
         "probe_rate": public.get("probe_rate"),
         "candidates": [],
     }
 
 
-def _fitting_rate(services: int, last: float) -> float:
-    """Return a rate at which the creates outlast a fault that ends after ``last`` seconds. The first is sent at 0."""
-    return min(services / (last + MARGIN), max(1, services - 1) / (last + MIN_MARGIN))
+def _fitting_rate(services: int, fault_end: float) -> float:
+    """Return a rate at which the creates outlast a fault that ends after ``fault_end`` seconds. The first is sent at 0."""
+    return min(services / (fault_end + MARGIN), max(1, services - 1) / (fault_end + MIN_MARGIN))
 
 
 def restart_errors(fault: FaultPlan, fixed: t.Collection[str], managers: int, *, simulated: bool) -> t.Iterator[str]:
@@ -161,13 +167,13 @@ def pacing_error(fault: FaultPlan, services: int) -> str:
     seconds = (services - 1) / fault["create_rate"]
     if seconds > fault["last"]:
         return ""
-    fitting = decimal.Context(prec=2, rounding=decimal.ROUND_DOWN).create_decimal(
+    max_rate = decimal.Context(prec=2, rounding=decimal.ROUND_DOWN).create_decimal(
         str(_fitting_rate(services, fault["last"]))
     )
     return (
         f"warren_load_create_rate of {fault['create_rate']:g} creates {services} services within {seconds:.0f} "
         f"s, but the fault ends only after {fault['last']:.0f} s, so no write would follow the "
-        f"fault: set a rate of at most {fitting:f}, or leave it out."
+        f"fault: set a rate of at most {max_rate:f}, or leave it out."
     )
 
 
@@ -184,25 +190,25 @@ def deadline_error(fault: FaultPlan, services: int, deadline: float) -> str:
 
 def count_error(fault: FaultPlan) -> str:
     """Return an error if there are more faults than targets, or else "". Each fault hits a different node."""
-    targets = len(fault["candidates"]) - (fault["role"] == "follower")
-    if not fault["candidates"] or fault["count"] <= targets:
+    target_count = len(fault["candidates"]) - (fault["role"] == "follower")
+    if not fault["candidates"] or fault["count"] <= target_count:
         return ""
-    remedies = ["lower it"] if targets else []
+    remedies = ["lower it"] if target_count else []
     remedies.append(ADD_WORKERS if fault["role"] == "worker" else "start more managers")
     return (
         f"warren_load_fault_count is {fault['count']}, and each fault hits another node, but the cluster has only "
-        f"{pluralize(targets, fault['role'])}: {', or '.join(remedies)}."
+        f"{pluralize(target_count, fault['role'])}: {', or '.join(remedies)}."
     )
 
 
-def estimate_recovery(fault: FaultPlan, factor: float, scheduling: float) -> tuple[float, float]:
+def estimate_recovery(fault: FaultPlan, clock_factor: float, scheduling: float) -> tuple[float, float]:
     """Estimate the (minimum, maximum) seconds from the last create until the recovery succeeds or fails."""
     if fault.get("final"):
         return 0.0, GIVE_UP_SECONDS
-    silent = fault["kind"] in UNRESPONSIVE_KINDS
-    hit = fault["after"] + (fault["count"] - 1) * fault["seconds"]  # when the last fault starts
-    known = hit + (DETECTION_SECONDS / factor if silent else 0.0) - fault["span"]
-    return max(0.0, known), max(0.0, known) + REPLACEMENT_SECONDS / factor + scheduling
+    is_unresponsive = fault["kind"] in UNRESPONSIVE_KINDS
+    last_start = fault["after"] + (fault["count"] - 1) * fault["seconds"]  # when the last fault starts
+    detection_wait = last_start + (DETECTION_SECONDS / clock_factor if is_unresponsive else 0.0) - fault["span"]
+    return max(0.0, detection_wait), max(0.0, detection_wait) + REPLACEMENT_SECONDS / clock_factor + scheduling
 
 
 def describe_fault(fault: FaultPlan, start: str = "the first create") -> str:
@@ -211,11 +217,11 @@ def describe_fault(fault: FaultPlan, start: str = "the first create") -> str:
     target = "the only manager" if fault.get("alone") else targets[fault["role"]]
     if fault["count"] > 1:
         target = f"{fault['count']} {fault['role']}s, one after another"
-    lasts = "for good" if fault["kind"] in FATAL or fault.get("final") else f"for {fault['seconds']:g} s"
+    duration_text = "for good" if fault["kind"] in FATAL or fault.get("final") else f"for {fault['seconds']:g} s"
     why = ", which outlasts v1.6.0's timeout for nodes" if fault.get("alone") and fault["noticed"] else ""
     return (
         f"{fault['kind']} of {target}, {fault['after']:g} s after {start}, "
-        f"{lasts}{'' if fault['kind'] in FATAL else why}"
+        f"{duration_text}{'' if fault['kind'] in FATAL else why}"
     )
 
 
@@ -238,10 +244,10 @@ def explain_effects(fault: FaultPlan, fixed: t.Collection[str] = ()) -> list[str
         if fault["noticed"] and MANAGER_OUTAGE.id not in fixed:
             notes[-1] += f" Expect all containers to be replaced. {MANAGER_OUTAGE.assumption}"
     elif fault["role"] == "leader" and fault["kind"] in UNRESPONSIVE_KINDS:
-        workers = "Workers must follow the new leader, and their containers must keep running."
+        workers_note = "Workers must follow the new leader, and their containers must keep running."
         if FAILOVER.id not in fixed:
-            workers = f"Expect all workers to be marked down, and their containers to fail. {FAILOVER.assumption}"
-        notes.append(f"The cluster refuses writes until another manager leads. {workers}")
+            workers_note = f"Expect all workers to be marked down, and their containers to fail. {FAILOVER.assumption}"
+        notes.append(f"The cluster refuses writes until another manager leads. {workers_note}")
     elif fault["role"] == "worker" and fault["kind"] in UNRESPONSIVE_KINDS and not fault["noticed"]:
         notes.append(
             "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and may not notice such a short "
@@ -281,28 +287,33 @@ def candidates(
 
     ``nodes`` maps the process name of each eligible manager or worker to its node name.
     """
-    names, api = [row["name"] for row in managers], [row["api_address"] for row in managers]
-    raft = [row["raft_address"] for row in managers]
+    manager_names, api_addresses = [row["name"] for row in managers], [row["api_address"] for row in managers]
+    raft_addresses = [row["raft_address"] for row in managers]
     targets: list[FaultTarget] = []
     for sampler in samplers:
-        base = posixpath.dirname(posixpath.dirname(sampler["dir"]))
+        cluster_dir = posixpath.dirname(posixpath.dirname(sampler["dir"]))
         for process in sampler["processes"]:
             if process["name"] not in nodes or "pid_file" not in process:
                 continue
-            ask = {
+            arguments = {
                 **fault["ask"],
                 "kind": fault["kind"],
                 "target": nodes[process["name"]],
                 "pid_file": process["pid_file"],
                 # Managers connect to each other's API and Raft ports. Workers connect only to the API.
-                "addresses": [*api, *raft] if process["name"] in names else api,
+                "addresses": [*api_addresses, *raft_addresses] if process["name"] in manager_names else api_addresses,
                 "path": "",  # the host knows the process's data folder
                 "shares_kernel": shares_kernel(sampler["host"]),
                 "anyway": fault["anyway"],
                 "together": fault["together"],
             }
             targets.append(
-                {"name": nodes[process["name"]], "host": sampler["host"], "dir": f"{base}/faults", "ask": ask}
+                {
+                    "name": nodes[process["name"]],
+                    "host": sampler["host"],
+                    "dir": f"{cluster_dir}/faults",
+                    "ask": arguments,
+                }
             )
     return targets
 
@@ -310,8 +321,8 @@ def candidates(
 def generator_host_errors(fault: FaultPlan, generator: str) -> t.Iterator[str]:
     """Yield an error if the fault would also hit the generator's host, which would distort the measurements."""
     names = [target["name"] for target in fault["candidates"] if target["host"] == generator]
-    only_process = fault["kind"] == "cut" and fault.get("alone")
-    if names and fault["kind"] in HOST_WIDE_FAULTS and not only_process and not fault["anyway"]:
+    hits_only_process = fault["kind"] == "cut" and fault.get("alone")
+    if names and fault["kind"] in HOST_WIDE_FAULTS and not hits_only_process and not fault["anyway"]:
         yield (
             f"The load is sent from the host of {' and '.join(names)}, which the fault `{fault['kind']}` would hit as "
             f"well: put another host into the group `generators`, or {ANYWAY}."

@@ -15,9 +15,15 @@ from .values import Public
 
 def fixed_defects(public: Public) -> list[str]:
     """Return the ids of the defects that the build no longer has, in the table's order. Records an unknown one."""
-    given = public.get("fixed")
-    if not set(given) <= set(DEFECTS):
-        meant = [correction(word, DEFECTS) for word in re.findall(r"""[^\s;+\[\]'"]+""", " ".join(given).lower())]
-        remedy = f"write {','.join(meant)}" if meant and all(meant) else f"choose from {', '.join(DEFECTS)}"
+    listed_ids = public.get("fixed")
+    if not set(listed_ids) <= set(DEFECTS):
+        corrections = [
+            correction(word, DEFECTS) for word in re.findall(r"""[^\s;+\[\]'"]+""", " ".join(listed_ids).lower())
+        ]
+        remedy = (
+            f"write {','.join(corrections)}"
+            if corrections and all(corrections)
+            else f"choose from {', '.join(DEFECTS)}"
+        )
         public.record_invalid("fixed", public.given("fixed"), remedy)
-    return [name for name in DEFECTS if name in given]
+    return [name for name in DEFECTS if name in listed_ids]

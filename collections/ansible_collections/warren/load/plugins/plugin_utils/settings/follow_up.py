@@ -44,12 +44,12 @@ def remember_cluster(variables: Variables, templar: Templar, loader: DataLoader)
 
 def set_by_play(variables: Variables, templar: Templar, loader: DataLoader) -> dict[str, object]:
     """Return the variables with which a task's play describes its cluster, unless -e overrides them."""
-    magic, typed = magic_variables(variables), set(map(setting_of, load_extra_vars(loader)))
-    names = [PREFIX + name for name in _OF_A_NEW_CLUSTER if PREFIX + name in variables and name not in typed]
+    magic, typed_settings = magic_variables(variables), set(map(setting_of, load_extra_vars(loader)))
+    names = [PREFIX + name for name in _OF_A_NEW_CLUSTER if PREFIX + name in variables and name not in typed_settings]
     if not (names and "hostvars" in magic):
         return {}
-    listed = inventory_variables(magic["hostvars"], magic.get("inventory_hostname", "localhost"))
-    play_vars = {name: variables[name] for name in names if variables[name] != listed.get(name)}
+    inventory_vars = inventory_variables(magic["hostvars"], magic.get("inventory_hostname", "localhost"))
+    play_vars = {name: variables[name] for name in names if variables[name] != inventory_vars.get(name)}
     settings = {PREFIX + name: value for name, value in host_settings(play_vars, templar.template).items()}
     return {name: settings[name] for name in (*_SELECTORS, *settings) if name in settings}
 
@@ -60,17 +60,21 @@ def follow_up(playbook: str, after: shell.Command | None = None) -> shell.Comman
     For example: ``follow_up("cluster-down").setting(wipe="true").text(sudo=True)``.
     """
     # cluster-up must start the cluster that the play asked for. The others only have to find it.
-    of_play = {
+    play_settings = {
         name: value for name, value in _selected_by_play.items() if playbook == "cluster-up" or name in _SELECTORS
     }
-    before, settings = (after or command_line.typed()).setting(**of_play), set(USED[playbook]) - RISKY
+    base_command, settings = (after or command_line.typed()).setting(**play_settings), set(USED[playbook]) - RISKY
     if playbook == "report":  # it needs these to find the journal of a killed run
         settings |= {"state_dir", "cluster", "endpoint"}
     if playbook != "cluster-up":  # the others start no program, so spare the user a placeholder for its URL
-        hidden = (setting_of(name) for name, value in before.without_secrets().variables.items() if value == REMOVED)
-        settings -= {"binary", "binary_sha256"} if "binary" in hidden else set()
-    options = [option for option in before.options if not option.startswith(tuple(command_line.TAG_OPTIONS.values()))]
-    return dataclasses.replace(with_only(before, settings), playbooks=[shell.playbook(playbook)], options=options)
+        masked_settings = (
+            setting_of(name) for name, value in base_command.without_secrets().variables.items() if value == REMOVED
+        )
+        settings -= {"binary", "binary_sha256"} if "binary" in masked_settings else set()
+    options = [
+        option for option in base_command.options if not option.startswith(tuple(command_line.TAG_OPTIONS.values()))
+    ]
+    return dataclasses.replace(with_only(base_command, settings), playbooks=[shell.playbook(playbook)], options=options)
 
 
 def advise(message: str, playbook: str, **settings: object) -> str:
@@ -80,15 +84,15 @@ def advise(message: str, playbook: str, **settings: object) -> str:
 
 def with_only(command: shell.Command, settings: Collection[str]) -> shell.Command:
     """Return a command with only these settings, Ansible's own variables and the files of variables."""
-    kept = {
+    kept_vars = {
         name: value
         for name, value in command.variables.items()
         if setting_of(name) in settings or name.startswith(("ansible_", "@"))
     }
     already_off = (name for name, value in command.variables.items() if value in _OFF.values())
-    off = switched_off([*names_in_files(kept), *already_off])
-    kept = {name: value for name, value in kept.items() if name not in off} | off
-    return dataclasses.replace(command, variables=referenced(kept, command.variables) | kept)
+    off_switches = switched_off([*names_in_files(kept_vars), *already_off])
+    kept_vars = {name: value for name, value in kept_vars.items() if name not in off_switches} | off_switches
+    return dataclasses.replace(command, variables=referenced(kept_vars, command.variables) | kept_vars)
 
 
 def switched_off(names: Iterable[str]) -> dict[str, object]:
@@ -96,16 +100,16 @@ def switched_off(names: Iterable[str]) -> dict[str, object]:
     return {name: _OFF[setting_of(name)] for name in sorted(names) if setting_of(name) in RISKY}
 
 
-def referenced(kept: Mapping[str, object], given: Mapping[str, object]) -> dict[str, object]:
-    """Return the other given variables that the templates in ``kept`` use.
+def referenced(kept_vars: Mapping[str, object], all_vars: Mapping[str, object]) -> dict[str, object]:
+    """Return the other given variables that the templates in ``kept_vars`` use.
 
     Commands end up in the results, and any name may hold a secret. So only paths and short numbers keep their values.
     """
-    templates = _TEMPLATE.findall(str([value for name, value in kept.items() if not is_secret(name)]))
+    templates = _TEMPLATE.findall(str([value for name, value in kept_vars.items() if not is_secret(name)]))
     variables = {}
-    for name in sorted(given.keys() - kept.keys() & set(re.findall(r"\w+", " ".join(templates)))):
-        harmless = os.path.exists(str(given[name])) or _SHORT_NUMBER.fullmatch(str(given[name]))
-        variables[name] = given[name] if harmless and not is_secret(name) else REMOVED
+    for name in sorted(all_vars.keys() - kept_vars.keys() & set(re.findall(r"\w+", " ".join(templates)))):
+        harmless = os.path.exists(str(all_vars[name])) or _SHORT_NUMBER.fullmatch(str(all_vars[name]))
+        variables[name] = all_vars[name] if harmless and not is_secret(name) else REMOVED
     return variables
 
 

@@ -72,12 +72,12 @@ class Surroundings:
         return self.variables_of(host).get("ansible_connection") in ("local", NETNS_CONNECTION)
 
 
-def is_controller(around: Surroundings, host: str) -> bool:
+def is_controller(surroundings: Surroundings, host: str) -> bool:
     """Return whether ``host`` is the controller."""
-    if host == around.host:
-        return around.local
-    known = host in around.groups.get("all", around.host_vars)
-    return not known or around.variables_of(host).get("ansible_connection") == "local"
+    if host == surroundings.host:
+        return surroundings.local
+    in_inventory = host in surroundings.groups.get("all", surroundings.host_vars)
+    return not in_inventory or surroundings.variables_of(host).get("ansible_connection") == "local"
 
 
 def login_of(host_variables: Variables) -> Login:
@@ -90,9 +90,9 @@ def machine_id(host_variables: Variables, host: str) -> str:
     return f"{host_variables.get('ansible_host') or host}:{host_variables.get('ansible_port') or 22}"
 
 
-def machine_of(around: Surroundings, host: str) -> str:
+def machine_of(surroundings: Surroundings, host: str) -> str:
     """Return the machine_id() of an inventory host, or "local" for the controller."""
-    return "local" if is_controller(around, host) else machine_id(around.variables_of(host), host)
+    return "local" if is_controller(surroundings, host) else machine_id(surroundings.variables_of(host), host)
 
 
 def abbreviate_names(names: t.Sequence[str]) -> str:
@@ -102,30 +102,38 @@ def abbreviate_names(names: t.Sequence[str]) -> str:
     )
 
 
-def hosts_to_check(around: Surroundings, include_root: bool = False) -> list[str]:
+def hosts_to_check(surroundings: Surroundings, include_root: bool = False) -> list[str]:
     """Return the remote hosts on which to test privilege escalation, to detect a wrong or missing sudo password.
 
     Hosts whose login user is root are skipped unless ``include_root`` is true. Set it to also find Python, and
     clusters in the old state folder, on those hosts.
     """
     hosts = (
-        host for group in ("managers", "workers", HOLLOW_GROUP, "generators") for host in around.groups.get(group, [])
+        host
+        for group in ("managers", "workers", HOLLOW_GROUP, "generators")
+        for host in surroundings.groups.get(group, [])
     )
-    remote = (host for host in dict.fromkeys(hosts) if not (around.shares_kernel(host) or is_controller(around, host)))
-    return [host for host in remote if include_root or around.variables_of(host).get("ansible_user") != "root"]
+    remote_hosts = (
+        host
+        for host in dict.fromkeys(hosts)
+        if not (surroundings.shares_kernel(host) or is_controller(surroundings, host))
+    )
+    return [
+        host for host in remote_hosts if include_root or surroundings.variables_of(host).get("ansible_user") != "root"
+    ]
 
 
-def login_errors(around: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str]:
+def login_errors(surroundings: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str]:
     """Yield one error for each reason why privilege escalation failed, with the affected hosts."""
     hosts_by_refusal: dict[tuple[str, ...], list[str]] = {}
     for host in hosts:
-        host_vars = around.variables_of(host)
+        host_vars = surroundings.variables_of(host)
         reason = str(login_of(host_vars).get("refused") or "")
         if reason:
-            user, other = (
+            user, become_user = (
                 host_vars.get("ansible_user") or "the user who logs in",
                 host_vars.get("ansible_become_user") or "root",
             )
-            hosts_by_refusal.setdefault((str(user), str(other), reason), []).append(host)
-    for (user, other, reason), names in hosts_by_refusal.items():
-        yield f"On {abbreviate_names(names)}, {user} cannot become {other} ({reason}): {remedy_for(reason)}."
+            hosts_by_refusal.setdefault((str(user), str(become_user), reason), []).append(host)
+    for (user, become_user, reason), names in hosts_by_refusal.items():
+        yield f"On {abbreviate_names(names)}, {user} cannot become {become_user} ({reason}): {remedy_for(reason)}."

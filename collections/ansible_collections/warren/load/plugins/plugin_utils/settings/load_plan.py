@@ -36,21 +36,21 @@ def workload(cluster: Cluster) -> WorkloadSettings:
             "or both, such as -e services=500 -e replicas=5."
         )
     services, kinds = public.get("services", cluster.scale["services"]), _kinds(cluster)
-    used = [(kind, count) for kind, count in zip(kinds, Workload(kinds).shares(services), strict=True) if count]
-    healthy = [(kind, count) for kind, count in used if not kind.failing]
+    used_kinds = [(kind, count) for kind, count in zip(kinds, Workload(kinds).shares(services), strict=True) if count]
+    healthy_kinds = [(kind, count) for kind, count in used_kinds if not kind.failing]
     # The workers of a cluster that is not ours are counted later, by the preflight check.
     nodes = max(1, cluster.hollow + len(cluster.workers))
-    containers = sum(count * kind.containers(nodes) for kind, count in healthy)
-    if not healthy:
+    containers = sum(count * kind.containers(nodes) for kind, count in healthy_kinds)
+    if not healthy_kinds:
         public.errors.append(
             f"warren_load_services_file: all {services} services would be failing ones, so nothing could be judged: "
             "add a kind without `failing`, or create more services."
         )
-    images = list(dict.fromkeys(kind.image for kind, _count in used))
+    images = list(dict.fromkeys(kind.image for kind, _count in used_kinds))
     if cluster.wants_real and not public.get("image_archive"):
-        public.errors += _sleep_image_errors([kind for kind, _count in used])
+        public.errors += _sleep_image_errors([kind for kind, _count in used_kinds])
     from_file = bool(public.get("services_file"))
-    shown: list[ServiceKind] = [
+    kind_rows: list[ServiceKind] = [
         {
             "services": count,
             "image": kind.image,
@@ -61,19 +61,19 @@ def workload(cluster: Cluster) -> WorkloadSettings:
             "bystander": kind.bystander,
             "temporary": kind.temporary,
         }
-        for kind, count in used
+        for kind, count in used_kinds
     ]
     return {
         "services": services,
         "replicas": max(1, math.ceil(containers / services)),  # the mean over all kinds, for estimates
         "containers": containers,
         "nodes": nodes,
-        "per_node": sum(count for kind, count in healthy if kind.mode == GLOBAL),
-        "failing": services - sum(count for _kind, count in healthy),
+        "per_node": sum(count for kind, count in healthy_kinds if kind.mode == GLOBAL),
+        "failing": services - sum(count for _kind, count in healthy_kinds),
         "image": ", ".join(images),
         "images": images,
         "kinds": json.dumps([vars(kind) for kind in kinds]) if from_file else "",
-        "kinds_shown": shown if from_file else [],
+        "kinds_shown": kind_rows if from_file else [],
         "kinds_secrets": services_file.secrets(kinds) if from_file else [],
     }
 
@@ -81,8 +81,10 @@ def workload(cluster: Cluster) -> WorkloadSettings:
 def _sleep_image_errors(kinds: list[Kind]) -> list[str]:
     """Return an error if the load needs another image than the one that the sandbox makes for its real workers."""
     remedy = "give an archive with warren_load_image_archive, and name its images as 127.0.0.1:5000/NAME:TAG"
-    if other := next((kind.image for kind in kinds if kind.image != ARCHIVE_IMAGE), None):
-        return [f"The real workers of the sandbox reach no registry for {other}: leave the image out, or {remedy}."]
+    if other_image := next((kind.image for kind in kinds if kind.image != ARCHIVE_IMAGE), None):
+        return [
+            f"The real workers of the sandbox reach no registry for {other_image}: leave the image out, or {remedy}."
+        ]
     if any(kind.failing for kind in kinds):
         return [f"On real workers, failing services need an image that exits: {remedy}."]
     return []
@@ -90,16 +92,21 @@ def _sleep_image_errors(kinds: list[Kind]) -> list[str]:
 
 def _kinds(cluster: Cluster) -> list[Kind]:
     """Return the kinds of service in the user's services file, or one default kind if there is no file."""
-    public, around = cluster.public, cluster.around
+    public, surroundings = cluster.public, cluster.around
     image = public.get("image", ARCHIVE_IMAGE if public.get("image_archive") or cluster.wants_real else None)
-    if cluster.workers and (wrong := image_name_error(image)):
-        public.errors.append(wrong)
-    replicas, path = public.get("replicas", cluster.scale["replicas"]), path_setting(public, around, "services_file")
+    if cluster.workers and (name_error := image_name_error(image)):
+        public.errors.append(name_error)
+    replicas, path = (
+        public.get("replicas", cluster.scale["replicas"]),
+        path_setting(public, surroundings, "services_file"),
+    )
     if not path:
         return [Kind(image, replicas)]
     try:
         # The sandbox never pulls images, so short image names are allowed there.
-        return services_file.parse(around.services_file(path), path, image, replicas, whole_names=not cluster.sandbox)
+        return services_file.parse(
+            surroundings.services_file(path), path, image, replicas, whole_names=not cluster.sandbox
+        )
     except services_file.ServicesFileError as error:
         public.errors.append(str(error))
         # Modules reject an empty image name, so the run fails even if the settings were validated earlier.
@@ -136,23 +143,23 @@ def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySett
     if all(public.given(name) is not None for name in LATENCY_PLAN):
         names = ", ".join(f"warren_load_{name}" for name in LATENCY_PLAN)
         public.errors.append(f"{names}: any two of these determine the third, so leave one out.")
-    needed, arrivals = window(scale, clock_factor), public.get("latency_arrivals")
+    window_seconds, arrivals = window(scale, clock_factor), public.get("latency_arrivals")
     share = mean_share(arrivals)  # the mean rate as a fraction of the peak rate; latency_rate sets the peak
     calls = public.get("latency_calls", FEW_CALLS if scale == "small" else MANY_CALLS)
-    seconds = public.get("latency_seconds", needed)
+    seconds = public.get("latency_seconds", window_seconds)
     rate = public.get("latency_rate", calls / seconds / share)
     if public.given("latency_rate") is not None and public.given("latency_calls") is None:
         calls = max(1, round(rate * share * seconds))
     seconds = schedule_duration(arrivals, rate, calls)
-    beforehand = min(MAX_WARM_UP, seconds / 20)
+    lead_in_seconds = min(MAX_WARM_UP, seconds / 20)
     return {
         "latency_arrivals": arrivals,
         "latency_calls": calls,
         "latency_rate": rate,
         "latency_seconds": seconds,
-        "latency_window": needed,
-        "latency_calibration": beforehand,
-        "latency_warm_up": public.get("latency_warm_up", beforehand),
+        "latency_window": window_seconds,
+        "latency_calibration": lead_in_seconds,
+        "latency_warm_up": public.get("latency_warm_up", lead_in_seconds),
     }
 
 
@@ -163,13 +170,13 @@ def methods(public: Public) -> list[str]:
     except ValueError as error:
         public.errors.append(f"warren_load_latency_methods: {error}.")
         mix = {DEFAULT: 1}
-    return [f"{name}:{parts}" for name, parts in mix.items()]
+    return [f"{name}:{weight}" for name, weight in mix.items()]
 
 
 def count_replacements(services: int, churn: float, hold: float, interval: float) -> int:
     """Return how many services are replaced in ``hold`` seconds, at ``churn`` percent every ``interval`` seconds."""
-    share = max(1, round(churn * services / 100)) if churn else 0
-    return share * max(0, math.ceil(hold / interval) - 1)
+    per_interval = max(1, round(churn * services / 100)) if churn else 0
+    return per_interval * max(0, math.ceil(hold / interval) - 1)
 
 
 # Deprecated aliases

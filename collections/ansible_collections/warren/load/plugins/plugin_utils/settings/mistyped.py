@@ -36,32 +36,38 @@ def setting_of(variable: str) -> str:
     return name if name != variable and name in SETTINGS else ""
 
 
-def wrong_prefixes(variables: Iterable[str], used: Collection[str]) -> Iterator[Problem]:
+def wrong_prefixes(variables: Iterable[str], used_settings: Collection[str]) -> Iterator[Problem]:
     """Report variables with a misspelt prefix, such as warren_laod_services or WARREN_LOAD_SERVICES."""
     for variable in sorted(name for name in variables if not name.startswith(PREFIX)):
         words = _words(variable)
-        for cut in (1, 2):
-            prefixed = closest("".join(words[:cut]), ["warrenload"], 0.88)
-            if prefixed and (name := closest("_".join(words[cut:]), SETTINGS, 0.8)):
-                yield Problem(f"There is no variable {variable}: {name_hint('_'.join(words[cut:]))}", name in used)
+        for prefix_length in (1, 2):
+            close_prefix = closest("".join(words[:prefix_length]), ["warrenload"], 0.88)
+            if close_prefix and (name := closest("_".join(words[prefix_length:]), SETTINGS, 0.8)):
+                yield Problem(
+                    f"There is no variable {variable}: {name_hint('_'.join(words[prefix_length:]))}",
+                    name in used_settings,
+                )
                 break
 
 
 def missing_prefixes(
-    typed: Mapping[str, object], given: Mapping[str, object], used: Collection[str], critical: Collection[str]
+    typed: Mapping[str, object],
+    current_values: Mapping[str, object],
+    used_settings: Collection[str],
+    critical: Collection[str],
 ) -> Iterator[Problem]:
     """Report -e variables that look like a setting without the prefix `warren_load_`.
 
     Such a variable may be an unrelated user variable, so the problem is fatal only for the ``critical`` settings.
-    ``typed`` holds the -e variables, and ``given`` holds the current values of the settings.
+    ``typed`` holds the -e variables, and ``current_values`` holds the current values of the settings.
     """
     # Skip misspelt short names of settings, because the `cluster` lookup already rejects them.
     for variable in sorted(name for name in typed if not (name.startswith(PREFIX) or closest(name, SHORT_NAMES, 0.8))):
-        bare = re.sub(r"^(warren|wl)_", "", "_".join(_words(variable)))
-        name = bare if bare in SETTINGS else closest(bare, SETTINGS, 0.83)
-        if name in used and str(typed[variable]) != str(given[name]):
-            fatal = name == bare and name in critical and given[name] is None
-            yield Problem(f"{variable} is not a setting: {name_hint(bare)}", fatal)
+        bare_name = re.sub(r"^(warren|wl)_", "", "_".join(_words(variable)))
+        name = bare_name if bare_name in SETTINGS else closest(bare_name, SETTINGS, 0.83)
+        if name in used_settings and str(typed[variable]) != str(current_values[name]):
+            fatal = name == bare_name and name in critical and current_values[name] is None
+            yield Problem(f"{variable} is not a setting: {name_hint(bare_name)}", fatal)
 
 
 def misspelt_arguments(playbook: str, typed: Collection[str], variables: Collection[str]) -> Iterator[Problem]:
@@ -71,25 +77,31 @@ def misspelt_arguments(playbook: str, typed: Collection[str], variables: Collect
         names = tuple(re.findall(r"^(\w+):", defaults.read_text(encoding="utf-8"), re.MULTILINE))
         candidates += [(name, names, 0.92) for name in variables if name.startswith(defaults.parent.parent.name)]
     for variable, names, cutoff in sorted(candidates):
-        if variable not in names and (near := closest(variable.lower().removeprefix(PREFIX), names, cutoff)):
-            yield Problem(f"{variable} has no effect: did you mean {near}?", _hides_gate(variable, near, typed))
+        if variable not in names and (suggestion := closest(variable.lower().removeprefix(PREFIX), names, cutoff)):
+            yield Problem(
+                f"{variable} has no effect: did you mean {suggestion}?", _hides_gate(variable, suggestion, typed)
+            )
 
 
-def _hides_gate(variable: str, near: str, typed: Iterable[str]) -> bool:
+def _hides_gate(variable: str, suggestion: str, typed: Iterable[str]) -> bool:
     """Return whether ``variable`` is surely a typo for an argument that decides the exit code, and replaces it."""
-    bare = "".join(_words(variable.removeprefix(PREFIX)))
-    return near in _GATES and near not in typed and bool(closest(bare, [near], 0.8) or sorted(bare) == sorted(near))
+    bare_name = "".join(_words(variable.removeprefix(PREFIX)))
+    return (
+        suggestion in _GATES
+        and suggestion not in typed
+        and bool(closest(bare_name, [suggestion], 0.8) or sorted(bare_name) == sorted(suggestion))
+    )
 
 
 def ineffective_settings(typed: Mapping[str, object]) -> Iterator[Problem]:
     """Report -e settings that are empty, or that are given under both their short and their full name."""
     for variable in sorted(filter(setting_of, typed)):
-        long = SHORT_NAMES.get(variable, variable)
+        full_name = SHORT_NAMES.get(variable, variable)
         if typed[variable] in EMPTY:
             yield Problem(f"{variable} is empty, which counts as not given.")
-        elif typed.get(long) not in EMPTY and str(typed[long]) != str(typed[variable]):
+        elif typed.get(full_name) not in EMPTY and str(typed[full_name]) != str(typed[variable]):
             yield Problem(
-                f"{variable} has no effect: {long} is also given with -e, and takes precedence. Give only one of them."
+                f"{variable} has no effect: {full_name} is also given with -e, and takes precedence. Give only one of them."
             )
 
 
@@ -99,18 +111,19 @@ def dropped_words(options: Iterable[str]) -> Iterator[Problem]:
         variable = ""
         values: dict[str, list[str]] = {}
         for word in filter(None, map(str.strip, split_args(option))):
-            first, *others = re.split(r"[:,]", word)
+            first_part, *other_parts = re.split(r"[:,]", word)
             if "=" in word[1:]:
                 variable, _equals, value = word.partition("=")
                 values.setdefault(variable, [value])
             elif variable:
                 values[variable].append(word)
-            elif _names_setting(first):
+            elif _names_setting(first_part):
                 names = (
-                    name if setting_of(name) else PREFIX + name for name in (first, *filter(_names_setting, others))
+                    name if setting_of(name) else PREFIX + name
+                    for name in (first_part, *filter(_names_setting, other_parts))
                 )
                 options_meant = " ".join(f"-e {name}=VALUE" for name in names)
-                yield Problem(f"-e {first} sets nothing: write {options_meant}, without spaces.", True)
+                yield Problem(f"-e {first_part} sets nothing: write {options_meant}, without spaces.", True)
             elif re.fullmatch(r".+\.(ya?ml|json)", word):
                 yield Problem(f"-e {word} sets nothing: to read that file, write -e @{word}.", True)
         for variable, (value, *dropped) in values.items():
@@ -126,15 +139,15 @@ def _names_setting(word: str) -> bool:
 def _remedy_for_space(variable: str, value: str, dropped: list[str]) -> str:
     """Return how to pass the words after a value: as a part of it if they can be one, and otherwise on their own."""
     setting = SETTINGS[setting_of(variable)]
-    apart = "give it one value, each other setting as -e NAME=VALUE, and each file as -e @FILE"
+    separate_remedy = "give it one value, each other setting as -e NAME=VALUE, and each file as -e @FILE"
     if any(setting_of(word) or word.startswith("@") for word in dropped):
-        return apart
+        return separate_remedy
     if setting.kind == "List":
         return "separate its items with commas, without spaces"
     try:
         setting.parse(" ".join([value, *dropped]).strip())
     except ValueError:
-        return apart
+        return separate_remedy
     if not value and len(dropped) == 1:
         return "remove the space after ="
     return f'''quote it, as in -e "{variable}='one two'"'''

@@ -41,14 +41,14 @@ def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
         raise ObjectiveError(f"warren_load_objectives_file {error}") from None
 
 
-def normalize_row(given: Row, path: str) -> Row:
+def normalize_row(parsed_row: Row, path: str) -> Row:
     """Convert a parsed objective to plain data, normalise its letter case, and record its source file and line.
 
     Raises YamlError.
     """
-    _lower_keys(given)
-    row = {**given, "origin": f"{path}, line {user_yaml.line_of(given)}"}
-    for key, value in given.items():
+    _lower_keys(parsed_row)
+    row = {**parsed_row, "origin": f"{path}, line {user_yaml.line_of(parsed_row)}"}
+    for key, value in parsed_row.items():
         if key in LOWER_CASE_KEYS:
             row[key] = [_lower(word) for word in value] if isinstance(value, list) else _lower(value)
         elif key == "unit":
@@ -68,12 +68,12 @@ def unused_change_warnings(changes: list[Row], merged: list[Row], scale: str, sc
             continue
         if row.get("disabled"):
             problem = "is disabled, so its other keys have no effect"
-        elif isinstance(only := row.get("scenarios"), list) and only and scenario not in only:
+        elif isinstance(scenarios := row.get("scenarios"), list) and scenarios and scenario not in scenarios:
+            problem = f"has no effect: it is judged only in {', '.join(map(str, scenarios))}, and this run is judged as {scenario}"
+        elif isinstance(scales, dict) and (other_scales := [name for name in scales if name != scale]):
             problem = (
-                f"has no effect: it is judged only in {', '.join(map(str, only))}, and this run is judged as {scenario}"
+                f"has limits for scale {', '.join(other_scales)}, which have no effect: this run has scale {scale}"
             )
-        elif isinstance(scales, dict) and (others := [name for name in scales if name != scale]):
-            problem = f"has limits for scale {', '.join(others)}, which have no effect: this run has scale {scale}"
         else:
             continue
         yield untrusted.sanitise_line(f"{change['origin']}: Objective '{row['id']}' {problem}.")
@@ -82,8 +82,8 @@ def unused_change_warnings(changes: list[Row], merged: list[Row], scale: str, sc
 def _rows(document: object, path: str) -> Iterator[Row]:
     for position, item in enumerate(document if isinstance(document, list) else [None]):
         if not isinstance(item, dict):
-            place = f"{path}, line {user_yaml.line_of(document, position)}"
-            raise user_yaml.YamlError(f"{place}: this is not a list of objectives: write '- id: ...' for each.")
+            location = f"{path}, line {user_yaml.line_of(document, position)}"
+            raise user_yaml.YamlError(f"{location}: this is not a list of objectives: write '- id: ...' for each.")
         yield normalize_row(item, path)
 
 

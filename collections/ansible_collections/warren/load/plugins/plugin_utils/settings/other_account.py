@@ -37,8 +37,8 @@ def other_uid() -> int | None:
     """Return the uid of the other account, or None for root without sudo."""
     if os.geteuid():
         return 0
-    caller = os.environ.get("SUDO_UID", "")
-    return int(caller) or None if caller.isdecimal() else None
+    caller_uid = os.environ.get("SUDO_UID", "")
+    return int(caller_uid) or None if caller_uid.isdecimal() else None
 
 
 def host_problems(public: Public) -> Iterator[Problem]:
@@ -55,70 +55,78 @@ def journal_warnings(work_dir: str) -> list[str]:
     return [f"The run's journal belongs to root, so use sudo for a full report: {_for(0, command_line.repeated())}"]
 
 
-def cluster_problems(playbook: str, public: Public, cluster: Settings, other: int) -> Iterator[Problem]:
+def cluster_problems(playbook: str, public: Public, cluster: Settings, account_uid: int) -> Iterator[Problem]:
     """Report a cluster that the other account runs, or else a folder that it owns at the path that we need."""
-    ours = cluster["controller_dir"]
+    our_folder = cluster["controller_dir"]
     # Any account can test a cluster that is not a sandbox, but only the owner of its nodes can stop them.
-    if (cluster["_embedded"] or playbook in STOPPING) and (theirs := _their_folder(public, cluster, other)):
+    if (cluster["_embedded"] or playbook in STOPPING) and (their_folder := _their_folder(public, cluster, account_uid)):
         # If both accounts run one, each must still be able to use and stop its own.
-        both = cluster["_network"]["running"] or ours in _running_folders(cluster, os.geteuid())
+        both_run = cluster["_network"]["running"] or our_folder in _running_folders(cluster, os.geteuid())
         # A start under sudo may need root, and ab and qualify need new clusters: the other account could not run these.
-        stop = both or playbook in ("ab", "qualify") or (playbook in STARTING and other != 0)
-        command = follow_up("cluster-down") if stop else command_line.repeated()
-        if cluster["_embedded"] and os.path.dirname(theirs) != _state_dirs(public, other)[0]:
-            command = command.setting(warren_load_state_dir=os.path.dirname(theirs))
-        kind, owner = "sandbox" if cluster["_embedded"] else "cluster", state_folder.user_name(other)
-        if both:
-            text = f"This playbook leaves alone a second {kind}, which runs as {owner}; to stop it"
+        must_stop = both_run or playbook in ("ab", "qualify") or (playbook in STARTING and account_uid != 0)
+        command = follow_up("cluster-down") if must_stop else command_line.repeated()
+        if cluster["_embedded"] and os.path.dirname(their_folder) != _state_dirs(public, account_uid)[0]:
+            command = command.setting(warren_load_state_dir=os.path.dirname(their_folder))
+        noun, owner = "sandbox" if cluster["_embedded"] else "cluster", state_folder.user_name(account_uid)
+        if both_run:
+            text = f"This playbook leaves alone a second {noun}, which runs as {owner}; to stop it"
         else:
-            text = f"The {kind} runs as {owner}, so {'stop it first' if stop else _switch(other)}"
-        yield Problem(f"{text}: {_for(other, command)}", not both)
+            text = f"The {noun} runs as {owner}, so {'stop it first' if must_stop else _switch(account_uid)}"
+        yield Problem(f"{text}: {_for(account_uid, command)}", not both_run)
         return
-    place, uid = folders.nearest_owner(ours)
-    taken = place == ours and state_folder.created_by_us(place) if other else _is_private_to_root(place)
-    if taken and uid == other and place in (ours, os.path.dirname(ours)):
-        remedy = _folder_remedy(playbook, public, cluster, other)
-        yield Problem(f"{place} belongs to {state_folder.user_name(other)}, so {remedy}", True)
+    nearest_path, owner_uid = folders.nearest_owner(our_folder)
+    is_taken = (
+        nearest_path == our_folder and state_folder.created_by_us(nearest_path)
+        if account_uid
+        else _is_private_to_root(nearest_path)
+    )
+    if is_taken and owner_uid == account_uid and nearest_path in (our_folder, os.path.dirname(our_folder)):
+        remedy = _folder_remedy(playbook, public, cluster, account_uid)
+        yield Problem(f"{nearest_path} belongs to {state_folder.user_name(account_uid)}, so {remedy}", True)
 
 
-def _folder_remedy(playbook: str, public: Public, cluster: Settings, other: int) -> str:
-    if not (public.get("state_dir") or other):
-        state = os.path.dirname(cluster["controller_dir"])
-        return f"take it back: {shell.program('chown', '-R', str(os.geteuid()), state, sudo=True)}"
+def _folder_remedy(playbook: str, public: Public, cluster: Settings, account_uid: int) -> str:
+    if not (public.get("state_dir") or account_uid):
+        state_dir = os.path.dirname(cluster["controller_dir"])
+        return f"take it back: {shell.program('chown', '-R', str(os.geteuid()), state_dir, sudo=True)}"
     if cluster["_embedded"] and playbook in STARTING:
         default_dir = folders.controller_state_dir(Public({}), os.environ)
         return f"use this account's state folder: {command_line.with_settings(warren_load_state_dir=default_dir)}"
-    return f"{_switch(other)}: {_for(other, command_line.repeated())}"
+    return f"{_switch(account_uid)}: {_for(account_uid, command_line.repeated())}"
 
 
-def _their_folder(public: Public, cluster: Settings, other: int) -> str:
+def _their_folder(public: Public, cluster: Settings, account_uid: int) -> str:
     """Return the folder in which the other account runs this cluster, or ""."""
-    running, name = _running_folders(cluster, other), cluster["name"]
-    possible = [f"{state}/{name}" for state in _state_dirs(public, other)]
-    if other and not public.get("state_dir"):  # sudo hides the caller's HOME and XDG_STATE_HOME
-        possible += sorted(
-            folder for folder in running if folder.endswith(f"/warren-load/{name}") and folder.isprintable()
+    running_folders, name = _running_folders(cluster, account_uid), cluster["name"]
+    candidates = [f"{state_dir}/{name}" for state_dir in _state_dirs(public, account_uid)]
+    if account_uid and not public.get("state_dir"):  # sudo hides the caller's HOME and XDG_STATE_HOME
+        candidates += sorted(
+            folder for folder in running_folders if folder.endswith(f"/warren-load/{name}") and folder.isprintable()
         )
-    for folder in possible:
-        has_nodes = folder in running or (other == 0 and has_network(folder))
+    for folder in candidates:
+        has_nodes = folder in running_folders or (account_uid == 0 and has_network(folder))
         # Root's nodes in a folder of ours were started with `become`, which also stops them.
         if has_nodes and folders.nearest_owner(folder) != (folder, os.geteuid()):
             return folder
     return ""
 
 
-def _state_dirs(public: Public, other: int) -> list[str]:
+def _state_dirs(public: Public, account_uid: int) -> list[str]:
     """Return the state folders that this command could have under the other account, the usual one first.
 
     sudo may or may not keep HOME and XDG_STATE_HOME, and earlier releases used both for root too.
     """
     homes = [os.path.expanduser("~")]
     with contextlib.suppress(KeyError, OverflowError):
-        homes.insert(0, pwd.getpwuid(other).pw_dir)
+        homes.insert(0, pwd.getpwuid(account_uid).pw_dir)
     defaults = [former_state.ROOT_STATE_DIR]
-    if other == 0:
+    if account_uid == 0:
         defaults.insert(0, state_folder.ROOT_STATE_DIR)
-    paths = [given] if (given := public.get("state_dir")) else [*defaults, folders.home_state_dir(os.environ)]
+    paths = (
+        [configured_dir]
+        if (configured_dir := public.get("state_dir"))
+        else [*defaults, folders.home_state_dir(os.environ)]
+    )
     expanded = (home + path[1:] if path.partition("/")[0] == "~" else path for path in paths for home in homes)
     return [os.path.abspath(os.path.expanduser(path)) for path in expanded]
 
@@ -128,11 +136,11 @@ def _running_folders(cluster: Settings, uid: int) -> set[str]:
     logins = cluster["logins"]  # the controller may be one of these hosts
     if cluster["generator"] in logins:
         return set()
-    remote = {f"{host}{suffix}" for host in logins for suffix in ("", "-worker", "-hollow-workers")}
+    remote_nodes = {f"{host}{suffix}" for host in logins for suffix in ("", "-worker", "-hollow-workers")}
     return {
         match["folder"]
         for pid, line in process_table.command_lines().items()
-        if (match := NODE.search(line)) and match["node"] not in remote and _belongs_to(pid, uid)
+        if (match := NODE.search(line)) and match["node"] not in remote_nodes and _belongs_to(pid, uid)
     }
 
 
@@ -159,8 +167,8 @@ def _is_private_to_root(folder: str) -> bool:
     return os.path.isdir(folder) and folders.nearest_owner(folder)[1] == 0 and not os.access(folder, os.X_OK)
 
 
-def _switch(other: int) -> str:
-    if other == 0:
+def _switch(account_uid: int) -> str:
+    if account_uid == 0:
         return "use sudo"
     return "run the playbook as that user" if shell.shell().root else "leave out sudo"
 

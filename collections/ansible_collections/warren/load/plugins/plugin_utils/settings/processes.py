@@ -23,15 +23,19 @@ def samplers(cluster: Cluster) -> list[Sampler]:
 
     Hosts on the same machine, such as the sandbox's nodes or aliases of one address, share a sampler.
     """
-    around = cluster.around
+    surroundings = cluster.around
     machines: dict[str, Sampler] = {}
     folders: dict[str, str] = {}  # the cluster's folder on each machine
 
     def variables(host: str) -> Variables:
-        return around.host_vars.get(host, {}) if host in around.groups.get("all", around.host_vars) else {}
+        return (
+            surroundings.host_vars.get(host, {})
+            if host in surroundings.groups.get("all", surroundings.host_vars)
+            else {}
+        )
 
     def machine(host: str) -> tuple[Sampler, str]:
-        key = "local" if is_controller(around, host) else machine_id(variables(host), host)
+        key = "local" if is_controller(surroundings, host) else machine_id(variables(host), host)
         if key not in machines:
             folders[key] = cluster.dir_on(host)
             machines[key] = {"host": host, "dir": f"{folders[key]}/runs/sampler", "processes": []}
@@ -51,14 +55,14 @@ def samplers(cluster: Cluster) -> list[Sampler]:
     for manager in cluster.managers:
         name, api = manager["name"], manager["api_address"]
         if cluster.endpoint:
-            near = LOOPBACK.match(api)
-            page = f"http://{'127.0.0.1' if near else api.rpartition(':')[0]}:9090/metrics"
-            locators: Locators = _manager_match(api) if near else {}
+            is_loopback = LOOPBACK.match(api)
+            metrics_url = f"http://{'127.0.0.1' if is_loopback else api.rpartition(':')[0]}:9090/metrics"
+            locators: Locators = _manager_match(api) if is_loopback else {}
             sampler, _folder = machine(cluster.generator)
-            sampler["processes"].append({"name": name, "kind": "manager", "metrics_url": page, **locators})
+            sampler["processes"].append({"name": name, "kind": "manager", "metrics_url": metrics_url, **locators})
         else:
-            page = f"http://{manager['http_address']}/metrics"
-            add(name, name, "manager", {"metrics_url": page, **_manager_match(api)})
+            metrics_url = f"http://{manager['http_address']}/metrics"
+            add(name, name, "manager", {"metrics_url": metrics_url, **_manager_match(api)})
     for host in cluster.workers:
         if host in cluster.hollow_hosts:  # exclude hollow workers from Warren's resource usage
             add_hollow(host, cluster.worker(host))
@@ -79,7 +83,7 @@ def read_only_samplers(cluster: Cluster) -> list[Sampler]:
     tunnel, for example, a manager may listen only on loopback.
     """
     by_host: dict[str, Sampler] = {}
-    apis = [row["api_address"] for row in cluster.read_managers]
+    api_addresses = [row["api_address"] for row in cluster.read_managers]
     usual_ports = [cluster.endpoint.rpartition(":")[2], "8080"]
 
     def add(host: str, name: str, kind: str, addresses: list[str], locators: Locators) -> None:
@@ -98,10 +102,20 @@ def read_only_samplers(cluster: Cluster) -> list[Sampler]:
                 f"{ip}:{port}" for ip in (addresses[0].rpartition(":")[0], "127.0.0.1") for port in usual_ports
             ]
         add(host, host, "manager", addresses, {"metrics_url": f"http://{manager['http_address']}/metrics"})
-    ports = [*usual_ports, *(address.rpartition(":")[2] for address in apis)]
-    anywhere = [*apis, cluster.endpoint, *(f"{ip}:{port}" for ip in (ANY_HOST, "127.0.0.1") for port in ports)]
+    ports = [*usual_ports, *(address.rpartition(":")[2] for address in api_addresses)]
+    possible_addresses = [
+        *api_addresses,
+        cluster.endpoint,
+        *(f"{ip}:{port}" for ip in (ANY_HOST, "127.0.0.1") for port in ports),
+    ]
     for host in cluster.read_workers:
-        add(host, f"{host}-worker" if host in by_host else host, "worker", anywhere, {"pprof_url": WORKER_PPROF})
+        add(
+            host,
+            f"{host}-worker" if host in by_host else host,
+            "worker",
+            possible_addresses,
+            {"pprof_url": WORKER_PPROF},
+        )
     return list(by_host.values())
 
 
@@ -118,8 +132,8 @@ def profilers(samplers: list[Sampler]) -> list[Profiler]:
             process.pop("log_file", None)
         if processes:
             folder = f"{os.path.dirname(sampler['dir'])}/profiles"
-            managers = any(row["kind"] == "manager" for row in processes)
-            machines.append({"host": sampler["host"], "dir": folder, "processes": processes, "managers": managers})
+            has_managers = any(row["kind"] == "manager" for row in processes)
+            machines.append({"host": sampler["host"], "dir": folder, "processes": processes, "managers": has_managers})
     return machines
 
 
@@ -128,21 +142,25 @@ def shares_host(cluster: Cluster, samplers: list[Sampler]) -> bool:
     if cluster.endpoint:
         return bool(LOOPBACK.match(cluster.endpoint))
     sampler = next(row for row in samplers if row["host"] == cluster.generator)
-    inside = any(
+    in_namespaces = any(
         cluster.around.variables_of(host).get("ansible_connection") == NETNS_CONNECTION for host in cluster.hosts
     )
-    beside = any(row["kind"] == "manager" for row in sampler["processes"])
-    return beside or (inside and _on_controller(cluster, cluster.generator))
+    beside_manager = any(row["kind"] == "manager" for row in sampler["processes"])
+    return beside_manager or (in_namespaces and _on_controller(cluster, cluster.generator))
 
 
 def colocated_extra_generators(cluster: Cluster) -> list[str]:
     """Return the generators, other than the first, that share a machine with a manager."""
-    around, others = cluster.around, cluster.generators[1:]
-    if cluster.endpoint or not others:
-        return others if LOOPBACK.match(cluster.endpoint) else []
-    machines = {machine_of(around, host) for host in cluster.hosts}
-    here = any(_on_controller(cluster, host) for host in cluster.hosts)
-    return [host for host in others if machine_of(around, host) in machines or (here and _on_controller(cluster, host))]
+    surroundings, extra_generators = cluster.around, cluster.generators[1:]
+    if cluster.endpoint or not extra_generators:
+        return extra_generators if LOOPBACK.match(cluster.endpoint) else []
+    machines = {machine_of(surroundings, host) for host in cluster.hosts}
+    manager_on_controller = any(_on_controller(cluster, host) for host in cluster.hosts)
+    return [
+        host
+        for host in extra_generators
+        if machine_of(surroundings, host) in machines or (manager_on_controller and _on_controller(cluster, host))
+    ]
 
 
 def _on_controller(cluster: Cluster, host: str) -> bool:
@@ -154,11 +172,11 @@ def node_processes(cluster: Cluster, host: str) -> list[Process]:
 
     In a sandbox, all nodes run on the load generator's host.
     """
-    here = cluster.sandbox or bool(cluster.endpoint)
+    include_all_managers = cluster.sandbox or bool(cluster.endpoint)
     rows: list[Process] = [
         {"name": row["name"], "kind": "manager", **_manager_match(row["api_address"])}
         for row in cluster.managers
-        if here or row["name"] == host
+        if include_all_managers or row["name"] == host
     ]
     if host in cluster.hollow_hosts:
         rows.append({"name": cluster.worker(host), "kind": "other"})
@@ -176,11 +194,11 @@ def _manager_match(api_address: str) -> Locators:
 
     The modules use ``api_addresses``, unless a user's task replaces ``match``.
     """
-    given = rf".* --api-addr[= ]{_listen_pattern(api_address)}(?!\S)"
-    default = LOOPBACK.match(api_address) and api_address.endswith(":8080")
-    ways = rf"({given}|(?!.* --api-addr\b))" if default else given
+    option_pattern = rf".* --api-addr[= ]{_listen_pattern(api_address)}(?!\S)"
+    is_default_address = LOOPBACK.match(api_address) and api_address.endswith(":8080")
+    address_pattern = rf"({option_pattern}|(?!.* --api-addr\b))" if is_default_address else option_pattern
     return {
-        "match": generated(rf"^(\S*python\S* (-S )?)?\S*warren\S* (cluster init|manager join)\b{ways}"),
+        "match": generated(rf"^(\S*python\S* (-S )?)?\S*warren\S* (cluster init|manager join)\b{address_pattern}"),
         "listens": api_address,
         "api_addresses": [api_address],
     }
@@ -189,20 +207,28 @@ def _manager_match(api_address: str) -> Locators:
 def _worker_match(cluster: Cluster, host: str) -> Locators:
     """Return the locators of a worker on ``host`` that connects to one of the cluster's managers."""
     addresses = [row["api_address"] for row in cluster.managers]
-    given = rf".* --manager[= ]({'|'.join(dict.fromkeys(map(_listen_pattern, addresses)))})(?!\S)"
-    default = not addresses or any(address.endswith(":8080") for address in addresses)
+    option_pattern = rf".* --manager[= ]({'|'.join(dict.fromkeys(map(_listen_pattern, addresses)))})(?!\S)"
+    has_default_port = not addresses or any(address.endswith(":8080") for address in addresses)
     machine = machine_of(cluster.around, host)
-    beside = [row["api_address"] for row in cluster.managers if machine_of(cluster.around, row["name"]) == machine]
+    colocated_addresses = [
+        row["api_address"] for row in cluster.managers if machine_of(cluster.around, row["name"]) == machine
+    ]
     # A manager that the generator reaches on loopback has another address for the workers of other machines.
-    unknown = [
+    wildcard_addresses = [
         f"{ANY_HOST}:{address.rpartition(':')[2]}"
         for address in addresses
-        if LOOPBACK.match(address) and address not in beside
+        if LOOPBACK.match(address) and address not in colocated_addresses
     ]
     return {
-        "match": generated(rf"^\S*warren\S* worker start\b{rf'({given}|(?!.* --manager[= ]))' if default else given}"),
+        "match": generated(
+            rf"^\S*warren\S* worker start\b{rf'({option_pattern}|(?!.* --manager[= ]))' if has_default_port else option_pattern}"
+        ),
         # A worker can reach a manager on its own machine at any of that machine's addresses.
-        "api_addresses": [*addresses, *unknown, *(f"0.0.0.0:{address.rpartition(':')[2]}" for address in beside)],
+        "api_addresses": [
+            *addresses,
+            *wildcard_addresses,
+            *(f"0.0.0.0:{address.rpartition(':')[2]}" for address in colocated_addresses),
+        ],
     }
 
 

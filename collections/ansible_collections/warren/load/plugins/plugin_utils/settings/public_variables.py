@@ -59,29 +59,29 @@ def public_variables(
     and ``changes`` have no `warren_load_` prefix.
     """
     extra_vars = typed_variables(loader, variables)
-    given, unresolved = {}, []
+    user_values, template_errors = {}, []
     # Accept a setting's short name only from -e. In an inventory, the same name may be an unrelated variable.
     # Skip variables that are not our settings, because they may fail to template here.
     for name in (name for name in variables if name.startswith(PREFIX) or (name in SHORT_NAMES and name in extra_vars)):
         try:
-            given[name] = templar.template(variables[name])
+            user_values[name] = templar.template(variables[name])
         except AnsibleError as error:
             reason = untrusted.sanitise_line(error.message).rstrip(".")
-            unresolved.append(f"{name} cannot be resolved ({reason}): correct its value, or leave it out.")
+            template_errors.append(f"{name} cannot be resolved ({reason}): correct its value, or leave it out.")
     layers = [
         {f"warren_load_{name}": value for name, value in (defaults or {}).items()},
-        given,
+        user_values,
         {f"warren_load_{name}": value for name, value in (changes or {}).items()},
     ]
     values: dict[str, object] = {}
     for layer in layers:
-        replaced = LATENCY_PLAN if LATENCY_PLAN & layer.keys() else ()
-        values = {name: value for name, value in values.items() if name not in replaced} | layer
+        replaced_names = LATENCY_PLAN if LATENCY_PLAN & layer.keys() else ()
+        values = {name: value for name, value in values.items() if name not in replaced_names} | layer
     public = Public(
         values, known_setting_names(), frozenset(name for name in extra_vars if SHORT_NAMES.get(name) not in layers[-1])
     )
-    public.errors += unresolved
-    public.scenario_defaults = layers[0].keys() - {SHORT_NAMES.get(name, name) for name in given}
+    public.errors += template_errors
+    public.scenario_defaults = layers[0].keys() - {SHORT_NAMES.get(name, name) for name in user_values}
     python = extra_vars.get(PYTHON)
     if python is not None and templar.template(python) != variables.get("ansible_playbook_python"):
         public.errors.append(

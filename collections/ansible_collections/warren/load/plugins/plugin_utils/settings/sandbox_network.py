@@ -64,19 +64,19 @@ def read(directory: str, name: str, cluster: str) -> ExistingNetwork | None:
 
 def machine_errors() -> Iterator[str]:
     """Yield the reason why this machine cannot run real workers, if there is one."""
-    wanted = "warren_load_worker_kind is real, which in the sandbox needs"
+    message_start = "warren_load_worker_kind is real, which in the sandbox needs"
     if sys.platform != "linux":
-        yield f"{wanted} Linux: use -i inventories/lima, or leave the setting out."
+        yield f"{message_start} Linux: use -i inventories/lima, or leave the setting out."
     elif not state_folder.is_root():
-        yield f"{wanted} root: leave the setting out, or run the playbook with sudo:\n{with_sudo()}"
+        yield f"{message_start} root: leave the setting out, or run the playbook with sudo:\n{with_sudo()}"
     elif missing := [program for program in PACKAGES if not shutil.which(program)]:
         installer = next((name for name in INSTALLERS if shutil.which(name)), "apt-get")
         packages = " ".join(dict.fromkeys(PACKAGES[program] for program in missing))
         packages = packages.replace("iproute2", "iproute") if installer == "dnf" else packages
         install = shell.program(*INSTALLERS[installer].split(), *packages.split(), sudo=True)
-        yield f"{wanted} {all_of(missing)}. Run: {install}"
+        yield f"{message_start} {all_of(missing)}. Run: {install}"
     elif not cgroups.cgroup_mounts():
-        yield f"{wanted} writable control groups: run it outside of containers and `ip netns exec`."
+        yield f"{message_start} writable control groups: run it outside of containers and `ip netns exec`."
 
 
 def inventory_hosts(settings: Settings) -> list[dict[str, object]]:
@@ -84,10 +84,13 @@ def inventory_hosts(settings: Settings) -> list[dict[str, object]]:
     network = settings["_network"]
     cidr = network["range"] or _free_range(network["name"])
     groups = dict.fromkeys(settings["manager_hosts"], "managers") | dict.fromkeys(network["workers"], "workers")
-    planned = netns_hosts.Network("", cidr, gateway=str(ipaddress.ip_network(cidr)[-2]))
-    place = {"directory": network["directory"], "network": network["name"], "range": cidr}
-    addresses = ip_ranges.assign_addresses(planned, list(groups))
-    return [{"name": name, "groups": groups[name], "address": address, **place} for name, address in addresses.items()]
+    planned_network = netns_hosts.Network("", cidr, gateway=str(ipaddress.ip_network(cidr)[-2]))
+    network_fields = {"directory": network["directory"], "network": network["name"], "range": cidr}
+    addresses = ip_ranges.assign_addresses(planned_network, list(groups))
+    return [
+        {"name": name, "groups": groups[name], "address": address, **network_fields}
+        for name, address in addresses.items()
+    ]
 
 
 def _free_range(name: str) -> str:
@@ -95,7 +98,9 @@ def _free_range(name: str) -> str:
     start = int(name.removeprefix("sb-"), 16) % len(ip_ranges.DEFAULT_RANGES)
     ranges = ip_ranges.DEFAULT_RANGES[start:] + ip_ranges.DEFAULT_RANGES[:start]
     try:
-        used = iproute.ip_json("address"), iproute.ip_json("route", "show", "table", "all")
+        addresses_and_routes = iproute.ip_json("address"), iproute.ip_json("route", "show", "table", "all")
     except netns_hosts.NetnsError:
         return ranges[0]
-    return next((cidr for cidr in ranges if not ip_ranges.find_conflict(cidr, *used, f"wl-{name}")), ranges[0])
+    return next(
+        (cidr for cidr in ranges if not ip_ranges.find_conflict(cidr, *addresses_and_routes, f"wl-{name}")), ranges[0]
+    )

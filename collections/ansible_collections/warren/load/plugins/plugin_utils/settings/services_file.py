@@ -73,11 +73,11 @@ def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool 
     If ``whole_names`` is true, image names must be fully qualified, as Warren's workers require.
     """
     kinds = []
-    for line, given in _read_entries(text, path)[0]:
-        arguments: _KindArguments = {"image": image, "replicas": replicas, **given}
+    for line, entry in _read_entries(text, path)[0]:
+        arguments: _KindArguments = {"image": image, "replicas": replicas, **entry}
         kinds.append(Kind(**arguments))
-        if whole_names and (wrong := image_name_error(kinds[-1].image, "image")):
-            raise _error(path, line, wrong)
+        if whole_names and (name_error := image_name_error(kinds[-1].image, "image")):
+            raise _error(path, line, name_error)
     return kinds
 
 
@@ -88,22 +88,24 @@ def unused_entry_warnings(text: str, path: str, services: int, typed: t.Collecti
     """
     entries, warnings = _read_entries(text, path)
     shares = Workload(parse(text, path, IMAGE, 1, whole_names=False)).shares(services)
-    if idle := [line for (line, _given), count in zip(entries, shares, strict=True) if not count]:
-        needed = sum(given.get("weight", 1) for _line, given in entries)
-        lines = _line_list(idle)
-        problem = f"{len(idle)} of {len(entries)} kinds of service get none of the {services} services ({lines})"
-        warnings = [*warnings, f"{problem}: run with -e services={needed} or more."]
+    if unused_lines := [line for (line, _entry), count in zip(entries, shares, strict=True) if not count]:
+        total_weight = sum(entry.get("weight", 1) for _line, entry in entries)
+        lines = _line_list(unused_lines)
+        problem = (
+            f"{len(unused_lines)} of {len(entries)} kinds of service get none of the {services} services ({lines})"
+        )
+        warnings = [*warnings, f"{problem}: run with -e services={total_weight} or more."]
     for name in ("image", "replicas"):
-        if name in typed and all(name in given for _line, given in entries):
+        if name in typed and all(name in entry for _line, entry in entries):
             warnings = [*warnings, f"every kind of service has its own {name}, so warren_load_{name} has no effect."]
     return [untrusted.sanitise_line(f"{_SETTING} {path}: {warning}") for warning in warnings]
 
 
 def secrets(kinds: Sequence[Kind]) -> list[str]:
     """Return the values to mask in all output: vaulted values, and those of variables whose name suggests a secret."""
-    names = set(filter(is_secret, {name for kind in kinds for name in kind.env}))
-    values = (pair for kind in kinds for pair in (*kind.env.items(), *enumerate(kind.command)))
-    return [str(value) for name, value in values if name in names or isinstance(value, user_yaml.Vaulted)]
+    secret_names = set(filter(is_secret, {name for kind in kinds for name in kind.env}))
+    pairs = (pair for kind in kinds for pair in (*kind.env.items(), *enumerate(kind.command)))
+    return [str(value) for name, value in pairs if name in secret_names or isinstance(value, user_yaml.Vaulted)]
 
 
 def _error(path: str, line: int, problem: str) -> ServicesFileError:
@@ -112,19 +114,19 @@ def _error(path: str, line: int, problem: str) -> ServicesFileError:
 
 def _line_list(lines: Sequence[int]) -> str:
     noun = "lines" if len(lines) > 1 else "line"
-    more = ", ..." if len(lines) > 5 else ""
-    return f"{noun} {', '.join(map(str, lines[:5]))}{more}"
+    ellipsis = ", ..." if len(lines) > 5 else ""
+    return f"{noun} {', '.join(map(str, lines[:5]))}{ellipsis}"
 
 
 @functools.lru_cache(maxsize=4)  # one task parses the same file several times
 def _read_entries(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[str]]:
     """Parse a services file into ([(line number, validated entry), ...], warnings about ignored manifest parts)."""
-    entries, dropped = [], dict[str, list[int]]()
+    entries, lines_by_ignored_part = [], dict[str, list[int]]()
     try:
         for line, item in _items(user_yaml.parse(text, path, typed=False), path):
-            entry, others = _from_manifest(item, path) if "kind" in item else (item, [])
-            for name in others:
-                dropped.setdefault(name, []).append(line)
+            entry, ignored_parts = _from_manifest(item, path) if "kind" in item else (item, [])
+            for name in ignored_parts:
+                lines_by_ignored_part.setdefault(name, []).append(line)
             if entry is not None:
                 entries.append((line, _validate_entry(entry, path)))
     except user_yaml.YamlError as error:
@@ -136,9 +138,9 @@ def _read_entries(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]
             f"{_SETTING} {path} has {len(entries)} entries: give {MAX_KINDS} at most, and use `weight` to set each "
             "entry's share of the services."
         )
-    names = ", ".join(f"{name} ({_line_list(lines)})" for name, lines in dropped.items())
+    names = ", ".join(f"{name} ({_line_list(lines)})" for name, lines in lines_by_ignored_part.items())
     warning = f"the run creates services with its own names and cannot send these parts of manifests: {names}."
-    return entries, [warning] if dropped else []
+    return entries, [warning] if lines_by_ignored_part else []
 
 
 def _items(documents: list[object], path: str) -> Iterator[tuple[int, Entry]]:
@@ -163,20 +165,20 @@ def _from_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]
         raise _error(path, user_yaml.line_of(manifest, "spec"), "this service has no spec.image: add it.")
     # Warren ignores the replicas of a global service, and treats any other mode as replicated.
     mode = str(spec.get("mode")).lower()
-    sent = set(KEYS) - {GLOBAL: {"replicas"}, REPLICATED: set()}.get(mode, {"mode"})
-    others = [key for key in manifest if key not in _MANIFEST]
-    others += [f"metadata.{key}" for key in metadata if key.lower() != "name"]
-    others += [f"spec.{key}" for key in spec if key not in sent]
+    sent_keys = set(KEYS) - {GLOBAL: {"replicas"}, REPLICATED: set()}.get(mode, {"mode"})
+    ignored_parts = [key for key in manifest if key not in _MANIFEST]
+    ignored_parts += [f"metadata.{key}" for key in metadata if key.lower() != "name"]
+    ignored_parts += [f"spec.{key}" for key in spec if key not in sent_keys]
     entry = copy.copy(spec)  # copy, because YAML aliases may share the spec; the copy keeps the line numbers
-    for key in spec.keys() - sent:
+    for key in spec.keys() - sent_keys:
         del entry[key]
     entry["replicas"] = entry.get("replicas") or "1"  # Warren's default
-    return entry, others
+    return entry, ignored_parts
 
 
 def _validate_entry(entry: Entry, path: str) -> _KindArguments:
     """Validate an entry and return it as keyword arguments for Kind. Empty values are omitted."""
-    given: dict[str, object] = {}
+    arguments: dict[str, object] = {}
     flags = dict.fromkeys(("failing", "bystander", "temporary"), _boolean)
     parsers = {"image": _image, "env": _env, "command": _command, "mode": _mode, **flags}
     for key, value in entry.items():
@@ -187,17 +189,17 @@ def _validate_entry(entry: Entry, path: str) -> _KindArguments:
                     "them; remove the key."
                 )
             if key not in KEYS:
-                near = correction(key.lower(), KEYS)
-                hint = f"did you mean {near}?" if near else f"the valid keys are {', '.join(KEYS)}."
+                suggestion = correction(key.lower(), KEYS)
+                hint = f"did you mean {suggestion}?" if suggestion else f"the valid keys are {', '.join(KEYS)}."
                 raise ValueError(f"there is no key {_describe(key)}: {hint}")
             if value != "":
-                given[key] = parsers.get(key, _whole_number)(value, key)
+                arguments[key] = parsers.get(key, _whole_number)(value, key)
         except ValueError as error:
             raise _error(path, user_yaml.line_of(entry, key), str(error)) from None
-    if given.get("mode") == GLOBAL and given.setdefault("replicas", 1) != 1:
+    if arguments.get("mode") == GLOBAL and arguments.setdefault("replicas", 1) != 1:
         problem = "a global service has one container on each node: remove `replicas`."
         raise _error(path, user_yaml.line_of(entry, "replicas"), problem)
-    return t.cast("_KindArguments", given)
+    return t.cast("_KindArguments", arguments)
 
 
 def _image(value: object, name: str) -> str:
@@ -230,8 +232,8 @@ def _env(value: object, name: str) -> dict[str, str]:
         )
     for key in value:
         if not key or "=" in key or not key.isprintable():
-            shown = _describe(re.sub(r"(?s)=.+", "=…", key))
-            raise ValueError(f"{name} contains {shown}, which is not a valid variable name: correct it.")
+            key_text = _describe(re.sub(r"(?s)=.+", "=…", key))
+            raise ValueError(f"{name} contains {key_text}, which is not a valid variable name: correct it.")
     return {key: _validate_text(text, f"{name}.{key}") for key, text in value.items()}
 
 

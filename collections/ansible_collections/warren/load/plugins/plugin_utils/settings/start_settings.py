@@ -25,14 +25,14 @@ def requested(public: Public, *, sandbox: bool, simulated: bool) -> dict[str, st
     names = ["managers", *MANAGER_ADDRESS_SETTINGS, *(OF_SIMULATED_MANAGERS if simulated else OF_REAL_NODES)]
     if sandbox:
         names += OF_THE_SANDBOX
-    given = (name for name in names if public.is_from_user(name))
-    values = {name: public.get(name) for name in given if public.given(name) != "auto"}
+    user_set_names = (name for name in names if public.is_from_user(name))
+    values = {name: public.get(name) for name in user_set_names if public.given(name) != "auto"}
     return {name: ",".join(value) if isinstance(value, list) else _comparable(value) for name, value in values.items()}
 
 
-def differences(wanted: Mapping[str, str], labels: Mapping[str, str]) -> Iterator[str]:
+def differences(requested_labels: Mapping[str, str], labels: Mapping[str, str]) -> Iterator[str]:
     """Yield a clause for each wanted setting that a node's labels contradict. An unrecorded value matches any."""
-    for name, value in wanted.items():
+    for name, value in requested_labels.items():
         if name in labels and sorted(_comparable(labels[name]).split(",")) != sorted(value.split(",")):
             yield f"{PREFIX}{name}={_comparable(labels[name]) or 'none'} instead of {value}"
 

@@ -33,37 +33,39 @@ _NEEDED = ("locks/*.json", "*/pid.json", "*/data", "faults/*/fault.json")
 @functools.cache
 def remove_at_exit(cluster_dir: str, sandbox: bool) -> None:
     """Lock the state folder, and remove it at exit if idle. Does nothing in a worker process or without sudo."""
-    if multiprocessing.parent_process() or context.CLIARGS.get("check") or not (caller := other_uid()):
+    if multiprocessing.parent_process() or context.CLIARGS.get("check") or not (caller_uid := other_uid()):
         return
-    state = Path(cluster_dir).parent
+    state_dir = Path(cluster_dir).parent
     with contextlib.suppress(OSError, ValueError, state_folder.StateFolderError):  # a task reports an unusable folder
-        if (handle := _hold(state, caller)) is not None:
-            atexit.register(_release, handle, state, Path(cluster_dir) if sandbox else None)
+        if (handle := _hold(state_dir, caller_uid)) is not None:
+            atexit.register(_release, handle, state_dir, Path(cluster_dir) if sandbox else None)
 
 
-def _hold(state: Path, caller: int) -> int | None:
+def _hold(state_dir: Path, caller_uid: int) -> int | None:
     """Create and lock the state folder. Return None if it is outside the caller's folders."""
-    if not any(parent.exists() and parent.stat().st_uid == caller for parent in state.parents):
+    if not any(parent.exists() and parent.stat().st_uid == caller_uid for parent in state_dir.parents):
         return None
     while True:
-        missing = [folder for folder in (state, *state.parents) if not folder.exists()]
-        state_folder.make(str(state), marked=False)
-        for folder in missing:
+        new_folders = [folder for folder in (state_dir, *state_dir.parents) if not folder.exists()]
+        state_folder.make(str(state_dir), marked=False)
+        for folder in new_folders:
             state_folder.write(str(folder / CREATED), "")
-        handle = os.open(state, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+        handle = os.open(state_dir, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
         fcntl.flock(handle, fcntl.LOCK_SH)
-        if state.exists() and os.path.samestat(os.fstat(handle), state.stat()):
+        if state_dir.exists() and os.path.samestat(os.fstat(handle), state_dir.stat()):
             return handle
         os.close(handle)  # another playbook removed it while we waited
 
 
-def _release(handle: int, state: Path, sandbox: Path | None) -> None:
+def _release(handle: int, state_dir: Path, sandbox_dir: Path | None) -> None:
     with contextlib.suppress(OSError, state_folder.StateFolderError):
         fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        if state_folder.has_file(str(state / CREATED)) and all(_is_idle(path, sandbox) for path in _contents(state)):
-            for path in _contents(state):
+        if state_folder.has_file(str(state_dir / CREATED)) and all(
+            _is_idle(path, sandbox_dir) for path in _contents(state_dir)
+        ):
+            for path in _contents(state_dir):
                 state_folder.remove(str(path))
-            for folder in itertools.takewhile(_is_ours_and_empty, (state, *state.parents)):
+            for folder in itertools.takewhile(_is_ours_and_empty, (state_dir, *state_dir.parents)):
                 (folder / state_folder.MARKER).unlink(missing_ok=True)
                 (folder / CREATED).unlink()
                 folder.rmdir()
@@ -78,9 +80,9 @@ def _is_ours_and_empty(folder: Path) -> bool:
     return (folder / CREATED).exists() and not _contents(folder)
 
 
-def _is_idle(folder: Path, sandbox: Path | None) -> bool:
+def _is_idle(folder: Path, sandbox_dir: Path | None) -> bool:
     """Return whether a folder is a cache or an ended sandbox. Those of other clusters hold keys and pins."""
-    if folder == sandbox:
+    if folder == sandbox_dir:
         unused = not (has_network(str(folder)) or any(any(folder.glob(pattern)) for pattern in _NEEDED))
     else:
         unused = folder.name in _CACHES

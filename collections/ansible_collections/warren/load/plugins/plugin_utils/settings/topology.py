@@ -45,31 +45,32 @@ class Cluster:
     Node counts are taken from the first source that has them: the settings, the running sandbox, or the scale preset.
     """
 
-    def __init__(self, public: Public, around: Surroundings) -> None:
-        self.public, self.around = public, around
+    def __init__(self, public: Public, surroundings: Surroundings) -> None:
+        self.public, self.around = public, surroundings
         self.endpoint = addresses.read_endpoint(public)
-        self.generator = (around.groups.get("generators") or ["localhost"])[0]
-        self.inventory = [] if self.endpoint else list(around.groups.get("managers", []))
+        self.generator = (surroundings.groups.get("generators") or ["localhost"])[0]
+        self.inventory = [] if self.endpoint else list(surroundings.groups.get("managers", []))
         # The embedded sandbox runs on loopback, or with real workers on namespace hosts, which count as other hosts.
         self.embedded: bool = public.get("sandbox") and not self.endpoint
-        first = around.variables_of(self.inventory[0]) if self.embedded and self.inventory else {}
-        self.sandbox_range = str(first.get(SANDBOX_RANGE, ""))
+        first_manager_vars = surroundings.variables_of(self.inventory[0]) if self.embedded and self.inventory else {}
+        self.sandbox_range = str(first_manager_vars.get(SANDBOX_RANGE, ""))
         self.sandbox = self.embedded and not self.sandbox_range
         # Whether these playbooks start and stop the cluster.
         self.ours = self.embedded or bool(public.get("binary") and not self.endpoint)
-        self.workers = [] if self.endpoint or self.sandbox else list(around.groups.get("workers", []))
+        self.workers = [] if self.endpoint or self.sandbox else list(surroundings.groups.get("workers", []))
         # With an endpoint, the listed hosts are only read. They are in no other list, so nothing acts on them.
-        listed = around.groups if self.endpoint and not public.get("sandbox") else {}
+        read_only_groups = surroundings.groups if self.endpoint and not public.get("sandbox") else {}
         self.read_managers = [
-            addresses.manager_addresses(public, around, host, None, True) for host in listed.get("managers", [])
+            addresses.manager_addresses(public, surroundings, host, None, True)
+            for host in read_only_groups.get("managers", [])
         ]
-        self.read_workers = list(listed.get("workers", []))
+        self.read_workers = list(read_only_groups.get("workers", []))
         self.name = self._name()
-        self.dir = folders.cluster_dir(public, around, self.name)
+        self.dir = folders.cluster_dir(public, surroundings, self.name)
         self.running = self._running_nodes()
         self.network_name = sandbox_network.name_for(self.dir_on(self.generator)) if self.embedded else ""
         directory = public.get("netns_directory")
-        self.network = around.network(directory, self.network_name, self.name) if self.embedded else None
+        self.network = surroundings.network(directory, self.network_name, self.name) if self.embedded else None
         self.found = self._labels()
         self.binary = self._binary()
         self.simulated = self.ours and not self.binary
@@ -82,7 +83,7 @@ class Cluster:
             # This sandbox is about to be replaced, so it gives no defaults. Stopping its workers still needs these.
             self.found = {name: self.found[name] for name in ("workers", "workers_apart") if name in self.found}
         self.scale = SCALES[public.get("scale")]
-        if around.cuts_power:
+        if surroundings.cuts_power:
             self.scale = {**self.scale, "managers": 1}
         elif public.get("fault_target") and self.embedded:  # electing a new leader after a fault takes three managers
             self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
@@ -99,19 +100,25 @@ class Cluster:
         self.tls: str = public.get("tls")
         if self.tls == "auto" and self.ours:
             self.tls = {"containers": "tls", "tasks": "plaintext"}.get(self.dialect, "auto")
-        highest = 65536 - addresses.PORTS_PER_NODE * max(5, len(self.hosts))
-        free = (
-            around.variables_of(self.generator).get("bring_up_port_base") if self.sandbox and not self.found else None
+        max_port_base = 65536 - addresses.PORTS_PER_NODE * max(5, len(self.hosts))
+        free_port_base = (
+            surroundings.variables_of(self.generator).get("bring_up_port_base")
+            if self.sandbox and not self.found
+            else None
         )
-        chosen = None if free is None else str(free)
-        self.port_base = int(public.get("port_base", self.found.get("port_base", chosen), maximum=highest))
+        default_port_base = None if free_port_base is None else str(free_port_base)
+        self.port_base = int(
+            public.get("port_base", self.found.get("port_base", default_port_base), maximum=max_port_base)
+        )
         self.managers = self._managers()
         self.generators = self._generators()
-        count = int(public.get("workers", self.found.get("workers", self.scale["workers"]) if self.embedded else 0))
-        self.real_workers = [f"worker-{number + 1}" for number in range(count)] if self.wants_real else []
-        self.hollow = 0 if self.sandbox_range else count
+        worker_count = int(
+            public.get("workers", self.found.get("workers", self.scale["workers"]) if self.embedded else 0)
+        )
+        self.real_workers = [f"worker-{number + 1}" for number in range(worker_count)] if self.wants_real else []
+        self.hollow = 0 if self.sandbox_range else worker_count
         self.apart = self._standalone_workers()
-        self.fleet_hosts = [] if self.embedded else list(around.groups.get(HOLLOW_GROUP, []))
+        self.fleet_hosts = [] if self.embedded else list(surroundings.groups.get(HOLLOW_GROUP, []))
         self.fleets = self._fleets()
         self.kinds = {host: self._worker_kind(host) for host in self.workers if self.ours}
         self.hollow_hosts = [host for host, kind in self.kinds.items() if kind == "hollow"]
@@ -131,9 +138,13 @@ class Cluster:
         name = "hollow-workers" if host == self.generator or not self.fleet_hosts else f"{host}-hollow-workers"
         if host not in self.fleet_hosts:
             return {"name": name, "first": 1, "count": 0 if self.fleet_hosts else self.hollow}
-        place = self.fleet_hosts.index(host)
-        per_host, rest = divmod(self.hollow, len(self.fleet_hosts))
-        return {"name": name, "first": 1 + place * per_host + min(place, rest), "count": per_host + (place < rest)}
+        host_index = self.fleet_hosts.index(host)
+        per_host, remainder = divmod(self.hollow, len(self.fleet_hosts))
+        return {
+            "name": name,
+            "first": 1 + host_index * per_host + min(host_index, remainder),
+            "count": per_host + (host_index < remainder),
+        }
 
     def dir_on(self, host: str) -> str:
         """Return the cluster's folder on a host."""
@@ -159,15 +170,15 @@ class Cluster:
         if network and not (self.endpoint or self.embedded):
             name = f"netns-{network}"  # every netns network has a manager-1, so name the cluster after the network
         name = self.public.get("cluster", name)
-        wrong = list(folders.folder_name_errors(name, network, self.around))
-        self.public.errors += wrong
-        return "none" if wrong else name  # never build paths from an invalid name
+        name_errors = list(folders.folder_name_errors(name, network, self.around))
+        self.public.errors += name_errors
+        return "none" if name_errors else name  # never build paths from an invalid name
 
     def _running_nodes(self) -> list[RunningNode]:
         """Return the sandbox's running nodes. Records an error if the state folder is unsafe."""
         try:
-            if self.around.local and (refused := self.around.unsafe(self.dir)):
-                self.public.errors.append(refused)
+            if self.around.local and (refusal := self.around.unsafe(self.dir)):
+                self.public.errors.append(refusal)
             elif self.embedded and self.around.local:
                 return self.around.running(self.dir)
         except state_folder.StateFolderError as error:
@@ -177,19 +188,19 @@ class Cluster:
     def _labels(self) -> dict[str, str]:
         """Return the labels that record the settings with which the running sandbox was started."""
         all_labels = [node["labels"] for node in self.running]
-        manager: dict[str, str] = next((labels for labels in all_labels if labels.get("role") == "manager"), {})
-        fleet: dict[str, str] = next((labels for labels in all_labels if "workers" in labels), {})
-        if self.network and self.network["labels"] and not manager:
+        manager_labels: dict[str, str] = next((labels for labels in all_labels if labels.get("role") == "manager"), {})
+        fleet_labels: dict[str, str] = next((labels for labels in all_labels if "workers" in labels), {})
+        if self.network and self.network["labels"] and not manager_labels:
             return self.network["labels"] | {"workers": str(self.network["workers"])}
-        of_the_fleet = ("workers", "workers_apart", "heartbeats", "hollow_fixed")
-        return manager | {name: fleet[name] for name in of_the_fleet if name in fleet}
+        fleet_keys = ("workers", "workers_apart", "heartbeats", "hollow_fixed")
+        return manager_labels | {name: fleet_labels[name] for name in fleet_keys if name in fleet_labels}
 
     def _binary(self) -> str:
         """Return the program that was given, or else that of the running sandbox. Return "" for the simulator."""
-        if given := self.public.get("binary"):
-            return "" if given == SIMULATOR else given
-        recorded = (self.found.get(label, "") for label in ("program", "binary"))
-        return next((path for path in recorded if path and self.around.is_file(path)), "")
+        if configured := self.public.get("binary"):
+            return "" if configured == SIMULATOR else configured
+        recorded_paths = (self.found.get(label, "") for label in ("program", "binary"))
+        return next((path for path in recorded_paths if path and self.around.is_file(path)), "")
 
     def _wants_real_workers(self) -> bool:
         """Return whether the sandbox is to have real workers. If the user does not say, it keeps those that it has."""
@@ -243,9 +254,11 @@ class Cluster:
         )
         count = self.public.get("managers", max(1, default))
         if count > available > 0:
-            possible = "1" if self.single_manager or available < 3 else "1 or 3" if available < 5 else "1, 3 or 5"
+            possible_counts = (
+                "1" if self.single_manager or available < 3 else "1 or 3" if available < 5 else "1, 3 or 5"
+            )
             self.public.errors.append(
-                f"warren_load_managers is {count}, but the inventory has {available} managers: ask for {possible}."
+                f"warren_load_managers is {count}, but the inventory has {available} managers: ask for {possible_counts}."
             )
         return count
 
@@ -274,15 +287,19 @@ class Cluster:
 
         A manager that listens on loopback is reachable only from the first generator's machine.
         """
-        around = self.around
-        left_out = list(around.groups.get("warren_load_companions", ()))
+        surroundings = self.around
+        left_out = list(surroundings.groups.get("warren_load_companions", ()))
         # The Lima inventory lists managers as fallback generators. Do not use them if a dedicated generator exists.
         if self.generator not in self.inventory:
             left_out += self.inventory
-        others = [host for host in around.groups.get("generators", [])[1:] if host not in left_out]
-        if others and any(LOOPBACK.match(row["api_address"]) for row in self.managers):
-            others = [host for host in others if machine_of(around, host) == machine_of(around, self.generator)]
-        return [self.generator, *others]
+        extra_generators = [host for host in surroundings.groups.get("generators", [])[1:] if host not in left_out]
+        if extra_generators and any(LOOPBACK.match(row["api_address"]) for row in self.managers):
+            extra_generators = [
+                host
+                for host in extra_generators
+                if machine_of(surroundings, host) == machine_of(surroundings, self.generator)
+            ]
+        return [self.generator, *extra_generators]
 
     def _standalone_workers(self) -> list[str]:
         """Return the names of the sandbox's hollow workers if each has its own process, or else an empty list.

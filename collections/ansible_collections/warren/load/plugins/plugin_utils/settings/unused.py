@@ -83,11 +83,11 @@ Reasons = Iterable[tuple[Collection[str], str]]
 
 def unused_by_playbook(playbook: str, provider: str) -> Reasons:
     """Yield the settings that a playbook does not read, with the reason."""
-    used = USED.get(playbook, ALL)
-    for name, other in CONFUSED_WITH.items():
-        if name not in used and other in used:
-            yield [name], f"only hosts-up reads it. Did you mean {PREFIX}{other}?"
-    yield ALL.difference(used), "this playbook does not use it."
+    used_settings = USED.get(playbook, ALL)
+    for name, intended in CONFUSED_WITH.items():
+        if name not in used_settings and intended in used_settings:
+            yield [name], f"only hosts-up reads it. Did you mean {PREFIX}{intended}?"
+    yield ALL.difference(used_settings), "this playbook does not use it."
     if playbook == "hosts-up" and provider not in CLOUDS:
         yield ("managers", "hold", "settle"), "this playbook uses it only with a cloud provider."
         if provider != "lima":
@@ -101,7 +101,7 @@ def unused_by_playbook(playbook: str, provider: str) -> Reasons:
 
 def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> Reasons:
     """Yield the settings that have no effect on this kind of cluster or run, with the reason."""
-    hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
+    has_hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
     if cluster["endpoint"]:
         yield (
             (
@@ -113,8 +113,8 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
             f"{PREFIX}endpoint names a running cluster.",
         )
     if not cluster["ours"]:
-        started = ("managers", "wipe", "worker_kind", "install_runtime", "memory_profile_rate", "image_archive")
-        yield started, "these playbooks do not start this cluster."
+        start_settings = ("managers", "wipe", "worker_kind", "install_runtime", "memory_profile_rate", "image_archive")
+        yield start_settings, "these playbooks do not start this cluster."
     if cluster["_embedded"]:
         yield ["ssh_public_key"], "the sandbox does not use SSH."
     if not cluster["sandbox"]:
@@ -125,11 +125,11 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         yield ("costs", "defects"), "the managers are not simulated."
         if not set(cluster["repairs"]) & set(OF_HOLLOW_WORKERS):
             yield ["repairs"], "the managers are not simulated."
-        elif not (hollow or playbook == "capacity"):  # a capacity search may add hollow workers
+        elif not (has_hollow or playbook == "capacity"):  # a capacity search may add hollow workers
             yield ["repairs"], "the managers are not simulated, and there are no hollow workers."
-    if not (cluster["simulated"] or hollow or cluster["fault"]):
+    if not (cluster["simulated"] or has_hollow or cluster["fault"]):
         yield ["clock_factor"], "it is for the simulator and for hollow workers."
-    if not hollow:
+    if not has_hollow:
         yield ["heartbeats"], "there are no hollow workers."
     if cluster["simulated"] and cluster["sandbox"]:
         yield ["worker_kind"], f"the simulator has only hollow workers. Give a Warren program in {PREFIX}binary."
@@ -140,8 +140,8 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         )
     # Any host of a cluster that we did not start may turn out to run containers.
     if cluster["ours"] and not (cluster["container_hosts"] or cluster["_network"]["workers"]):
-        real = ("install_runtime", "image_archive", "image_pull", "container_memory", "left_containers")
-        yield real, "no host of the inventory runs a real worker."
+        real_worker_settings = ("install_runtime", "image_archive", "image_pull", "container_memory", "left_containers")
+        yield real_worker_settings, "no host of the inventory runs a real worker."
     if cluster["endpoint"]:
         yield ("image_pull", "left_containers"), f"with {PREFIX}endpoint, hosts are only read."
     if cluster["tls"] == "plaintext":
@@ -162,9 +162,9 @@ def warnings(typed: Mapping[str, str], reasons: Reasons) -> Iterator[str]:
 
     ``typed`` maps each setting given with -e to the variable name that the user typed.
     """
-    left = dict(typed)
+    unreported = dict(typed)
     for names, why in reasons:
-        variables = sorted(left.pop(name) for name in names if name in left)
+        variables = sorted(unreported.pop(name) for name in names if name in unreported)
         if len(variables) == 1:
             yield f"{variables[0]} has no effect: {why}"
         elif variables:
@@ -176,21 +176,23 @@ def _plural(reason: str) -> str:
 
 
 def misplaced_warnings(
-    hosts: Mapping[str, Mapping[str, object]], reader: str, managers: Collection[str], used: Collection[str]
+    hosts: Mapping[str, Mapping[str, object]], reader: str, managers: Collection[str], used_settings: Collection[str]
 ) -> Iterator[str]:
     """Yield a warning for each setting that is set on a host where it has no effect.
 
     ``hosts`` maps each host to its settings. ``reader`` is the host from which cluster-wide settings are read.
     """
-    for name in sorted(used):
-        having = [host for host, settings in hosts.items() if name in settings]
-        if name in MANAGER_ADDRESS_SETTINGS and having and not set(having) & set(managers):
-            yield f"{PREFIX}{name} has no effect on {abbreviate_names(having)}: set it for hosts of the group managers."
+    for name in sorted(used_settings):
+        hosts_with_it = [host for host, settings in hosts.items() if name in settings]
+        if name in MANAGER_ADDRESS_SETTINGS and hosts_with_it and not set(hosts_with_it) & set(managers):
+            yield f"{PREFIX}{name} has no effect on {abbreviate_names(hosts_with_it)}: set it for hosts of the group managers."
         # Per-node settings may differ between hosts. So may the Warren binary, because hosts may need different builds.
-        elif name in PER_NODE_SETTINGS or (name == "binary" and reader in having):
+        elif name in PER_NODE_SETTINGS or (name == "binary" and reader in hosts_with_it):
             continue
-        elif others := [host for host in having if str(hosts[host][name]) != str(hosts[reader].get(name))]:
+        elif differing_hosts := [
+            host for host in hosts_with_it if str(hosts[host][name]) != str(hosts[reader].get(name))
+        ]:
             yield (
-                f"{PREFIX}{name} is set for {abbreviate_names(others)}, but only the value of {reader} is used: "
+                f"{PREFIX}{name} is set for {abbreviate_names(differing_hosts)}, but only the value of {reader} is used: "
                 "set it for the group all, or with -e."
             )

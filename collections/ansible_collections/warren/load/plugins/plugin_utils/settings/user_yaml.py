@@ -100,12 +100,14 @@ def parse(text: str, name: str, *, typed: bool = True) -> list[object]:
         lines = text.splitlines() or [""]
         line = min(error.problem_mark.line + 1 if error.problem_mark else 1, len(lines))
         for number in range(line, max(0, line - 2), -1):  # the parser may report an error one line too late
-            if cause := next(
-                (message for form, message in _SYNTAX_HINTS.items() if re.match(form, lines[number - 1])), None
+            if hint := next(
+                (message for pattern, message in _SYNTAX_HINTS.items() if re.match(pattern, lines[number - 1])), None
             ):
-                raise _error(name, number, cause) from None
-        start = f" ({error.context} that starts in line {error.context_mark.line + 1})" if error.context_mark else ""
-        raise _error(name, line, f"{error.problem}{start}: correct the YAML.") from None
+                raise _error(name, number, hint) from None
+        context_note = (
+            f" ({error.context} that starts in line {error.context_mark.line + 1})" if error.context_mark else ""
+        )
+        raise _error(name, line, f"{error.problem}{context_note}: correct the YAML.") from None
 
 
 def line_of(container: object, key: object = None) -> int:
@@ -113,15 +115,15 @@ def line_of(container: object, key: object = None) -> int:
     return container.lines.get(key, container.line) if isinstance(container, _Located) else 1
 
 
-def match_keyword(value: _Value, known: Iterable[str]) -> str | _Value:
-    """Return the word in ``known`` that matches ``value`` case-insensitively, or ``value`` if there is none."""
-    return next((word for word in known if word.lower() == str(value).lower()), value)
+def match_keyword(value: _Value, keywords: Iterable[str]) -> str | _Value:
+    """Return the word in ``keywords`` that matches ``value`` case-insensitively, or ``value`` if there is none."""
+    return next((word for word in keywords if word.lower() == str(value).lower()), value)
 
 
-def match_keys(mapping: t.Any, known: Iterable[str]) -> None:
-    """Respell the keys of a parsed mapping to match the letter case in ``known``. Raises YamlError on duplicates."""
+def match_keys(mapping: t.Any, keywords: Iterable[str]) -> None:
+    """Respell the keys of a parsed mapping to match the letter case in ``keywords``. Raises YamlError on duplicates."""
     for key in list(mapping):
-        if (word := match_keyword(key, known)) != key:
+        if (word := match_keyword(key, keywords)) != key:
             if word in mapping:
                 raise _duplicate(mapping.name, word, mapping.lines[word], mapping.lines[key])
             mapping[word], mapping.lines[word] = mapping.pop(key), mapping.lines.pop(key)
@@ -169,7 +171,7 @@ class _Builder:
             raise self._error(event, f"the tag {event.tag} is not supported: remove it, or quote the value.")
         if depth > MAX_DEPTH:
             raise self._error(event, f"this is nested more than {MAX_DEPTH} levels deep: correct the YAML.")
-        before = self._size
+        size_before = self._size
         self._anchors.pop(event.anchor or "", None)
         if isinstance(event, yaml.ScalarEvent):
             self._size += len(event.value)
@@ -178,7 +180,7 @@ class _Builder:
             value = (self._mapping if isinstance(event, yaml.MappingStartEvent) else self._list)(event, depth + 1)
         self._size += 1
         if event.anchor:
-            self._anchors[event.anchor] = (value, self._size - before)
+            self._anchors[event.anchor] = (value, self._size - size_before)
         return value
 
     def _alias(self, event: yaml.AliasEvent) -> object:
@@ -239,8 +241,10 @@ class _Builder:
                 inherited += mappings
             else:
                 mapping[key], mapping.lines[key] = value, line
-        for other in inherited:  # in a `<<` merge, explicit keys override merged ones, and the first merge wins
-            for key in other:
+        for (
+            merged_mapping
+        ) in inherited:  # in a `<<` merge, explicit keys override merged ones, and the first merge wins
+            for key in merged_mapping:
                 if key not in mapping:
-                    mapping[key], mapping.lines[key] = other[key], other.lines[key]
+                    mapping[key], mapping.lines[key] = merged_mapping[key], merged_mapping.lines[key]
         return mapping

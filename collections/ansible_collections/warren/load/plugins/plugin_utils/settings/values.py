@@ -36,13 +36,13 @@ class Public:
     ) -> None:
         self._values = {name: value for name, value in values.items() if value not in EMPTY}
         # Accept short names only from -e, because unrelated group variables may be called `services` or `profile`.
-        for short, name in SHORT_NAMES.items():
+        for short_name, name in SHORT_NAMES.items():
             if (
-                short in extra_var_names
-                and short in self._values
+                short_name in extra_var_names
+                and short_name in self._values
                 and not (name in extra_var_names and name in self._values)
             ):
-                self._values[name] = self._values[short]
+                self._values[name] = self._values[short_name]
         self.scenario_defaults: t.Collection[str] = ()  # the variables that only a scenario sets
         self.misspellings = list(_misspelling_errors(values, known, extra_var_names)) if known else []
         self.errors: list[str] = list(self.misspellings)
@@ -111,16 +111,16 @@ def closest(name: str, names: t.Iterable[str], cutoff: float) -> str:
 def name_hint(name: str, names: t.Iterable[str] = SETTINGS.keys(), cutoff: float = 0.7, prefix: str = PREFIX) -> str:
     """Return the setting that an unprefixed name misspells, as a question, or else how to list the settings."""
     is_argument = any(name in arguments for arguments in ARGUMENTS.values())
-    if not is_argument and (near := correction(name, names, cutoff)):
-        return f"did you mean {prefix}{near}?"
+    if not is_argument and (suggestion := correction(name, names, cutoff)):
+        return f"did you mean {prefix}{suggestion}?"
     return f"this command lists all of them: {shell.ansible('doc', '-t', 'role', 'warren.load.cluster')}"
 
 
 def _misspelling_errors(
-    values: t.Iterable[str], known: t.Collection[str], extra_var_names: t.Iterable[str]
+    values: t.Iterable[str], known_names: t.Collection[str], extra_var_names: t.Iterable[str]
 ) -> t.Iterator[str]:
     """Yield an error for each unknown `warren_load_*` variable, and for each misspelt short name of a setting."""
-    for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known):
+    for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known_names):
         # Compare the names without `warren_load_`, because the shared prefix would make all names look similar.
         yield f"There is no variable {name}: {name_hint(name.removeprefix(PREFIX).lower())}"
     for name in sorted(name for name in extra_var_names if not name.startswith(PREFIX) and name not in SHORT_NAMES):
