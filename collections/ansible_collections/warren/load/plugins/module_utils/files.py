@@ -23,14 +23,14 @@ def replacing(path: str | Path, mode: int = 0o666) -> Iterator[t.BinaryIO]:
     If the block fails, the temporary file is deleted. The umask applies to ``mode``.
     """
     # Avoid the tempfile module: its imports would increase the sampler's memory use.
-    part = f"{path}.{int.from_bytes(os.urandom(6), 'big')}"
-    handle = os.open(part, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
+    temporary_path = f"{path}.{int.from_bytes(os.urandom(6), 'big')}"
+    handle = os.open(temporary_path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
     try:
         with open(handle, "wb") as file:
             yield file
-        os.replace(part, path)
+        os.replace(temporary_path, path)
     except BaseException:
-        os.unlink(part)
+        os.unlink(temporary_path)
         raise
 
 

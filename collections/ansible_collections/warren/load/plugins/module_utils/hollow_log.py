@@ -59,9 +59,9 @@ class Writer:
 def read_stops(stats_file: str, ids: Collection[str]) -> dict[str, float | None]:
     """Return when each of these containers stopped, or None if it still runs. Those that never ran are left out."""
     stops: dict[str, float | None] = {}
-    for at, event, subject, _node in _events(stats_file) if ids else ():
+    for timestamp, event, subject, _node in _events(stats_file) if ids else ():
         if event in ("start", "stop") and subject in ids:
-            stops[subject] = at if event == "stop" else None
+            stops[subject] = timestamp if event == "stop" else None
     return stops
 
 
@@ -69,13 +69,13 @@ def read_exits(stats_file: str, since: float) -> tuple[dict[str, tuple[str, floa
     """Return the node and time of each container's exit, and when the heartbeats of those nodes failed."""
     exits: dict[str, tuple[str, float]] = {}
     misses: dict[str, list[float]] = {}
-    for at, event, subject, node in _events(stats_file):
+    for timestamp, event, subject, node in _events(stats_file):
         if event == "start":  # Warren may have a worker start the same container again
             exits.pop(subject, None)
-        elif event == "exit" and at >= since:
-            exits.setdefault(subject, (node, at))
-        elif event == "miss" and at >= since:
-            misses.setdefault(subject, []).append(at)
+        elif event == "exit" and timestamp >= since:
+            exits.setdefault(subject, (node, timestamp))
+        elif event == "miss" and timestamp >= since:
+            misses.setdefault(subject, []).append(timestamp)
     return exits, {node: misses[node] for node, _at in exits.values() if node in misses}
 
 
@@ -92,5 +92,5 @@ def take_kill_request(stats_file: str) -> list[str]:
 
 def _events(stats_file: str) -> Iterator[tuple[float, str, str, str]]:
     with contextlib.suppress(OSError), open(path_beside(stats_file), encoding="utf-8", errors="replace") as stream:
-        for line in filter(None, map(_LINE.fullmatch, stream)):
-            yield float(line[1]), line[2], line[3], line[4] or ""
+        for match in filter(None, map(_LINE.fullmatch, stream)):
+            yield float(match[1]), match[2], match[3], match[4] or ""

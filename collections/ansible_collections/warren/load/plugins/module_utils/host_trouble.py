@@ -64,8 +64,8 @@ def gist(host: str, text: str) -> str:
 
 
 def _cause(result: t.Mapping[str, object]) -> str:
-    said = str(result.get("_error") or result.get("msg") or "")[:MAX_READ_LENGTH]
-    if NO_TEMPORARY_FOLDER in said:
+    message = str(result.get("_error") or result.get("msg") or "")[:MAX_READ_LENGTH]
+    if NO_TEMPORARY_FOLDER in message:
         return TEMPORARY_FOLDER_ADVICE
-    line = " ".join(untrusted.sanitise_text(said).split())
+    line = " ".join(untrusted.sanitise_text(message).split())
     return PADDING.sub("", f"{line} ")[:MAX_CAUSE_LENGTH].rstrip(".: ") or "the host did not answer"

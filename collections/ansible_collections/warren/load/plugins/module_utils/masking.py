@@ -155,28 +155,31 @@ _MAX_PARTLY_MASKED_LENGTH = 400  # partly masked forms are searched for only if 
 
 
 @functools.cache
-def _compiled(form: str) -> re.Pattern[str]:
+def _compiled(pattern: str) -> re.Pattern[str]:
     """Compile a pattern on first use. Compiling all patterns takes 20 ms, and most modules never need them."""
-    return re.compile(form, re.IGNORECASE | re.ASCII)
+    return re.compile(pattern, re.IGNORECASE | re.ASCII)
 
 
-def _apply_patterns(text: str, forms: tuple[tuple[tuple[str, ...], str], ...]) -> str:
+def _apply_patterns(text: str, patterns: tuple[tuple[tuple[str, ...], str], ...]) -> str:
     lowered = text.lower()
-    for hints, form in forms:
+    for hints, pattern in patterns:
         if any(hint in lowered for hint in hints):
-            text = _compiled(form).sub(_replacement, text)
+            text = _compiled(pattern).sub(_replacement, text)
     return text
 
 
 def _replacement(match: re.Match[str]) -> str:
     """Return the replacement for a matched secret. The name and quotation marks are kept, so JSON stays valid."""
-    named = match.groupdict()
-    kept, value = named.get("kept") or "", named.get("value") or ""
-    bare = value.lstrip("\\")
-    mark = value[: len(value) - len(bare)] + bare[:1]
-    if mark[-1:] not in ("'", '"'):
-        return f"{kept}{REMOVED}"
-    return f"{kept}{mark}{REMOVED}{mark if len(value) > len(mark) and value.endswith(mark) else ''}"
+    groups = match.groupdict()
+    prefix, value = groups.get("kept") or "", groups.get("value") or ""
+    unescaped = value.lstrip("\\")
+    opening_quote = value[: len(value) - len(unescaped)] + unescaped[:1]
+    if opening_quote[-1:] not in ("'", '"'):
+        return f"{prefix}{REMOVED}"
+    return (
+        f"{prefix}{opening_quote}{REMOVED}"
+        f"{opening_quote if len(value) > len(opening_quote) and value.endswith(opening_quote) else ''}"
+    )
 
 
 class Secrets:
@@ -186,12 +189,12 @@ class Secrets:
     """
 
     def __init__(self, values: Iterable[str] = (), names: Iterable[str] = ()) -> None:
-        known = set(names)
+        harmless_names = set(names)
         candidates = {part for value in values for part in (str(value), *_long_lines(str(value)))}
         self._forms = {
             value: _encodings(value) | _partly_masked(value)
             for value in candidates
-            if value not in known and is_distinctive(value)
+            if value not in harmless_names and is_distinctive(value)
         }
         self._sort_values()
 
@@ -216,10 +219,10 @@ class Secrets:
 
     def restricted_to(self, text: str) -> Secrets:
         """Return a copy that knows only the secrets that occur in ``text``, in any encoding. It masks much faster."""
-        fewer = Secrets()
-        fewer._forms = {value: forms for value, forms in self._forms.items() if any(form in text for form in forms)}
-        fewer._sort_values()
-        return fewer
+        subset = Secrets()
+        subset._forms = {value: forms for value, forms in self._forms.items() if any(form in text for form in forms)}
+        subset._sort_values()
+        return subset
 
 
 @functools.lru_cache(maxsize=4096)  # results repeat a few hundred keys many times
@@ -255,7 +258,10 @@ def _partly_masked(value: str) -> set[str]:
         (value, " ".join(value.split()), json.dumps(value)[1:-1]) if len(value) <= _MAX_PARTLY_MASKED_LENGTH else ()
     ):
         for text in (form, masked(form)):
-            forms |= {text, *(REMOVED + text[mark.start() :] for mark in re.finditer(r"\W(?=\W*\w)", text, re.ASCII))}
+            forms |= {
+                text,
+                *(REMOVED + text[separator.start() :] for separator in re.finditer(r"\W(?=\W*\w)", text, re.ASCII)),
+            }
     return {form for form in forms if form != REMOVED and is_distinctive(form)}
 
 
@@ -264,23 +270,29 @@ def _encodings(value: str) -> set[str]:
 
     The base64 variants also match where the secret is embedded in longer base64 data.
     """
-    quoted = json.dumps(value)[1:-1]
+    json_escaped = json.dumps(value)[1:-1]
     forms = {
-        *(value, quoted, json.dumps(quoted)[1:-1], json.dumps(value, ensure_ascii=False)[1:-1], repr(value)[1:-1]),
+        *(
+            value,
+            json_escaped,
+            json.dumps(json_escaped)[1:-1],
+            json.dumps(value, ensure_ascii=False)[1:-1],
+            repr(value)[1:-1],
+        ),
         *(html.escape(value), html.escape(value, quote=False), value.replace("'", "'\"'\"'"), value.replace("'", "''")),
     }
     raw = value.encode("utf-8", "replace")
-    for address in (
+    for url_encoded in (
         quote(value, safe="", errors="replace"),
         quote(value, errors="replace"),
         quote_plus(value, errors="replace"),
     ):
-        forms |= {address, re.sub("%..", lambda code: code[0].lower(), address)}
-    for before in range(3):  # try each offset that the secret can have within a 3-byte base64 group
-        packed = base64.b64encode(b"\0" * before + raw).decode("ascii")
-        certain = packed[(0, 2, 3)[before] : (before + len(raw)) * 8 // 6]
-        if len(certain) >= MIN_SECRET_LENGTH + 2:
-            forms |= {certain, certain.translate({43: "-", 47: "_"})}
+        forms |= {url_encoded, re.sub("%..", lambda code: code[0].lower(), url_encoded)}
+    for offset in range(3):  # try each offset that the secret can have within a 3-byte base64 group
+        encoded = base64.b64encode(b"\0" * offset + raw).decode("ascii")
+        stable_part = encoded[(0, 2, 3)[offset] : (offset + len(raw)) * 8 // 6]
+        if len(stable_part) >= MIN_SECRET_LENGTH + 2:
+            forms |= {stable_part, stable_part.translate({43: "-", 47: "_"})}
     if len(raw) >= MIN_SECRET_LENGTH:
         forms |= {raw.hex(), raw.hex().upper()}
     return forms

@@ -17,12 +17,12 @@ def correction(given: str, names: Iterable[str], cutoff: float = SIMILAR) -> str
 
     A name that lacks a part of ``given`` is no correction: that part may be a unit, a negation or a second name.
     """
-    near = next(iter(difflib.get_close_matches(given, names, 1, cutoff)), "")
-    ours, theirs = _words(near), _words(given)
-    if "".join(ours) == "".join(theirs) and all(theirs):
-        return near
-    parts = ["".join(ours[first:last]) for last in range(len(ours) + 1) for first in range(last)]
-    return near if all(any(_misspells(word, part) for part in parts) for word in theirs) else ""
+    closest = next(iter(difflib.get_close_matches(given, names, 1, cutoff)), "")
+    closest_words, given_words = _words(closest), _words(given)
+    if "".join(closest_words) == "".join(given_words) and all(given_words):
+        return closest
+    parts = ["".join(closest_words[start:end]) for end in range(len(closest_words) + 1) for start in range(end)]
+    return closest if all(any(_misspells(word, part) for part in parts) for word in given_words) else ""
 
 
 def _words(name: str) -> list[str]:

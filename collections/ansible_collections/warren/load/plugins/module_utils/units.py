@@ -44,7 +44,7 @@ _UNITS: dict[str, tuple[str, float]] = {
 }
 
 UNITS: tuple[str, ...] = tuple(_UNITS)
-_COUNT_UNITS = {unit for unit, (what, _factor) in _UNITS.items() if what == "count"}
+_COUNT_UNITS = {unit for unit, (unit_dimension, _factor) in _UNITS.items() if unit_dimension == "count"}
 
 
 def dimension(unit: str) -> str:
@@ -114,9 +114,9 @@ def pluralize(count: int, thing: str, things: str = "") -> str:
 
 def clock(seconds: float) -> str:
     """Format a duration as ``4:05`` (minutes and seconds) or ``1:04:05`` (with hours)."""
-    whole = int(seconds)
-    hours, minutes = divmod(whole // 60, 60)
-    return f"{hours}:{minutes:02d}:{whole % 60:02d}" if hours else f"{minutes}:{whole % 60:02d}"
+    whole_seconds = int(seconds)
+    hours, minutes = divmod(whole_seconds // 60, 60)
+    return f"{hours}:{minutes:02d}:{whole_seconds % 60:02d}" if hours else f"{minutes}:{whole_seconds % 60:02d}"
 
 
 _TIME_UNITS = (

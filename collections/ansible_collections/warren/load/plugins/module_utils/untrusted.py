@@ -79,11 +79,11 @@ def read(stream: IO[bytes], what: str, limit: int = MAX_DOCUMENT_BYTES, remedy: 
     ``what`` is the name of the input, and ``remedy`` is advice for the user. Both appear in the error message.
     """
     parts = []
-    left = limit + 1
-    while left and (part := stream.read(min(left, MEGABYTE))):
+    bytes_left = limit + 1
+    while bytes_left and (part := stream.read(min(bytes_left, MEGABYTE))):
         parts.append(part)
-        left -= len(part)
-    if not left:
+        bytes_left -= len(part)
+    if not bytes_left:
         raise TooLarge(f"{what} has more than {megabytes(limit)}: {remedy}.")
     return b"".join(parts)
 
@@ -117,16 +117,16 @@ def decompress(content: bytes, what: str, limit: int, remedy: str = "check where
     return unpacked
 
 
-def read_varint(data: bytes, at: int) -> tuple[int, int]:
-    """Return the protobuf varint at offset ``at``, and the offset after it. Raises IndexError or OverflowError."""
+def read_varint(data: bytes, offset: int) -> tuple[int, int]:
+    """Return the protobuf varint at offset ``offset``, and the offset after it. Raises IndexError or OverflowError."""
     value = shift = 0
-    while data[at] > 127:
-        value |= (data[at] & 127) << shift
+    while data[offset] > 127:
+        value |= (data[offset] & 127) << shift
         shift += 7
-        at += 1
+        offset += 1
         if shift > 63:
             raise OverflowError("number of more than 64 bits")
-    return value | data[at] << shift, at + 1
+    return value | data[offset] << shift, offset + 1
 
 
 def profile_limit(compressed_size: int) -> int:

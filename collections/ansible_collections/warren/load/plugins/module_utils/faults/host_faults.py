@@ -51,10 +51,10 @@ class SlowDisk(Kind):
             )
         if not os.access(os.path.join(group, "io.max"), os.W_OK):
             return "Fault `slow_disk` needs root on the host: set ansible_become to true."
-        others = _unrelated_pids(group, record.pid)
-        if others:
+        other_pids = _unrelated_pids(group, record.pid)
+        if other_pids:
             return (
-                f"Fault `slow_disk` would also slow process {others[0]}, which shares the control group of "
+                f"Fault `slow_disk` would also slow process {other_pids[0]}, which shares the control group of "
                 f"{ask.name}: run the node as a systemd unit, or set warren_load_fault to `pause`."
             )
         folder = _data_folder(ask, record.pid)
@@ -71,20 +71,22 @@ class SlowDisk(Kind):
         if group is None or disk is None:
             raise FaultError(str(self.refusal(ask)))
         path = os.path.join(group, "io.max")
-        before = next((line for line in process_table.read_text(path).splitlines() if line.startswith(disk + " ")), "")
+        old_limits = next(
+            (line for line in process_table.read_text(path).splitlines() if line.startswith(disk + " ")), ""
+        )
         limits = {
             "rbps": ask.bytes_per_second,
             "wbps": ask.bytes_per_second,
             "riops": ask.iops,
             "wiops": ask.iops,
         }
-        during = " ".join(f"{name}={limit}" for name, limit in limits.items() if limit > 0)
+        new_limits = " ".join(f"{name}={limit}" for name, limit in limits.items() if limit > 0)
         unlimited = f"{disk} rbps=max wbps=max riops=max wiops=max"
         return {
             "name": ask.name,
             "file": path,
-            "during": f"{disk} {during}",
-            "before": before or unlimited,
+            "during": f"{disk} {new_limits}",
+            "before": old_limits or unlimited,
             "operations": _operations(group, disk),
         }
 
@@ -155,10 +157,10 @@ class ClockStep(Kind):
         return no_process(plan)
 
     def revert(self, plan: Plan) -> str:
-        wrong = _wall_clock_offset() - plan["difference"]
+        clock_error = _wall_clock_offset() - plan["difference"]
         # A time service such as NTP may have corrected the clock already.
         # Undo the clock step only if doing so brings the clock closer to the correct time.
-        if abs(wrong - plan["offset"]) >= abs(wrong):
+        if abs(clock_error - plan["offset"]) >= abs(clock_error):
             return f"the clock of {plan['name']} was right already"
         _set_clock(_now() - plan["offset"])
         return f"the clock of {plan['name']} is right again"
@@ -187,13 +189,13 @@ class MemoryPressure(Kind):
                 f"Fault `memory_pressure` needs a host with its own memory, but {ask.name} shares this machine's "
                 f"memory: use virtual machines, such as those of inventories/lima, or {ANYWAY}."
             )
-        free = _memory_free()
-        if free is None:
+        free_mb = _memory_free()
+        if free_mb is None:
             return "Fault `memory_pressure` needs Linux on the host: set warren_load_fault to `pause`."
-        if ask.memory > free - MIN_FREE_MB:
+        if ask.memory > free_mb - MIN_FREE_MB:
             return (
-                f"Fault `memory_pressure` of {ask.memory} MB leaves less than {MIN_FREE_MB} MB of the {free} MB that "
-                "are free: lower warren_load_fault_memory."
+                f"Fault `memory_pressure` of {ask.memory} MB leaves less than {MIN_FREE_MB} MB of the {free_mb} MB "
+                "that are free: lower warren_load_fault_memory."
             )
         return None
 
@@ -206,13 +208,13 @@ class MemoryPressure(Kind):
                 stream.write("1000")  # make this process the OOM killer's first choice
         except OSError:
             pass
-        left = plan["memory"] << 20
-        while left > 0:
-            part = mmap.mmap(-1, min(CHUNK_BYTES, left))
-            for offset in range(0, len(part), PAGE):
-                part[offset] = 1  # a page uses physical memory only once it is written to
-            self._allocations.append(part)
-            left -= len(part)
+        bytes_left = plan["memory"] << 20
+        while bytes_left > 0:
+            chunk = mmap.mmap(-1, min(CHUNK_BYTES, bytes_left))
+            for offset in range(0, len(chunk), PAGE):
+                chunk[offset] = 1  # a page uses physical memory only once it is written to
+            self._allocations.append(chunk)
+            bytes_left -= len(chunk)
 
     def lapse(self, plan: Plan) -> Miss | None:
         usage = process_table.usage(os.getpid())
@@ -236,8 +238,8 @@ class MemoryPressure(Kind):
 
 def _limits(lines: list[str], disk: str) -> set[str]:
     """Return the limits that the lines of an io.max file set for a disk. The kernel omits a disk without limits."""
-    words = (word for line in lines if line.startswith(f"{disk} ") for word in line.split()[1:])
-    return {word for word in words if not word.endswith("=max")}
+    settings = (setting for line in lines if line.startswith(f"{disk} ") for setting in line.split()[1:])
+    return {setting for setting in settings if not setting.endswith("=max")}
 
 
 def _operations(group: str, disk: str) -> int:
@@ -249,8 +251,8 @@ def _operations(group: str, disk: str) -> int:
 
 def _data_folder(ask: FaultRequest, pid: int) -> str:
     """Return a folder on the disk to throttle. The process's data may be on another disk than its pid file."""
-    data = warren_nodes.data_dir(pid)
-    return ask.path or (data if data and os.path.isdir(data) else os.path.dirname(ask.pid_file))
+    data_dir = warren_nodes.data_dir(pid)
+    return ask.path or (data_dir if data_dir and os.path.isdir(data_dir) else os.path.dirname(ask.pid_file))
 
 
 def _memory_free() -> int | None:
@@ -287,8 +289,8 @@ def _unrelated_pids(group: str, pid: int) -> list[int]:
         variable.startswith(marker) for variable in process_table.environment(pid)
     ):
         family.append(pid)
-    listed = process_table.read_text(os.path.join(group, "cgroup.procs")).split()
-    return [int(member) for member in listed if int(member) not in family]
+    members = process_table.read_text(os.path.join(group, "cgroup.procs")).split()
+    return [int(member) for member in members if int(member) not in family]
 
 
 def _disk_number(path: str) -> str | None:

@@ -171,9 +171,9 @@ class Kind:
             outcome, reason = self.revert(plan), ""
         except (FaultError, OSError) as error:
             outcome, reason = f"{plan['name']} is as before", f" ({getattr(error, 'strerror', None) or error})"
-        if left := self.remnants(plan):
-            problems = " and ".join(dict.fromkeys(remnant.problem for remnant in left))
-            repair = " && ".join(remnant.repair for remnant in left)
+        if remnants := self.remnants(plan):
+            problems = " and ".join(dict.fromkeys(remnant.problem for remnant in remnants))
+            repair = " && ".join(remnant.repair for remnant in remnants)
             raise FaultError(
                 f"{problems}{reason}: run playbook cleanup, and if that fails, run `{repair}` as root on the host."
             )

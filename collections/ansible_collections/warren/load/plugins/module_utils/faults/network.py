@@ -30,20 +30,20 @@ LOOPBACK = re.compile(r"^(127\.|::1$|localhost$)")
 TIMEOUT = 10  # timeout in seconds for tc
 
 
-def _run(*words: str) -> str | None:
+def _run(*argv: str) -> str | None:
     """Run a command. Return its error message, or None on success."""
-    return commands.run(words, TIMEOUT)[1]
+    return commands.run(argv, TIMEOUT)[1]
 
 
 def _bystander_refusal(ask: FaultRequest, *, all_ports: bool) -> str | None:
     """Refuse a fault for a node of ours if it would also hit a Warren that someone else runs on the host."""
     if ask.anyway or not (ask.pid_file and identity.running_record(ask.pid_file)):
         return None
-    hit = [pid for pid in identity.foreign_nodes() if all_ports or traffic.sockets(pid, ask)]
-    if not hit:
+    bystanders = [pid for pid in identity.foreign_nodes() if all_ports or traffic.sockets(pid, ask)]
+    if not bystanders:
         return None
     return (
-        f"Fault `{ask.kind}` would also hit another Warren (process {hit[0]}) on the host of {ask.name}: set "
+        f"Fault `{ask.kind}` would also hit another Warren (process {bystanders[0]}) on the host of {ask.name}: set "
         "warren_load_fault to `pause`, or warren_load_fault_anyway to true."
     )
 
@@ -51,10 +51,10 @@ def _bystander_refusal(ask: FaultRequest, *, all_ports: bool) -> str | None:
 def port_rule_error() -> str | None:
     """Briefly add a routing rule that matches no real traffic. Return ip's error message if the host rejects it."""
     trial = Rule(RULE_PRIORITY + 1, "ipproto tcp dport 1 blackhole")
-    refused = Change("-4", "add", trial).run()
-    if refused is None:
+    error = Change("-4", "add", trial).run()
+    if error is None:
         Change("-4", "del", trial).run()
-    return refused
+    return error
 
 
 class Cut(Kind):
@@ -92,12 +92,12 @@ class Cut(Kind):
             return (
                 "Fault `cut` needs the program ip: install iproute2 on the host, or set warren_load_fault to `pause`."
             )
-        if bystander := _bystander_refusal(ask, all_ports=False):
-            return bystander
-        if refused := port_rule_error():
+        if bystander_refusal := _bystander_refusal(ask, all_ports=False):
+            return bystander_refusal
+        if probe_error := port_rule_error():
             return (
                 "Fault `cut` needs routing rules that match on a port, but this kernel or iproute2 rejects them "
-                f"({refused}): use Linux 4.17 or newer with CONFIG_IP_MULTIPLE_TABLES, or set warren_load_fault to "
+                f"({probe_error}): use Linux 4.17 or newer with CONFIG_IP_MULTIPLE_TABLES, or set warren_load_fault to "
                 "`pause`."
             )
         try:
@@ -117,20 +117,20 @@ class Cut(Kind):
     def apply(self, plan: Plan) -> None:
         for family in FAMILIES:
             steps = [("add", rule) for rule in _blackholes(plan)]
-            for local in _local_rules_before(plan, family):
-                if local.preference == plan["preference"] == 0:
+            for local_rule in _local_rules_before(plan, family):
+                if local_rule.preference == plan["preference"] == 0:
                     # Rules of equal preference apply in the order in which they were added. So add the local rule
                     # anew, behind ours. After that, deleting ours is enough to undo the cut.
-                    steps += [("add", STAND_IN), ("del", local), ("add", local), ("del", STAND_IN)]
+                    steps += [("add", STAND_IN), ("del", local_rule), ("add", local_rule), ("del", STAND_IN)]
             for verb, rule in steps:
-                refused = Change(family, verb, rule).run()
-                if refused is not None and not routing_rules.is_unsupported(family, refused):
-                    raise FaultError(f"{plan['name']} could not be cut off: ip: {refused}.")
+                error = Change(family, verb, rule).run()
+                if error is not None and not routing_rules.is_unsupported(family, error):
+                    raise FaultError(f"{plan['name']} could not be cut off: ip: {error}.")
 
     def lapse(self, plan: Plan) -> Miss | None:
-        if passing := next((flow for flow in plan["flows"] if traffic.interface_of(flow)), None):
+        if leaking_flow := next((flow for flow in plan["flows"] if traffic.interface_of(flow)), None):
             return Miss(
-                f"Warren's packets from {passing[0]} to {passing[1]} got through",
+                f"Warren's packets from {leaking_flow[0]} to {leaking_flow[1]} got through",
                 "A cut spares traffic within a host, and traffic that an earlier routing rule matches. Check `ip rule` "
                 "and what rewrites it, or set warren_load_fault to `pause`.",
             )
@@ -145,8 +145,8 @@ class Cut(Kind):
         changed, failures = None in errors, []
         for family in FAMILIES:
             for _problem, change in _repairs(plan, family):
-                if refused := change.run():
-                    failures.append(refused)
+                if error := change.run():
+                    failures.append(error)
                     break  # a stand-in must stay until the local rule is back
                 changed = True
         if failures:
@@ -180,40 +180,40 @@ class PacketLoss(Kind):
             return "Fault `packet_loss` needs Linux and root on the host: set ansible_become to true."
         if shutil.which("tc") is None or shutil.which("unshare") is None:
             return "Fault `packet_loss` needs the programs tc and unshare: install iproute2 and util-linux on the host."
-        refused = _run("unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "loss", "1%")
-        if refused is not None:
+        probe_error = _run("unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "loss", "1%")
+        if probe_error is not None:
             return (
-                f"Fault `packet_loss` needs the kernel's netem, which this kernel lacks ({refused}): load module "
+                f"Fault `packet_loss` needs the kernel's netem, which this kernel lacks ({probe_error}): load module "
                 "sch_netem, or set warren_load_fault to `cut`."
             )
         try:
-            used = _interfaces(traffic.flows(ask))
+            used_interfaces = _interfaces(traffic.flows(ask))
         except FaultError as error:
             return str(error)
-        if used == ["lo"] and not ask.interface:
+        if used_interfaces == ["lo"] and not ask.interface:
             return (
                 f"Fault `packet_loss` needs separate hosts: the traffic of {ask.name} does not leave its host; use "
                 "inventory netns, or set warren_load_fault to `pause`."
             )
-        if bystander := _bystander_refusal(ask, all_ports=True):
-            return bystander
-        if used and ask.interface and ask.interface not in used:
+        if bystander_refusal := _bystander_refusal(ask, all_ports=True):
+            return bystander_refusal
+        if used_interfaces and ask.interface and ask.interface not in used_interfaces:
             return (
-                f"Fault `packet_loss` on {ask.interface} would miss {ask.name}, whose traffic uses {used[0]}: leave "
-                "warren_load_fault_interface out."
+                f"Fault `packet_loss` on {ask.interface} would miss {ask.name}, whose traffic uses "
+                f"{used_interfaces[0]}: leave warren_load_fault_interface out."
             )
-        interface = _interface(ask, used)
+        interface = _interface(ask, used_interfaces)
         if not interface:
             return "Fault `packet_loss` found no network interface: set warren_load_fault_interface."
-        shown = commands.output(["tc", "qdisc", "show", "dev", interface])
-        if not shown:
+        qdiscs = commands.output(["tc", "qdisc", "show", "dev", interface])
+        if not qdiscs:
             return (
                 f"interface: there is no {interface} on the host; set warren_load_fault_interface to an existing "
                 "interface."
             )
-        if re.search(r"\b(netem|htb|tbf|hfsc|cake)\b", shown):
+        if re.search(r"\b(netem|htb|tbf|hfsc|cake)\b", qdiscs):
             return (
-                f"Fault `packet_loss` would replace the existing qdisc on {interface} ({shown.split()[1]}): set "
+                f"Fault `packet_loss` would replace the existing qdisc on {interface} ({qdiscs.split()[1]}): set "
                 "warren_load_fault_interface to another interface, or remove the qdisc."
             )
         return None
@@ -223,10 +223,10 @@ class PacketLoss(Kind):
         return {"name": ask.name, "interface": _interface(ask, _interfaces(flows)), "loss": ask.loss, "flows": flows}
 
     def apply(self, plan: Plan) -> None:
-        words = ["dev", plan["interface"], "root", "netem", "loss", f"{plan['loss']:g}%"]
-        refused = _run("tc", "qdisc", "add", *words)
-        if refused is not None:
-            raise FaultError(f"Packet loss could not be set up on {plan['name']}: tc: {refused}.")
+        qdisc_options = ["dev", plan["interface"], "root", "netem", "loss", f"{plan['loss']:g}%"]
+        error = _run("tc", "qdisc", "add", *qdisc_options)
+        if error is not None:
+            raise FaultError(f"Packet loss could not be set up on {plan['name']}: tc: {error}.")
 
     def lapse(self, plan: Plan) -> Miss | None:
         if self.remnants(plan):
@@ -238,8 +238,8 @@ class PacketLoss(Kind):
         if interface not in _interfaces(plan["flows"]):
             remedy = "Set warren_load_fault_interface to the interface that it uses."
             return _no_traffic(plan) or Miss(f"Warren's traffic did not use {interface}", remedy)
-        shown = commands.output(["tc", "-s", "qdisc", "show", "dev", interface, "root"])
-        if re.search(r"\(dropped [1-9]", shown):
+        qdisc_stats = commands.output(["tc", "-s", "qdisc", "show", "dev", interface, "root"])
+        if re.search(r"\(dropped [1-9]", qdisc_stats):
             return None
         remedy = "Raise warren_load_fault_loss or warren_load_fault_seconds."
         return Miss(f"no packet was dropped on {interface}", remedy)
@@ -247,20 +247,20 @@ class PacketLoss(Kind):
     def revert(self, plan: Plan) -> str:
         if not self.remnants(plan):
             return f"{plan['name']} had already stopped losing packets"
-        if refused := _run(*_qdisc_removal(plan)):
-            raise FaultError(f"tc: {refused}")
+        if error := _run(*_qdisc_removal(plan)):
+            raise FaultError(f"tc: {error}")
         return f"{plan['name']} no longer loses packets"
 
     def remnants(self, plan: Plan) -> list[Remnant]:
         interface = plan["interface"]
-        shown, refused = commands.run(["tc", "qdisc", "show", "dev", interface], TIMEOUT)
+        qdiscs, error = commands.run(["tc", "qdisc", "show", "dev", interface], TIMEOUT)
         # If the interface no longer exists, its qdisc is gone too, so the error can be ignored.
-        if refused is not None and interface in [name for _number, name in socket.if_nameindex()]:
+        if error is not None and interface in [name for _number, name in socket.if_nameindex()]:
             raise FaultError(
-                f"Cannot determine whether {plan['name']} still loses packets ({refused}): check on the host with `tc "
+                f"Cannot determine whether {plan['name']} still loses packets ({error}): check on the host with `tc "
                 f"qdisc show dev {interface}`, and run playbook cleanup."
             )
-        if re.search(r"(?m)^qdisc netem \S+ root\b", shown):  # a netem below another qdisc is not ours
+        if re.search(r"(?m)^qdisc netem \S+ root\b", qdiscs):  # a netem below another qdisc is not ours
             return [Remnant(f"{plan['name']} still loses packets", shlex.join(_qdisc_removal(plan)))]
         return []
 
@@ -278,12 +278,12 @@ def _interfaces(flows: list[tuple[str, str]]) -> list[str]:
     return sorted(set(filter(None, map(traffic.interface_of, flows))))
 
 
-def _interface(ask: FaultRequest, used: list[str]) -> str:
+def _interface(ask: FaultRequest, used_interfaces: list[str]) -> str:
     """Return the interface on which to drop packets. On a cloud host, Warren's is often not the default route's."""
     if ask.interface:
         return ask.interface
     default = _default_interface()
-    return used[0] if used and default not in used else default
+    return used_interfaces[0] if used_interfaces and default not in used_interfaces else default
 
 
 def _qdisc_removal(plan: Plan) -> list[str]:
@@ -327,12 +327,12 @@ def _rule_conflict(family: str, preference: int) -> str | None:
             f"or remove the rule with ip {family} rule del pref {RULE_PRIORITY}."
         )
     # Only the last rule of a preference can be deleted and added again without a change of order.
-    first = [rule for rule in rules if rule.preference == preference]
-    moved = list(itertools.dropwhile(lambda rule: "lookup local" not in rule.text, first))
-    if others := [rule for rule in moved if rule not in _local_rules(moved)[:1]]:
+    same_preference = [rule for rule in rules if rule.preference == preference]
+    moved = list(itertools.dropwhile(lambda rule: "lookup local" not in rule.text, same_preference))
+    if reordered := [rule for rule in moved if rule not in _local_rules(moved)[:1]]:
         return (
-            f"Fault `cut` would reorder the host's routing rules of preference 0 (ip {family} rule: {others[0].text}): "
-            "give that rule a higher preference, or set warren_load_fault to `pause`."
+            f"Fault `cut` would reorder the host's routing rules of preference 0 (ip {family} rule: "
+            f"{reordered[0].text}): give that rule a higher preference, or set warren_load_fault to `pause`."
         )
     return None
 
@@ -340,26 +340,26 @@ def _rule_conflict(family: str, preference: int) -> str | None:
 def _repairs(plan: Plan, family: str) -> list[tuple[str, Change]]:
     """Return what the cut has left wrong in a family's rules, with the changes that repair it, in a safe order."""
     rules = routing_rules.listed(family)
-    local = _local_rules(rules)
+    local_rules = _local_rules(rules)
     stand_ins = [rule for rule in rules if rule in (STAND_IN, RELEASED_STAND_IN)]
     # A local rule at another preference is enough, since others may move it. But a stand-in took the place of one at 0.
-    has_local = any(rule.preference == 0 for rule in local) if stand_ins else bool(local)
+    has_local = any(rule.preference == 0 for rule in local_rules) if stand_ins else bool(local_rules)
     missing = _local_rules_before(plan, family)[:1] if rules and not has_local else []
     # Up to release 0.4.0, our rules had no protocol.
-    left = [
+    blackholes = [
         rule for rule in rules if (rule if "local" in plan else rule._replace(protocol=KERNEL)) in _blackholes(plan)
     ]
     return [
         *(("has no routing rule for local traffic", Change(family, "add", rule)) for rule in missing),
-        *(("is still cut off", Change(family, "del", rule)) for rule in left),
+        *(("is still cut off", Change(family, "del", rule)) for rule in blackholes),
         *(("still has a temporary routing rule", Change(family, "del", rule)) for rule in stand_ins),
     ]
 
 
 def _login_ports() -> set[str]:
     """Return the ports that Ansible's SSH connection may be using."""
-    words = os.environ.get("SSH_CONNECTION", "").split()
-    return {"22", *words[3:4]}
+    ssh_fields = os.environ.get("SSH_CONNECTION", "").split()
+    return {"22", *ssh_fields[3:4]}
 
 
 def _default_interface() -> str:
@@ -368,5 +368,5 @@ def _default_interface() -> str:
     if match:
         return match.group(1)
     names = re.findall(r"^\d+: ([^:@]+)", commands.output(["ip", "-o", "link", "show", "up"]), re.MULTILINE)
-    others = [name for name in names if name != "lo"]
-    return others[0] if len(others) == 1 else ""
+    non_loopback = [name for name in names if name != "lo"]
+    return non_loopback[0] if len(non_loopback) == 1 else ""

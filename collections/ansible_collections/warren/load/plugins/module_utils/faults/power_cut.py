@@ -80,12 +80,12 @@ class PowerCut:
 
     def _save_files(self, name: str) -> None:
         """Concatenate the manager's files, for the write check to search."""
-        with open(os.path.join(self._disk.folder, name), "wb") as saved:
+        with open(os.path.join(self._disk.folder, name), "wb") as output:
             for folder, _folders, files in os.walk(self._disk.data):
                 for path in (os.path.join(folder, file) for file in files):
                     if os.path.isfile(path) and not os.path.islink(path):
                         with open(path, "rb") as stream:
-                            shutil.copyfileobj(stream, saved)
+                            shutil.copyfileobj(stream, output)
 
 
 def _kernel_wrote(at_start: Counters, at_kill: Counters, at_copy: Counters) -> bool:

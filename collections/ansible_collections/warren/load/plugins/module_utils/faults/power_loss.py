@@ -27,8 +27,8 @@ class PowerLoss(Restart):
     _miss: Miss | None = None
 
     def refusal(self, ask: FaultRequest) -> str | None:
-        if refused := super().refusal(ask):
-            return refused
+        if refusal := super().refusal(ask):
+            return refusal
         disk = loop_disk.LoopDisk(os.path.dirname(ask.pid_file))
         data_dir = os.path.realpath(self.prepare(ask)["data_dir"])
         if loop_disk.device_of(disk.node_dir) and data_dir == os.path.realpath(disk.data):

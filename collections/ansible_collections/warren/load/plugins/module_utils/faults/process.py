@@ -105,9 +105,9 @@ class _SignalFault(Kind):
     def prepare(self, ask: FaultRequest) -> Plan:
         record = target_process(ask)
         family = process_table.with_descendants([record.pid])
-        serving = next((pid for pid in family if traffic.sockets(pid, ask)), record.pid)
-        wrapped = 0 if serving == record.pid else serving
-        return {"name": ask.name, "pid": record.pid, "start_time": record.start_time, "wrapped": wrapped}
+        serving_pid = next((pid for pid in family if traffic.sockets(pid, ask)), record.pid)
+        wrapped_pid = 0 if serving_pid == record.pid else serving_pid
+        return {"name": ask.name, "pid": record.pid, "start_time": record.start_time, "wrapped": wrapped_pid}
 
     def apply(self, plan: Plan) -> None:
         if not signal_process(plan["pid"], plan["start_time"], self.number):
@@ -151,8 +151,8 @@ class Pause(_SignalFault):
     def lapse(self, plan: Plan) -> Miss | None:
         if _is_stopped(plan["pid"]):
             return None
-        what = "was resumed" if process_table.is_running(plan["pid"], plan["start_time"]) else "ended"
-        return Miss(f"process {plan['pid']} {what}", "Check what else signals that process, and run again.")
+        event = "was resumed" if process_table.is_running(plan["pid"], plan["start_time"]) else "ended"
+        return Miss(f"process {plan['pid']} {event}", "Check what else signals that process, and run again.")
 
     def revert(self, plan: Plan) -> str:
         # SIGCONT is harmless if the process was never stopped.

@@ -41,8 +41,8 @@ class Restart(Kill):
         self._environment: dict[str, str] = {}  # kept in memory, because a node inherits its caller's secrets
 
     def refusal(self, ask: FaultRequest) -> str | None:
-        if refused := super().refusal(ask):
-            return refused
+        if refusal := super().refusal(ask):
+            return refusal
         if supervision.saved_command(ask.pid_file) is None:
             return (
                 f"Fault `{ask.kind}` needs the command that started {ask.name}, which is saved only for managers, and "
@@ -78,21 +78,21 @@ class Restart(Kill):
         """Act on the data of the dead process, before it starts again. Raises FaultError or OSError."""
 
     def revert(self, plan: Plan) -> str:
-        name, killed = plan["name"], identity.read_record(plan["pid_file"])
+        name, old_record = plan["name"], identity.read_record(plan["pid_file"])
         program = supervision.saved_command(plan["pid_file"])
-        if not (killed and program) or (killed.pid, killed.start_time) != (plan["pid"], plan["start_time"]):
+        if not (old_record and program) or (old_record.pid, old_record.start_time) != (plan["pid"], plan["start_time"]):
             return self._not_started(Miss(f"something else stopped or started {name}", "Run again."))
-        if killed.is_running:
+        if old_record.is_running:
             return f"{name} is still running"
         environment, began = {**self._environment, **program.environment}, time.monotonic()
         program = replace(program, environment=environment, ready_timeout=self.revert_timeout)
         try:
-            waited = supervision.restart(program, killed)
+            start_up_seconds = supervision.restart(program, old_record)
         except (supervision.SupervisionError, state_folder.StateFolderError, OSError) as error:
             if not (isinstance(error, supervision.SupervisionError) and error.crash):
                 return self._not_started(Miss(f"its host could not start {name} again", str(error)))
-            self._observed["crash"], waited = error.crash, time.monotonic() - began
-        self._observed.update({"started": True, "start_up": round(waited, 3)})
+            self._observed["crash"], start_up_seconds = error.crash, time.monotonic() - began
+        self._observed.update({"started": True, "start_up": round(start_up_seconds, 3)})
         return f"{name} was started again" + (", and exited" if "crash" in self._observed else "")
 
     def observed(self) -> Evidence:

@@ -39,8 +39,8 @@ class Change(NamedTuple):
 
     @property
     def argv(self) -> list[str]:
-        words = ["pref", str(self.rule.preference), *self.rule.text.split(), "protocol", self.rule.protocol]
-        return ["ip", self.family, "rule", self.verb, *words]
+        rule_arguments = ["pref", str(self.rule.preference), *self.rule.text.split(), "protocol", self.rule.protocol]
+        return ["ip", self.family, "rule", self.verb, *rule_arguments]
 
     def run(self) -> str | None:
         """Make the change. Return ip's error message, or None on success."""
@@ -49,13 +49,13 @@ class Change(NamedTuple):
 
 def listed(family: str) -> list[Rule]:
     """Return the rules in the order in which they apply. Raises FaultError if they cannot be listed."""
-    shown, error = commands.run(["ip", family, "-details", "rule", "show"], TIMEOUT)
+    listing, error = commands.run(["ip", family, "-details", "rule", "show"], TIMEOUT)
     if error is not None and not is_unsupported(family, error):
         raise FaultError(
             f"The host's routing rules cannot be listed (ip {family} rule show: {error}), so a cut may still be "
             "in effect: fix that error, and run playbook cleanup."
         )
-    rows = re.findall(r"(?m)^(\d+):\s+(.*?)(?: +proto (\S+))? *$", shown)
+    rows = re.findall(r"(?m)^(\d+):\s+(.*?)(?: +proto (\S+))? *$", listing)
     return [Rule(int(preference), " ".join(text.split()), protocol or "unspec") for preference, text, protocol in rows]
 
 

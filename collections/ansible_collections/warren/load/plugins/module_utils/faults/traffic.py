@@ -39,8 +39,8 @@ def flows(ask: FaultRequest) -> list[tuple[str, str]]:
     for sock in (sock for pid in family for sock in sockets(pid, ask)):
         local, remote = addresses.parse(sock.local), addresses.parse(sock.remote)
         if not sock.listening:
-            known = [end.port if end.port in ports else 0 for end in (local, remote)]
-            flow_by_key[(local.host, remote.is_local, *known)] = str(local), str(remote)
+            warren_ports = [end.port if end.port in ports else 0 for end in (local, remote)]
+            flow_by_key[(local.host, remote.is_local, *warren_ports)] = str(local), str(remote)
     return [flow for key, flow in sorted(flow_by_key.items()) if not key[1]] or list(flow_by_key.values())
 
 
@@ -48,10 +48,10 @@ def interface_of(flow: tuple[str, str]) -> str | None:
     """Return the interface on which a connection's packets leave, or None if they are dropped. Raises FaultError."""
     local, remote = map(addresses.parse, flow)
     ports = ["ipproto", TCP, "sport", str(local.port), "dport", str(remote.port)]
-    shown, error = commands.run(["ip", "-o", "route", "get", remote.host, "from", local.host, *ports], TIMEOUT)
+    route, error = commands.run(["ip", "-o", "route", "get", remote.host, "from", local.host, *ports], TIMEOUT)
     if error == BLACKHOLE:
         return None
-    words = shown.split()
-    if "dev" not in words[:-1]:
-        raise FaultError(f"The route to {remote} cannot be looked up (ip route get: {error or shown.strip()}).")
-    return words[words.index("dev") + 1]
+    route_fields = route.split()
+    if "dev" not in route_fields[:-1]:
+        raise FaultError(f"The route to {remote} cannot be looked up (ip route get: {error or route.strip()}).")
+    return route_fields[route_fields.index("dev") + 1]

@@ -119,9 +119,9 @@ def arm(
                 return other, False
             if not allow_concurrent or other.id == fault_id:
                 raise FaultError(_conflict_message(other))
-        refused = kind.refusal(ask)
-        if refused is not None:
-            raise FaultError(refused)
+        refusal = kind.refusal(ask)
+        if refusal is not None:
+            raise FaultError(refusal)
         fault_dir = os.path.join(folder, fault_id)
         supervision.remove([fault_dir])
         state_folder.make(fault_dir)
@@ -198,8 +198,8 @@ def undo(folder: str, run_id: str | None = None, fault_id: str | None = None) ->
     new_states, failures = [], []
     with _fault_lock(folder):
         for state in states(folder):
-            wanted = run_id in (None, state.run_id) and fault_id in (None, state.id)
-            if not wanted or not state.needs_undo:
+            matches = run_id in (None, state.run_id) and fault_id in (None, state.id)
+            if not matches or not state.needs_undo:
                 continue
             fault_dir = os.path.join(folder, state.id)
             kind = create_kind(state.kind)
@@ -292,49 +292,52 @@ class Watchdog:
             self.kind.lead_in(self.state.plan)
             self.state.clock, self.state.began = time.monotonic(), time.time()
             self.kind.apply(self.state.plan)
-            applied = time.monotonic()
+            applied_at = time.monotonic()
             self.state.state = "active"
             self._try_save()
             sys.stdout.write(f"{APPLIED}\n")
             sys.stdout.flush()
-            final_state, undone_by = "undone", self._hold(applied)
+            final_state, undone_by = "undone", self._hold(applied_at)
         except (FaultError, OSError, MemoryError) as error:
             raise FaultError(_error_message(error, self.state)) from error
         finally:
             self._undo(final_state, undone_by)
 
-    def _hold(self, applied: float) -> str:
+    def _hold(self, applied_at: float) -> str:
         """Wait until the fault should be undone, and record the evidence.
 
         Return the reason: "deadline", "lease" or "told" (signalled).
         """
-        deadline = applied + self.state.seconds
-        renewed, last_mtime = time.monotonic(), self._lease_mtime()
-        seen, miss = applied, self._observe(self.kind.lapse)
+        deadline = applied_at + self.state.seconds
+        renewed_at, last_mtime = time.monotonic(), self._lease_mtime()
+        confirmed_at, miss = applied_at, self._observe(self.kind.lapse)
         while True:
             now, mtime = time.monotonic(), self._lease_mtime()
             if mtime != last_mtime:
-                renewed, last_mtime = now, mtime
+                renewed_at, last_mtime = now, mtime
             # Also end the fault if its folder was removed: nobody could then renew the lease or signal the watchdog.
-            expired = mtime is None or (self.state.lease and now - renewed >= self.state.lease)
+            expired = mtime is None or (self.state.lease and now - renewed_at >= self.state.lease)
             reason = "told" if self.told else "deadline" if now >= deadline else "lease" if expired else ""
-            if not miss and (reason or now - seen >= CHECK_INTERVAL):
+            if not miss and (reason or now - confirmed_at >= CHECK_INTERVAL):
                 miss = self._observe(self.kind.lapse)
-                seen = seen if miss else now
+                confirmed_at = confirmed_at if miss else now
             if reason:
-                self.state.evidence = {"held": round(seen - applied, 3), "miss": miss or self._observe(self.kind.miss)}
+                self.state.evidence = {
+                    "held": round(confirmed_at - applied_at, 3),
+                    "miss": miss or self._observe(self.kind.miss),
+                }
                 return reason
             time.sleep(min(POLL_INTERVAL, max(0.0, deadline - time.monotonic())))
 
     def _observe(self, check: Callable[[Plan], Miss | None]) -> Miss | None:
         """Run one of the kind's checks. A check that fails proves nothing, but does not end the fault."""
-        told = self.told
+        told_before = self.told
         try:
             miss = check(self.state.plan)
         except (FaultError, OSError) as error:
             miss = Miss("the host could not be inspected", _error_message(error, self.state))
         # The signal that ends the fault also kills a command that the check is running.
-        return self._observe(check) if miss and self.told != told else miss
+        return self._observe(check) if miss and self.told != told_before else miss
 
     def _lease_mtime(self) -> int | None:
         """Return the lease file's mtime, or None if the file is gone.
@@ -418,8 +421,8 @@ def _try_undo(state: State, kind: Kind, final_state: str, undone_by: str) -> Non
 
 def _error_message(error: BaseException, state: State) -> str:
     if isinstance(error, OSError):
-        where = f" ({error.filename})" if error.filename else ""
-        return f"Fault `{state.kind}` on {state.name}: {error.strerror or error}{where}."
+        file_note = f" ({error.filename})" if error.filename else ""
+        return f"Fault `{state.kind}` on {state.name}: {error.strerror or error}{file_note}."
     if isinstance(error, MemoryError):
         return f"Fault `{state.kind}` on {state.name}: there is too little memory; lower warren_load_fault_memory."
     return str(error)

@@ -22,15 +22,15 @@ def output(argv: list[str], timeout: float = DEFAULT_TIMEOUT) -> str:
 
 def output_or_none(argv: list[str], timeout: float = DEFAULT_TIMEOUT) -> str | None:
     """Run a command and return its stdout, or None if it fails or times out."""
-    printed, error = run(argv, timeout)
-    return printed if error is None else None
+    stdout, error = run(argv, timeout)
+    return stdout if error is None else None
 
 
 def run(argv: Sequence[str], timeout: float) -> tuple[str, str | None]:
     """Run a command. Return ``(stdout, None)`` on success, or ``("", error message)`` on failure."""
     try:
         # AnsibleModule.run_command has no timeout, and is not available in the sampler, which runs without Ansible.
-        done = subprocess.run(  # pylint: disable=ansible-bad-function
+        process = subprocess.run(  # pylint: disable=ansible-bad-function
             argv,
             capture_output=True,
             stdin=subprocess.DEVNULL,
@@ -45,7 +45,7 @@ def run(argv: Sequence[str], timeout: float) -> tuple[str, str | None]:
         return "", f"there is no program {argv[0]}"
     except (OSError, subprocess.TimeoutExpired) as error:
         return "", str(error)
-    if done.returncode == 0:
-        return done.stdout, None
-    errors = [line.rstrip(".") for line in done.stderr.strip().splitlines()]
-    return "", "; ".join(errors) or f"{argv[0]} ended with exit code {done.returncode}"
+    if process.returncode == 0:
+        return process.stdout, None
+    errors = [line.rstrip(".") for line in process.stderr.strip().splitlines()]
+    return "", "; ".join(errors) or f"{argv[0]} ended with exit code {process.returncode}"

@@ -30,18 +30,18 @@ def end_real(address: str, ids: Collection[str], *, gracefully: bool = False) ->
     last_seen: dict[str, float] = {}
 
     def running() -> set[str]:
-        asked = time.time()
+        listed_at = time.time()
         states = containerd.container_states(address)
         names = {name for name in ids if states.get(name) == containerd.RUNNING}
-        last_seen.update(dict.fromkeys(names, asked))
+        last_seen.update(dict.fromkeys(names, listed_at))
         return names
 
     for name in sorted(running()):
         last_seen[name] = time.time()
         containerd.run_ctr(address, "tasks", "kill", "--signal", "SIGTERM" if gracefully else "SIGKILL", name)
     signalled = set(last_seen)
-    ended = _poll(lambda: signalled - running(), len(signalled), GRACE_PERIOD if gracefully else TIMEOUT)
-    return {name: last_seen[name] for name in ended}
+    ended_ids = _poll(lambda: signalled - running(), len(signalled), GRACE_PERIOD if gracefully else TIMEOUT)
+    return {name: last_seen[name] for name in ended_ids}
 
 
 def end_hollow(stats_file: str, ids: Collection[str], *, gracefully: bool = False) -> dict[str, float]:
@@ -50,14 +50,18 @@ def end_hollow(stats_file: str, ids: Collection[str], *, gracefully: bool = Fals
     lines = (name + hollow_log.WITH_CODE_0 if gracefully else name for name in ids)
     write_whole(Path(hollow_log.path_beside(stats_file, hollow_log.KILL_REQUEST)), "\n".join(lines).encode())
     try:
-        ended = _poll(lambda: hollow_log.read_exits(stats_file, since)[0].keys() & ids, len(ids), TIMEOUT)
+        ended_ids = _poll(lambda: hollow_log.read_exits(stats_file, since)[0].keys() & ids, len(ids), TIMEOUT)
     finally:
         hollow_log.take_kill_request(stats_file)  # workers that did not read it must not do so later
-    return {name: at for name, (_node, at) in hollow_log.read_exits(stats_file, since)[0].items() if name in ended}
+    return {
+        name: exited_at
+        for name, (_node, exited_at) in hollow_log.read_exits(stats_file, since)[0].items()
+        if name in ended_ids
+    }
 
 
-def _poll(ended: Callable[[], set[str]], count: int, timeout: float) -> set[str]:
+def _poll(find_ended: Callable[[], set[str]], count: int, timeout: float) -> set[str]:
     deadline = time.monotonic() + timeout
-    while len(ended_ids := ended()) < count and time.monotonic() < deadline:
+    while len(ended_ids := find_ended()) < count and time.monotonic() < deadline:
         time.sleep(POLL_INTERVAL)
     return ended_ids

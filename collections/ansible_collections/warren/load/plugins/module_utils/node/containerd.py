@@ -59,15 +59,15 @@ def is_listening(address: str = "") -> bool:
         return probe.connect_ex(address or socket_path()) == 0
 
 
-def run_ctr(address: str, *words: str, timeout: float = CTR_TIMEOUT, lenient: bool = False) -> str:
+def run_ctr(address: str, *arguments: str, timeout: float = CTR_TIMEOUT, lenient: bool = False) -> str:
     """Run ctr in Warren's namespace, and return its stdout.
 
     Raises ContainerdError on failure. With ``lenient``, a non-zero exit code is ignored.
     """
     try:
         # AnsibleModule.run_command has no timeout, and is not available in the sampler, which runs without Ansible.
-        done = subprocess.run(  # pylint: disable=ansible-bad-function
-            ctr_command(address, *words),
+        process = subprocess.run(  # pylint: disable=ansible-bad-function
+            ctr_command(address, *arguments),
             capture_output=True,
             stdin=subprocess.DEVNULL,
             text=True,
@@ -81,9 +81,9 @@ def run_ctr(address: str, *words: str, timeout: float = CTR_TIMEOUT, lenient: bo
         raise ContainerdError(f"ctr: {error.strerror}") from error
     except subprocess.TimeoutExpired as error:
         raise ContainerdError(f"containerd did not answer within {timeout:g} s") from error
-    if done.returncode and not lenient:
-        raise ContainerdError(_error_reason(done.stderr))
-    return done.stdout
+    if process.returncode and not lenient:
+        raise ContainerdError(_error_reason(process.stderr))
+    return process.stdout
 
 
 def container_states(
@@ -97,26 +97,26 @@ def container_states(
     names = [line.strip() for line in run_ctr(address, "containers", "list", "--quiet", timeout=timeout).splitlines()]
     heading, *rows = run_ctr(address, "tasks", "list", timeout=timeout).splitlines() or [""]
     tasks = {}
-    bad = [heading] if heading.split() != ["TASK", "PID", "STATUS"] and (heading or names) else []
+    bad_lines = [heading] if heading.split() != ["TASK", "PID", "STATUS"] and (heading or names) else []
     for line in filter(str.strip, rows):
-        words = line.split()
-        if len(words) == 3 and words[1].isdigit() and words[2] in STATES:
-            tasks[words[0]] = STATES[words[2]]
+        fields = line.split()
+        if len(fields) == 3 and fields[1].isdigit() and fields[2] in STATES:
+            tasks[fields[0]] = STATES[fields[2]]
         else:
-            bad.append(line)
+            bad_lines.append(line)
     # A container with no listed task counts as stopped, or as running if part of the task list could not be parsed.
-    states = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad else STOPPED)
+    states = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad_lines else STOPPED)
     if on_unreadable is not None:
-        for line in [*(name for name in names if name and name not in states), *bad]:
+        for line in [*(name for name in names if name and name not in states), *bad_lines]:
             on_unreadable(line)
     return states | tasks
 
 
 def containers_of(address: str, images: Iterable[str]) -> set[str]:
     """Return the ids of the containers that were created from one of the images. Raises ContainerdError."""
-    wanted = set(images)
+    image_names = set(images)
     rows = map(str.split, run_ctr(address, "containers", "list", timeout=TEARDOWN_TIMEOUT).splitlines()[1:])
-    return {row[0] for row in rows if wanted.intersection(row[1:2]) and IDENTIFIER.fullmatch(row[0])}
+    return {row[0] for row in rows if image_names.intersection(row[1:2]) and IDENTIFIER.fullmatch(row[0])}
 
 
 def states_with_orphans(address: str) -> dict[str, str]:
@@ -124,10 +124,10 @@ def states_with_orphans(address: str) -> dict[str, str]:
 
     Includes orphans: containers that containerd no longer lists, but whose shim is still running.
     """
-    known = container_states(address, TEARDOWN_TIMEOUT)
+    listed_states = container_states(address, TEARDOWN_TIMEOUT)
     return {
         container: RUNNING if runs else STOPPED for container, runs in containers.running_by_container(address).items()
-    } | known
+    } | listed_states
 
 
 def is_hung(address: str) -> bool:
@@ -146,10 +146,10 @@ def is_hung(address: str) -> bool:
 def progress(address: str) -> dict[str, int]:
     """Count the downloads, the layers being unpacked, and Warren's containers. Raises ContainerdError."""
     pulls = _active_pulls(address)
-    unpacked = sum(pull.startswith(UNPACKING_PREFIX) for pull in pulls)
+    unpacking = sum(pull.startswith(UNPACKING_PREFIX) for pull in pulls)
     states = list(container_states(address).values())
-    downloads, running = len(pulls) - unpacked, states.count(RUNNING)
-    return {"downloads": downloads, "unpacking": unpacked, "created": len(states), "running": running}
+    downloads, running = len(pulls) - unpacking, states.count(RUNNING)
+    return {"downloads": downloads, "unpacking": unpacking, "created": len(states), "running": running}
 
 
 def describe_progress(*parts: dict[str, int]) -> str:
@@ -163,7 +163,7 @@ def describe_progress(*parts: dict[str, int]) -> str:
         "created": created,
         "running": running,
     }
-    return ", ".join(f"{count} {what}" for what, count in counts.items() if count) or "nothing yet"
+    return ", ".join(f"{count} {label}" for label, count in counts.items() if count) or "nothing yet"
 
 
 def _active_pulls(address: str) -> list[str]:
@@ -184,8 +184,8 @@ def missing_images(address: str, images: Iterable[str]) -> list[str]:
 def pull(address: str, image: str, timeout: float) -> None:
     """Pull an image in the same way as Warren does. Raises ContainerdError."""
     # Warren uses plain HTTP for registries on localhost.
-    local = image.startswith(("127.0.0.1:", "localhost:", "[::1]:"))
-    options = ["--plain-http"] if local else []
+    is_local = image.startswith(("127.0.0.1:", "localhost:", "[::1]:"))
+    options = ["--plain-http"] if is_local else []
     # Unlike Warren, ctr 2 leaves the download to the daemon, which lacks the login's proxy and CA. It also fetches the
     # manifests of other platforms, which an archive may lack.
     if "--skip-metadata" in run_ctr(address, "images", "pull", "--help"):
@@ -199,41 +199,41 @@ def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float) -> 
     Gives up only after ``stall_timeout`` seconds without progress, so a slow host gets as long as it needs. Raises
     ContainerdError.
     """
-    wanted = set(ids)
+    container_ids = set(ids)
     if stall_timeout:
-        _await_pulls(address, wanted)
-    seen: set[tuple[str, str | None]] = set()
+        _await_pulls(address, container_ids)
+    seen_states: set[tuple[str, str | None]] = set()
     last_progress = 0.0
     while True:
         remaining = {
-            container: state for container, state in states_with_orphans(address).items() if container in wanted
+            container: state for container, state in states_with_orphans(address).items() if container in container_ids
         }
-        states = {(container, remaining.get(container)) for container in wanted}
-        if states - seen:  # only a container state not seen before counts as progress
-            seen |= states
+        states = {(container, remaining.get(container)) for container in container_ids}
+        if states - seen_states:  # only a container state not seen before counts as progress
+            seen_states |= states
             last_progress = time.monotonic()
         if not remaining or time.monotonic() >= last_progress + stall_timeout:
             return remaining
         time.sleep(POLL_INTERVAL)
 
 
-def _await_pulls(address: str, wanted: set[str]) -> None:
+def _await_pulls(address: str, container_ids: set[str]) -> None:
     """Wait for the image pulls in progress to finish.
 
     When a pull finishes, the worker starts its container even if Warren has deleted that container in the meantime.
     """
-    end = time.monotonic() + PULL_TIMEOUT
-    before: list[str] = []
+    deadline = time.monotonic() + PULL_TIMEOUT
+    previous_status: list[str] = []
     last_progress = 0.0
-    while time.monotonic() < end and wanted - container_states(address, TEARDOWN_TIMEOUT).keys():
+    while time.monotonic() < deadline and container_ids - container_states(address, TEARDOWN_TIMEOUT).keys():
         pulls = _active_pulls(address)
         # The snapshot key is the first two words of the line, because the key itself contains a space.
         keys = [" ".join(pull.split()[:2]) for pull in pulls if pull.startswith(UNPACKING_PREFIX)]
-        seen = pulls + (run_ctr(address, "snapshots", "usage", *keys, lenient=True).splitlines() if keys else [])
+        pull_status = pulls + (run_ctr(address, "snapshots", "usage", *keys, lenient=True).splitlines() if keys else [])
         now = time.monotonic()
-        if seen != before:
-            before, last_progress = seen, now
-        elif not seen or now > last_progress + PULL_STALL_TIMEOUT:
+        if pull_status != previous_status:
+            previous_status, last_progress = pull_status, now
+        elif not pull_status or now > last_progress + PULL_STALL_TIMEOUT:
             return
         time.sleep(POLL_INTERVAL)  # after the last pull, this pause lets the worker create the container
 
@@ -244,33 +244,33 @@ def remove(address: str, ids: Iterable[str]) -> set[str]:
     Retries as long as each round removes some, so a slow host gets as long as it needs. Raises ContainerdError if
     containerd does not respond.
     """
-    wanted = left = set(ids)
+    all_ids = remaining = set(ids)
     before: set[str] = set()
     failure = None
-    while left and left != before:
-        before, failure = left, None
+    while remaining and remaining != before:
+        before, failure = remaining, None
         try:
-            _delete_in_batches(address, sorted(left))
+            _delete_in_batches(address, sorted(remaining))
         except ContainerdError as error:
             failure = error
-        left = before & container_states(address, TEARDOWN_TIMEOUT).keys()
-    if left and failure:
+        remaining = before & container_states(address, TEARDOWN_TIMEOUT).keys()
+    if remaining and failure:
         raise failure
-    return left | _kill_shims(wanted - left)
+    return remaining | _kill_shims(all_ids - remaining)
 
 
 def _kill_shims(ids: set[str]) -> set[str]:
     """Kill the shims and processes of containers that containerd no longer lists. Return the ids that survive."""
-    end = time.monotonic() + CTR_TIMEOUT
-    while (shims := containers.shim_pids(ids)) and time.monotonic() < end:
+    deadline = time.monotonic() + CTR_TIMEOUT
+    while (shims := containers.shim_pids(ids)) and time.monotonic() < deadline:
         containers.kill(list(shims.values()))
         time.sleep(POLL_INTERVAL / 10)
     return set(shims)
 
 
-def _delete_in_batches(address: str, wanted: list[str]) -> None:
+def _delete_in_batches(address: str, ids: list[str]) -> None:
     """Make one attempt to delete the containers, in parallel batches."""
-    batches = [wanted[start : start + DELETE_BATCH_SIZE] for start in range(0, len(wanted), DELETE_BATCH_SIZE)]
+    batches = [ids[start : start + DELETE_BATCH_SIZE] for start in range(0, len(ids), DELETE_BATCH_SIZE)]
     with ThreadPoolExecutor(PARALLEL_DELETES) as pool:
         # The first batch that fails cancels the batches that have not started.
         for _done in pool.map(lambda batch: _delete_batch(address, batch), batches):
@@ -280,14 +280,14 @@ def _delete_in_batches(address: str, wanted: list[str]) -> None:
 def _delete_batch(address: str, ids: list[str]) -> None:
     """Kill and delete one batch of containers, sequentially."""
     # Parallel batches slow each other down, so add a second to the timeout for every container being deleted.
-    patience = TEARDOWN_TIMEOUT + PARALLEL_DELETES * len(ids)
+    timeout = TEARDOWN_TIMEOUT + PARALLEL_DELETES * len(ids)
     # If one container fails, ctr continues with the rest but exits non-zero, hence lenient=True.
-    run_ctr(address, "tasks", "delete", "--force", *ids, timeout=patience, lenient=True)
-    run_ctr(address, "containers", "delete", *ids, timeout=patience, lenient=True)
+    run_ctr(address, "tasks", "delete", "--force", *ids, timeout=timeout, lenient=True)
+    run_ctr(address, "containers", "delete", *ids, timeout=timeout, lenient=True)
 
 
-def ctr_command(address: str, *words: str) -> list[str]:
-    return ["ctr", "--address", address, "--connect-timeout", CONNECT_TIMEOUT, "--namespace", NAMESPACE, *words]
+def ctr_command(address: str, *arguments: str) -> list[str]:
+    return ["ctr", "--address", address, "--connect-timeout", CONNECT_TIMEOUT, "--namespace", NAMESPACE, *arguments]
 
 
 def _error_reason(stderr: str) -> str:

@@ -128,8 +128,8 @@ class EventRecorder(threading.Thread):
         threading.Thread(target=self._monitor_hangs, args=(address, stream_ended), daemon=True).start()
         try:
             for line in self._process.stdout or ():
-                when, what, container, value = parse_event_line(line)
-                self._write_event(when or time.time(), what, container, value)
+                timestamp, event, container, value = parse_event_line(line)
+                self._write_event(timestamp or time.time(), event, container, value)
         finally:
             stream_ended.set()
             timer.cancel()
@@ -172,13 +172,13 @@ class EventRecorder(threading.Thread):
             self._available = available
             self._write_event(since or time.time(), "answers" if available else "silent", "", why)
 
-    def _write_event(self, when: float, what: str, container: str, value: str) -> None:
-        if what and self._line_count < MAX_EVENTS:
+    def _write_event(self, timestamp: float, event: str, container: str, value: str) -> None:
+        if event and self._line_count < MAX_EVENTS:
             self._line_count += 1
-            cells = map(csv_cells.format_cell, (what, container, str(value).replace("\n", " ")))
-            self._write(f"{when:.3f},{','.join(cells)}\n")
+            cells = map(csv_cells.format_cell, (event, container, str(value).replace("\n", " ")))
+            self._write(f"{timestamp:.3f},{','.join(cells)}\n")
             if self._line_count >= MAX_EVENTS:
-                self._write(f"{when:.3f},full,,\n")
+                self._write(f"{timestamp:.3f},full,,\n")
 
 
 def parse_lifetimes(
@@ -198,38 +198,43 @@ def parse_lifetimes(
     report = on_unreadable or (lambda _source, _record: None)
     since: float | None = None
     until: float | None = None
-    silent: list[list[float | str | None]] = []
-    lives: dict[str, list[Any]] = {}
+    outages: list[list[float | str | None]] = []
+    lifetimes: dict[str, list[Any]] = {}
     for line in lines:
-        written = _WATCH_LINE.fullmatch(line.rstrip("\n"))
-        if written is None:
+        match = _WATCH_LINE.fullmatch(line.rstrip("\n"))
+        if match is None:
             report(WATCH_FILE, line)
             continue
-        when = float(written[1])
-        what, container, value = map(csv_cells.parse_cell, written[2].split(",", 2))
-        since = when if since is None else since
-        if what == UNREADABLE:
+        timestamp = float(match[1])
+        event, container, value = map(csv_cells.parse_cell, match[2].split(",", 2))
+        since = timestamp if since is None else since
+        if event == UNREADABLE:
             report(container, value)
-        elif what == "full":
-            until = when
-        elif what == "silent":
-            silent.append([when, None, value])
-        elif what == "answers" and silent:
-            silent[-1][1] = when
+        elif event == "full":
+            until = timestamp
+        elif event == "silent":
+            outages.append([timestamp, None, value])
+        elif event == "answers" and outages:
+            outages[-1][1] = timestamp
         elif container:
-            life = lives.setdefault(container, [container, None, None, None, False])
-            if what == "start":
-                life[1] = when
-                if life[3] is None:
+            lifetime = lifetimes.setdefault(container, [container, None, None, None, False])
+            if event == "start":
+                lifetime[1] = timestamp
+                if lifetime[3] is None:
                     # Clear the end time: the container was listed as stopped only because it had not started yet.
-                    life[2] = None
-            elif what == "exit":
-                life[2], life[3] = when, int(value)
-            elif what == "oom":
-                life[4] = True
-            elif what == "seen" and value == containerd.STOPPED and life[2] is None and when > (life[1] or 0.0):
-                life[2] = when  # the exit time is unknown, so use the time of the listing as an upper bound
-    return {"since": since, "until": until, "silent": silent, "lives": list(lives.values())}
+                    lifetime[2] = None
+            elif event == "exit":
+                lifetime[2], lifetime[3] = timestamp, int(value)
+            elif event == "oom":
+                lifetime[4] = True
+            elif (
+                event == "seen"
+                and value == containerd.STOPPED
+                and lifetime[2] is None
+                and timestamp > (lifetime[1] or 0.0)
+            ):
+                lifetime[2] = timestamp  # the exit time is unknown, so use the time of the listing as an upper bound
+    return {"since": since, "until": until, "silent": outages, "lives": list(lifetimes.values())}
 
 
 def parse_event_line(line: str) -> tuple[float, str, str, str]:
@@ -251,15 +256,15 @@ def _parse_event(line: str) -> tuple[float, str, str, str]:
     match = EVENT_LINE.fullmatch(line)
     if match is None:
         raise ValueError("not an event")
-    head, namespace, topic, raw = match.groups()
+    time_text, namespace, topic, raw = match.groups()
     if namespace != containerd.NAMESPACE or topic not in ("/tasks/start", "/tasks/exit", "/tasks/oom"):
         return _NO_EVENT
-    what, fields = topic.removeprefix("/tasks/"), json.loads(raw)
+    event, fields = topic.removeprefix("/tasks/"), json.loads(raw)
     container = fields["container_id"]
     if not containerd.IDENTIFIER.fullmatch(container):
         raise ValueError("not a container's id")
-    if what != "exit":
-        return parse_timestamp(head), what, container, ""
+    if event != "exit":
+        return parse_timestamp(time_text), event, container, ""
     process, code = fields["id"], fields.get("exit_status", 0)  # ctr omits fields whose value is 0
     if not containerd.IDENTIFIER.fullmatch(process) or isinstance(code, bool) or not isinstance(code, int) or code < 0:
         raise ValueError("not a process and its exit code")
@@ -267,8 +272,8 @@ def _parse_event(line: str) -> tuple[float, str, str, str]:
     if process != container:
         return _NO_EVENT
     # If a task is deleted while it is being killed, containerd can report Go's zero time as the time of its exit.
-    when = parse_timestamp(head) if fields["exited_at"] in _ZERO_TIMES else _exited_at(fields["exited_at"])
-    return when, what, container, str(code)
+    exit_time = parse_timestamp(time_text) if fields["exited_at"] in _ZERO_TIMES else _exited_at(fields["exited_at"])
+    return exit_time, event, container, str(code)
 
 
 def _exited_at(value: str | dict[str, int]) -> float:
@@ -276,10 +281,12 @@ def _exited_at(value: str | dict[str, int]) -> float:
 
     containerd 1.6 prints RFC 3339 text; 1.7 and later print ``{"seconds": ..., "nanos": ...}``.
     """
-    when = float(value["seconds"] + value.get("nanos", 0) / 1e9) if isinstance(value, dict) else parse_timestamp(value)
-    if not 0 < when < math.inf:
+    exit_time = (
+        float(value["seconds"] + value.get("nanos", 0) / 1e9) if isinstance(value, dict) else parse_timestamp(value)
+    )
+    if not 0 < exit_time < math.inf:
         raise ValueError("not a time")
-    return when
+    return exit_time
 
 
 def parse_timestamp(text: str) -> float:
@@ -291,5 +298,5 @@ def parse_timestamp(text: str) -> float:
     if match is None:
         raise ValueError(f"{text!r} is not a time")
     day, clock, fraction, sign, hours, minutes = match.groups("0")
-    ahead = (int(hours) * 3600 + int(minutes) * 60) * (-1 if sign == "-" else 1)
-    return calendar.timegm(time.strptime(f"{day} {clock}", "%Y-%m-%d %H:%M:%S")) + float(fraction) - ahead
+    utc_offset = (int(hours) * 3600 + int(minutes) * 60) * (-1 if sign == "-" else 1)
+    return calendar.timegm(time.strptime(f"{day} {clock}", "%Y-%m-%d %H:%M:%S")) + float(fraction) - utc_offset

@@ -45,13 +45,13 @@ def measure_containers(address: str = "") -> ContainerUsage | None:
         return None
     processes = process_table.read_process_table()
     children = process_table.children(processes)
-    shims = [pid for pid, words in _shims(processes).items() if not address or _belongs_to(address, pid, words)]
-    inside = [process_table.with_descendants(children.get(shim, []), children) for shim in shims]
+    shims = [pid for pid, argv in _shims(processes).items() if not address or _belongs_to(address, pid, argv)]
+    container_pids = [process_table.with_descendants(children.get(shim, []), children) for shim in shims]
     daemons = [pid for pid, (name, _parent) in processes.items() if name == "containerd" and shims]
     return ContainerUsage(
-        cpu=sum(map(process_table.cpu_seconds_with_children, {*daemons, *shims}.union(*inside))),
-        count=sum(bool(pids) for pids in inside),
-        memory=sum(process_memory(pid) for pids in inside for pid in pids),
+        cpu=sum(map(process_table.cpu_seconds_with_children, {*daemons, *shims}.union(*container_pids))),
+        count=sum(bool(pids) for pids in container_pids),
+        memory=sum(process_memory(pid) for pids in container_pids for pid in pids),
         shims=sum(process_memory(pid) for pid in shims),
     )
 
@@ -61,8 +61,8 @@ def shim_pids(ids: set[str]) -> dict[str, int]:
     if not process_table.has_proc():
         return {}
     pids = {}
-    for pid, words in _shims(process_table.read_process_table()).items():
-        container = _option_value(words, "-id")
+    for pid, argv in _shims(process_table.read_process_table()).items():
+        container = _option_value(argv, "-id")
         if container in ids:
             pids[container] = pid
     return pids
@@ -76,9 +76,9 @@ def running_by_container(address: str) -> dict[str, bool]:
     processes = process_table.read_process_table()
     children = process_table.children(processes)
     return {
-        _option_value(words, "-id"): pid in children
-        for pid, words in _shims(processes).items()
-        if _belongs_to(address, pid, words)
+        _option_value(argv, "-id"): pid in children
+        for pid, argv in _shims(processes).items()
+        if _belongs_to(address, pid, argv)
     }
 
 
@@ -89,13 +89,13 @@ def kill(pids: list[int]) -> None:
             os.kill(pid, signal.SIGKILL)
 
 
-def _belongs_to(address: str, shim: int, words: list[str]) -> bool:
+def _belongs_to(address: str, shim: int, argv: list[str]) -> bool:
     """Return whether a shim belongs to the containerd at ``address``. Another namespace may use the same path."""
-    given = _option_value(words, "-address")
+    shim_address = _option_value(argv, "-address")
     try:
-        return os.path.samefile(f"{process_table.PROC}/{shim}/root{os.path.realpath(given)}", address)
+        return os.path.samefile(f"{process_table.PROC}/{shim}/root{os.path.realpath(shim_address)}", address)
     except OSError:
-        return os.path.realpath(given) == os.path.realpath(address) and not _is_nested(shim)
+        return os.path.realpath(shim_address) == os.path.realpath(address) and not _is_nested(shim)
 
 
 def _is_nested(pid: int) -> bool:
@@ -103,16 +103,18 @@ def _is_nested(pid: int) -> bool:
     return re.search(r"^NSpid:\t\d+\t", status, re.MULTILINE) is not None
 
 
-def _option_value(words: list[str], name: str) -> str:
-    return words[words.index(name) + 1] if name in words[:-1] else ""
+def _option_value(argv: list[str], name: str) -> str:
+    return argv[argv.index(name) + 1] if name in argv[:-1] else ""
 
 
 def _shims(processes: dict[int, tuple[str, int]]) -> dict[int, list[str]]:
     """Return the command lines of Warren's shims, by pid."""
     # Filter by name first: reading every command line would cost several times as much as reading the process table.
-    named = [pid for pid, (name, _parent) in processes.items() if name == SHIM_NAME and process_table.is_trusted(pid)]
-    lines = {pid: process_table.command_line(pid) for pid in named}
-    return {pid: words for pid, words in lines.items() if SHIM.match(" ".join(words))}
+    candidates = [
+        pid for pid, (name, _parent) in processes.items() if name == SHIM_NAME and process_table.is_trusted(pid)
+    ]
+    command_lines = {pid: process_table.command_line(pid) for pid in candidates}
+    return {pid: argv for pid, argv in command_lines.items() if SHIM.match(" ".join(argv))}
 
 
 def process_memory(pid: int) -> int:

@@ -24,14 +24,14 @@ def format_cell(text: str) -> str:
     return '"' + text.replace('"', '""') + '"' if _SPECIAL.search(text) else text
 
 
-def parse_cell(written: str) -> str:
+def parse_cell(cell: str) -> str:
     """Return the original text of a CSV cell, undoing the quoting and formula escaping of format_cell().
 
     For callers that split CSV lines themselves. Also accepts the unquoted cells of older files.
     """
-    if len(written) > 1 and written[0] == written[-1] == '"':
-        written = written[1:-1].replace('""', '"')
-    return unescape_formula(written)
+    if len(cell) > 1 and cell[0] == cell[-1] == '"':
+        cell = cell[1:-1].replace('""', '"')
+    return unescape_formula(cell)
 
 
 def unescape_formula(text: str) -> str:

@@ -111,10 +111,10 @@ def inspect_host(processes: list[dict[str, Any]], path: str, cluster: list[str] 
     sockets = {row["containerd"] for row in rows if row["containerd"] and (cluster or row["kind"] == "worker")}
     if not sockets and any(row["kind"] == "worker" for row in rows):
         sockets = {containerd.socket_path()}
-    began = {row["pid"]: _cpu_seconds(row["pid"]) for row in rows if row["pid"]}
-    time.sleep(CPU_SAMPLE_SECONDS if began else 0)
+    cpu_before = {row["pid"]: _cpu_seconds(row["pid"]) for row in rows if row["pid"]}
+    time.sleep(CPU_SAMPLE_SECONDS if cpu_before else 0)
     for row in rows:
-        before, after = (began[row["pid"]], _cpu_seconds(row["pid"])) if row["pid"] else (None, None)
+        before, after = (cpu_before[row["pid"]], _cpu_seconds(row["pid"])) if row["pid"] else (None, None)
         row["cpu_share"] = (
             None if before is None or after is None else round(100 * (after - before) / CPU_SAMPLE_SECONDS, 1)
         )
@@ -144,17 +144,17 @@ def _container_counts(sockets: set[str]) -> dict[str, int | str]:
     Returns ``{"silent": error message}`` instead if containerd does not respond, or ``{"unreadable": first bad
     line}`` if ctr's output cannot be parsed.
     """
-    bad: list[str] = []
+    bad_lines: list[str] = []
     try:
         states = [
             state
             for address in sockets
-            for state in containerd.container_states(address, on_unreadable=bad.append).values()
+            for state in containerd.container_states(address, on_unreadable=bad_lines.append).values()
         ]
     except containerd.ContainerdError as error:
         return {"silent": str(error)}
-    if bad:
-        return {"unreadable": log_lines.format_line(bad[0]) or "an empty list"}
+    if bad_lines:
+        return {"unreadable": log_lines.format_line(bad_lines[0]) or "an empty list"}
     return {name: states.count(name) for name in (containerd.RUNNING, containerd.STOPPED)}
 
 
@@ -227,14 +227,14 @@ def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
     symptoms: dict[str, Symptom] = {}
     for name, pattern in SIGNS.items():
         search = re.compile(pattern).search
-        beats = name == "heartbeat"
+        is_heartbeat = name == "heartbeat"
         if matches := [
-            (line, age) for line, age in lines if search(line) or (beats and log_lines.is_heartbeat_error(line))
+            (line, age) for line, age in lines if search(line) or (is_heartbeat and log_lines.is_heartbeat_error(line))
         ]:
-            last, age = matches[0]
+            latest_line, age = matches[0]
             symptoms[name] = {
                 "count": len(matches),
-                "last": log_lines.format_line(last.decode("utf-8", "replace")),
+                "last": log_lines.format_line(latest_line.decode("utf-8", "replace")),
                 "age": age,
             }
     return symptoms
@@ -247,13 +247,15 @@ def _recent_lines(path: str, pid: int | None) -> list[tuple[bytes, float | None]
     following line; for the last line, the file's mtime is used.
     """
     now = time.time()
-    oldest = process_table.age(pid) if pid else None
-    written = os.path.getmtime(path) if os.path.isfile(path) else None
+    process_age = process_table.age(pid) if pid else None
+    written_at = os.path.getmtime(path) if os.path.isfile(path) else None
     lines = []
     for line in reversed(_tail(path).splitlines()):
-        written = _timestamp(line) or written
-        age = None if written is None else max(0.0, round(now - written, 1))
-        if (pid and STARTED.match(line)) or (age and oldest is not None and age > oldest + TIMESTAMP_TOLERANCE):
+        written_at = _timestamp(line) or written_at
+        age = None if written_at is None else max(0.0, round(now - written_at, 1))
+        if (pid and STARTED.match(line)) or (
+            age and process_age is not None and age > process_age + TIMESTAMP_TOLERANCE
+        ):
             break
         lines.append((line, age))
     return lines
@@ -282,10 +284,10 @@ def pack(processes: list[dict[str, Any]], host_state: HostState, target: str, on
     with open(fd, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as archive:
         for row in host_state["processes"]:
             log = row["log_file"]
-            older = (
+            rotated_logs = (
                 [file for file in log_lines.rotated_files(log) if not file.endswith(log_lines.PACKED)] if log else []
             )
-            for suffix, file in (("", log), *((".1", file) for file in older[-1:])):
+            for suffix, file in (("", log), *((".1", file) for file in rotated_logs[-1:])):
                 content = _tail(file) if file else b""
                 if content:
                     _add_to_archive(archive, f"{row['name']}.log{suffix}", content.decode("utf-8", "replace"))
@@ -314,19 +316,19 @@ def _ps_output(pids: list[int]) -> str:
     return commands.output(["ps", "-ww", "-o", "pid,ppid,rss,time,etime,args", "-p", ",".join(map(str, pids))])
 
 
-def _filter_sockets(pids: list[int], listening: str) -> str:
+def _filter_sockets(pids: list[int], ss_output: str) -> str:
     """Filter the output of `ss`, keeping the sockets of ``pids`` and any others on Warren's ports.
 
     The names of other processes are removed.
     """
-    head, *rows = listening.splitlines() or [""]
-    kept = [head]
+    head, *rows = ss_output.splitlines() or [""]
+    kept_rows = [head]
     for row in rows:
         if any(f"pid={pid}," in row for pid in pids):
-            kept.append(row)
+            kept_rows.append(row)
         elif re.search(rf":(?:{'|'.join(PORTS)})\s", row):
-            kept.append(row.partition("users:")[0].rstrip() + " another process")
-    return "\n".join(kept) + "\n"
+            kept_rows.append(row.partition("users:")[0].rstrip() + " another process")
+    return "\n".join(kept_rows) + "\n"
 
 
 def _page_urls(spec: dict[str, Any]) -> dict[str, str]:

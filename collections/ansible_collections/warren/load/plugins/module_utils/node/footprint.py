@@ -106,13 +106,13 @@ def database_stats(path: str) -> DatabaseStats | None:
 def read(stream: IO[bytes]) -> DatabaseStats | None:
     """Return the statistics of an open bbolt file, or None if it cannot be parsed. Does not retry."""
     size = os.fstat(stream.fileno()).st_size
-    first = _read_meta(stream, 0)
-    page_size = first[0] if first else os.sysconf("SC_PAGESIZE")
-    metas = [meta for meta in (first, _read_meta(stream, page_size)) if meta]
+    first_meta = _read_meta(stream, 0)
+    page_size = first_meta[0] if first_meta else os.sysconf("SC_PAGESIZE")
+    metas = [meta for meta in (first_meta, _read_meta(stream, page_size)) if meta]
     if not metas:
         return None
     page_size, freelist, pages, transaction = max(metas, key=lambda meta: meta[3])
-    free = 0
+    free_pages = 0
     if freelist != NO_FREELIST:
         if freelist * page_size > size:
             return None
@@ -123,8 +123,8 @@ def read(stream: IO[bytes]) -> DatabaseStats | None:
         _id, flags, count, _overflow = PAGE.unpack(raw[: PAGE.size])
         if not flags & FREELIST:
             return None
-        free = struct.unpack("<Q", raw[PAGE.size :])[0] if count == COUNT_OVERFLOW else count
-    return DatabaseStats(size, max(0, pages - free) * page_size, transaction)
+        free_pages = struct.unpack("<Q", raw[PAGE.size :])[0] if count == COUNT_OVERFLOW else count
+    return DatabaseStats(size, max(0, pages - free_pages) * page_size, transaction)
 
 
 def _read_meta(stream: IO[bytes], offset: int) -> tuple[int, int, int, int] | None:
@@ -163,14 +163,14 @@ def _footprint_row(target: Target, pid: int, unreadable: Tally) -> ProcessFootpr
     heap_page = _pprof_page(target, pid, "heap?gc=1&debug=1")
     goroutine_page = _pprof_page(target, pid, "goroutine?debug=1")
     usage = process_table.usage(pid)
-    files = _databases(pid)
+    databases = _databases(pid)
     address = runtimes.socket_of(pid)
-    counted = containers.measure_containers(address) if address or target.kind == "worker" else None
-    goroutines = metrics_page.GOROUTINES.match(goroutine_page)
+    container_usage = containers.measure_containers(address) if address or target.kind == "worker" else None
+    goroutine_match = metrics_page.GOROUTINES.match(goroutine_page)
     heap = _search_number(HEAP, heap_page)
     if heap_page and heap is None:
         unreadable.add(PROFILE_LABELS["heap"], heap_page[-1000:], target.name)
-    if goroutine_page and goroutines is None:
+    if goroutine_page and goroutine_match is None:
         unreadable.add(PROFILE_LABELS["goroutines"], goroutine_page[:1000], target.name)
     return {
         "name": target.name,
@@ -181,16 +181,18 @@ def _footprint_row(target: Target, pid: int, unreadable: Tally) -> ProcessFootpr
         "private": usage.private if usage else None,
         "open_files": usage.open_files if usage else None,
         "threads": usage.threads if usage else None,
-        "goroutines": int(goroutines.group(1)) if goroutines else None,
+        "goroutines": int(goroutine_match.group(1)) if goroutine_match else None,
         "heap": heap,
         "heap_objects": _search_number(OBJECTS, heap_page),
-        "database": files[STATE].used if STATE in files else None,
-        "database_file": files[STATE].size if STATE in files else None,
-        "raft_log": files[LOG].used if LOG in files else None,
-        "raft_log_file": files[LOG].size if LOG in files else None,
+        "database": databases[STATE].used if STATE in databases else None,
+        "database_file": databases[STATE].size if STATE in databases else None,
+        "raft_log": databases[LOG].used if LOG in databases else None,
+        "raft_log_file": databases[LOG].size if LOG in databases else None,
         "log": _file_size(process_table.output_file(pid)),
-        "containers": counted.count if counted else None,
-        "containers_known": _known_containers(address or containerd.socket_path(), unreadable) if counted else None,
+        "containers": container_usage.count if container_usage else None,
+        "containers_known": _known_containers(address or containerd.socket_path(), unreadable)
+        if container_usage
+        else None,
     }
 
 
@@ -214,11 +216,11 @@ def _databases(pid: int) -> dict[str, DatabaseStats]:
     databases: dict[str, DatabaseStats] = {}
     folder = os.path.join(process_table.PROC, str(pid), "fd")
     try:
-        numbers = os.listdir(folder)
+        descriptors = os.listdir(folder)
     except OSError:
         return {}
-    for number in numbers:
-        link = os.path.join(folder, number)
+    for descriptor in descriptors:
+        link = os.path.join(folder, descriptor)
         try:
             name = os.path.basename(os.readlink(link))
         except OSError:
@@ -237,11 +239,11 @@ def _known_containers(socket: str, unreadable: Tally) -> int | None:
     if not (listing := commands.output(argv) if os.path.exists(socket) else ""):
         return None
     heading, *rows = listing.splitlines()
-    bad = [] if heading.split()[:1] == ["CONTAINER"] else [heading]
-    bad += [row for row in rows if not containerd.IDENTIFIER.fullmatch(row.partition(" ")[0])]
-    for line in bad:
+    bad_lines = [] if heading.split()[:1] == ["CONTAINER"] else [heading]
+    bad_lines += [row for row in rows if not containerd.IDENTIFIER.fullmatch(row.partition(" ")[0])]
+    for line in bad_lines:
         unreadable.add(containerd.LIST_OUTPUT_LABEL, line)
-    return None if bad else len(rows)
+    return None if bad_lines else len(rows)
 
 
 def _file_size(path: str | None) -> int | None:

@@ -58,13 +58,13 @@ def gather_facts(path: str, name: str) -> tuple[HostFacts, list[str]]:
         "own_memory": " /proc/meminfo " in process_table.read_text(os.path.join(process_table.PROC, "self/mountinfo")),
         "inotify": _inotify(),
     }
-    names = {
+    labels = {
         "cpu_model": "The CPU's model",
         "memory": "The total memory",
         "memory_available": "The free memory",
         "disk_free": f"The free disk space for {path}",
     }
-    return facts, [f"{what} is unknown for {name}." for key, what in names.items() if facts.get(key) is None]
+    return facts, [f"{label} is unknown for {name}." for key, label in labels.items() if facts.get(key) is None]
 
 
 def open_files_limit(pid: int) -> int | None:
@@ -85,21 +85,24 @@ def identify_program(pid: int) -> tuple[ProgramFacts | None, str]:
     the facts describe its script, and the version is empty.
     """
     program = process_program.of(pid)
-    path, readable, is_script = program.path, program.readable, program.is_script
+    path, readable_path, is_script = program.path, program.readable, program.is_script
     if not path:
         return None, "the process belongs to another user, or has ended"
     try:
-        status = os.stat(readable)
-        digest = _sha256(readable, status.st_dev, status.st_ino, status.st_mtime)
+        status = os.stat(readable_path)
+        digest = _sha256(readable_path, status.st_dev, status.st_ino, status.st_mtime)
     except OSError as error:
         return None, f"{path} cannot be read ({error.strerror}): log in as root, or as the user who runs the process"
     can_query_version = (
-        not is_script and process_table.is_trusted(pid) and os.path.exists(path) and os.path.samefile(path, readable)
+        not is_script
+        and process_table.is_trusted(pid)
+        and os.path.exists(path)
+        and os.path.samefile(path, readable_path)
     )
     facts: ProgramFacts = {"path": path, "sha256": digest, "version": version(path) if can_query_version else ""}
     with contextlib.suppress(OSError):
-        current = path.removesuffix(" (deleted)")
-        if current != path and _sha256(current, os.stat(current).st_mtime) != digest:
+        current_path = path.removesuffix(" (deleted)")
+        if current_path != path and _sha256(current_path, os.stat(current_path).st_mtime) != digest:
             facts["replaced"] = True
     return facts, ""
 

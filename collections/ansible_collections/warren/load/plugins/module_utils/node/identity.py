@@ -52,9 +52,9 @@ def read_record(pid_file: str) -> Record | None:
         with state_folder.open_trusted(pid_file) as stream:
             raw: Any = json.load(stream)
         labels = {str(key): str(value) for key, value in dict(raw.get("labels") or {}).items()}
-        words = [str(raw[key]) for key in ("name", "start_time", "argv_sha256")]
-        more = [str(raw.get(key) or "") for key in ("unit", "boot")]
-        return Record(words[0], int(raw["pid"]), words[1], words[2], labels, *more)
+        required = [str(raw[key]) for key in ("name", "start_time", "argv_sha256")]
+        optional = [str(raw.get(key) or "") for key in ("unit", "boot")]
+        return Record(required[0], int(raw["pid"]), required[1], required[2], labels, *optional)
     except (OSError, ValueError, KeyError, TypeError, AttributeError):
         return None
 
@@ -133,14 +133,14 @@ def _marked_pid_file(pid: int) -> str:
             if fields is None:
                 return ""
             count, digest, path = fields.groups()
-            words = process_table.command_line(pid)
-            inherited = _digest(words[len(words) - int(count) :]) != digest
+            argv = process_table.command_line(pid)
+            inherited = _digest(argv[len(argv) - int(count) :]) != digest
             return "" if inherited or process_table.has_own_folder(pid, os.path.dirname(path)) else path
     return ""
 
 
-def _digest(words: Sequence[str]) -> str:
-    return hashlib.sha256("\0".join(words).encode("utf-8", "replace")).hexdigest()[:16]
+def _digest(texts: Sequence[str]) -> str:
+    return hashlib.sha256("\0".join(texts).encode("utf-8", "replace")).hexdigest()[:16]
 
 
 def generated(pattern: str) -> str:

@@ -93,10 +93,10 @@ def socket_conflict(argv: Sequence[str]) -> str:
 def would_delete_foreign_socket(pid: int) -> bool:
     """Return whether a process is a manager whose orderly exit would delete another Warren's socket."""
     try:
-        shared = os.path.samefile(f"/proc/{pid}/root{_run_folder()}", _run_folder())
+        shares_run_folder = os.path.samefile(f"/proc/{pid}/root{_run_folder()}", _run_folder())
     except OSError:
         return False
-    if not (shared and warren_nodes.command(pid).kind == "manager" and warren_nodes.is_node(pid)):
+    if not (shares_run_folder and warren_nodes.command(pid).kind == "manager" and warren_nodes.is_node(pid)):
         return False
     return _foreign_listener() not in (None, pid)
 
@@ -143,9 +143,9 @@ def release(pid_file: str) -> None:
     remove_dead_link()
     with contextlib.suppress(OSError), open(f"{pid_file}.dns", "rb") as claim:
         os.unlink(claim.name)
-        with open(RESOLV_CONF, "rb") as written:
-            first = next((line for line in written if line.startswith(b"nameserver ")), None)
-        if first in claim.readlines():
+        with open(RESOLV_CONF, "rb") as resolv_conf:
+            first_nameserver = next((line for line in resolv_conf if line.startswith(b"nameserver ")), None)
+        if first_nameserver in claim.readlines():
             os.unlink(RESOLV_CONF)
 
 

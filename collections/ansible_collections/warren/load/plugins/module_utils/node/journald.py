@@ -34,9 +34,9 @@ def log_location(pid: int) -> str | None:
     unit = re.search(r"/([^/\n]+\.service)$", process_table.read_text(f"/proc/{pid}/cgroup"), re.MULTILINE)
     if stream is None or unit is None:
         return None
-    for number in (1, 2):
+    for descriptor in (1, 2):
         try:
-            status = os.stat(f"/proc/{pid}/fd/{number}")
+            status = os.stat(f"/proc/{pid}/fd/{descriptor}")
         except OSError:
             continue
         if stream[1] == f"{status.st_dev}:{status.st_ino}":
@@ -55,14 +55,14 @@ def last_cursor(location: str) -> str:
     Returns START if the unit has no entries, and "" if the query fails or times out. The cursor must come from this
     unit: if it comes from another unit, journalctl version 252 skips an entry when it resumes reading.
     """
-    last = [*READ, "--lines=1", "--show-cursor"]
-    if cursors := CURSOR.findall(commands.output([*last, _unit_option(location)], TIMEOUT)):
+    cursor_query = [*READ, "--lines=1", "--show-cursor"]
+    if cursors := CURSOR.findall(commands.output([*cursor_query, _unit_option(location)], TIMEOUT)):
         return str(cursors[-1])  # use the last match, because the entry's text could look like a cursor line
     # journalctl v252 fails with --show-cursor if the unit has no entries, so query again without that option.
     if commands.output_or_none([*READ, _unit_option(location), "--lines=1"], TIMEOUT) != "":
         return ""
     # A journal that we lack permission to read also looks empty, so check that some entry is visible.
-    return START if CURSOR.search(commands.output(last, TIMEOUT)) else ""
+    return START if CURSOR.search(commands.output(cursor_query, TIMEOUT)) else ""
 
 
 @contextmanager
@@ -73,13 +73,13 @@ def open_log(location: str, after: str = "", lines: int = 0, *, with_times: bool
     from the end are included. With ``with_times``, each entry begins with its Unix time and its source. The caller must
     read the stream to its end. Raises OSError if journalctl fails, because the output is then incomplete.
     """
-    words = [*READ, _unit_option(location)]
-    words += [f"--after-cursor={after}"] if after not in ("", START) else []
-    words += [f"--lines={lines}"] if lines else []
-    words += ["--output=short-unix"] if with_times else []
+    argv = [*READ, _unit_option(location)]
+    argv += [f"--after-cursor={after}"] if after not in ("", START) else []
+    argv += [f"--lines={lines}"] if lines else []
+    argv += ["--output=short-unix"] if with_times else []
     # Stream the output, because the log of a long run may not fit in memory.
     with subprocess.Popen(  # pylint: disable=ansible-bad-function
-        words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
+        argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
     ) as process:
         try:
             yield cast("IO[bytes]", process.stdout)
@@ -96,5 +96,5 @@ def format_location(location: str) -> str:
     return f"journalctl -u {location[len(PREFIX) :]}" if location.startswith(PREFIX) else location
 
 
-def _unit_option(where: str) -> str:
-    return f"--unit={where[len(PREFIX) :]}"
+def _unit_option(location: str) -> str:
+    return f"--unit={location[len(PREFIX) :]}"

@@ -125,10 +125,10 @@ def _format(image: str, size: int) -> None:
 def device_of(node_dir: str) -> str | None:
     """Return the sysfs folder of our loop device that is mounted on a manager's data, or None if there is none."""
     try:
-        number = os.lstat(os.path.join(node_dir, DATA)).st_dev
+        device_number = os.lstat(os.path.join(node_dir, DATA)).st_dev
     except OSError:
         return None
-    device = f"/sys/dev/block/{os.major(number)}:{os.minor(number)}"
+    device = f"/sys/dev/block/{os.major(device_number)}:{os.minor(device_number)}"
     return device if _owner(device) == os.path.realpath(node_dir) else None
 
 

@@ -62,13 +62,13 @@ def fork_without_gc() -> int:
 
     Threads do not survive a fork, so a finalizer that waits for one, as gRPC's does, would hang the child.
     """
-    enabled = gc.isenabled()
+    gc_was_enabled = gc.isenabled()
     gc.disable()
     child = -1
     try:
         child = os.fork()
     finally:
-        if enabled and child != 0:
+        if gc_was_enabled and child != 0:
             gc.enable()
     return child
 
@@ -79,11 +79,11 @@ def find_holder_pids(prefix: str) -> dict[str, int]:
     Only labels that start with ``prefix`` are included.
     """
     holders = {}
-    wanted = f"{LABEL_VARIABLE}={prefix}".encode()
+    variable_prefix = f"{LABEL_VARIABLE}={prefix}".encode()
     for pid in process_table.pids():
-        for word in process_table.environment(pid):
-            if word.startswith(wanted) and process_table.start_time(pid) is not None:
-                holders[os.fsdecode(word).partition("=")[2]] = pid
+        for variable in process_table.environment(pid):
+            if variable.startswith(variable_prefix) and process_table.start_time(pid) is not None:
+                holders[os.fsdecode(variable).partition("=")[2]] = pid
     return holders
 
 
@@ -92,17 +92,17 @@ def kill_holders(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
 
     Returns the pids that are still running after ``timeout`` seconds.
     """
-    left = {}
+    survivors = {}
     for pid in pids:
         start = process_table.start_time(pid)
         if start is not None:
-            left[pid] = start
+            survivors[pid] = start
             os.kill(pid, signal.SIGKILL)
     deadline = time.monotonic() + timeout
-    while left and time.monotonic() < deadline:
-        left = {pid: start for pid, start in left.items() if process_table.start_time(pid) == start}
-        time.sleep(0.01 if left else 0)
-    return list(left)
+    while survivors and time.monotonic() < deadline:
+        survivors = {pid: start for pid, start in survivors.items() if process_table.start_time(pid) == start}
+        time.sleep(0.01 if survivors else 0)
+    return list(survivors)
 
 
 def _fork_holder(hostname: str, binds: list[tuple[str, str]], label: str, write_fd: int) -> None:
@@ -154,10 +154,10 @@ def _set_up_namespaces(hostname: str, binds: list[tuple[str, str]]) -> None:
     _mount("none", "/", "", RECURSIVE | SLAVE)
     socket.sethostname(hostname)
     _mount("proc", "/proc", "proc", NOSUID | NODEV | NOEXEC)
-    cgroups = os.open("/sys/fs/cgroup", os.O_PATH) if os.path.isdir("/sys/fs/cgroup") else None
+    cgroup_fd = os.open("/sys/fs/cgroup", os.O_PATH) if os.path.isdir("/sys/fs/cgroup") else None
     _mount("sysfs", "/sys", "sysfs", NOSUID | NODEV | NOEXEC)
-    if cgroups is not None:
-        _mount(f"/proc/self/fd/{cgroups}", "/sys/fs/cgroup", "", BIND | RECURSIVE)
+    if cgroup_fd is not None:
+        _mount(f"/proc/self/fd/{cgroup_fd}", "/sys/fs/cgroup", "", BIND | RECURSIVE)
     for source, target in binds:
         _unmount_below(target)
         _mount(source, target, "", BIND)
@@ -202,9 +202,9 @@ def mounts_under(folder: str, mountinfo: Iterable[str]) -> list[str]:
     return mount_points[::-1]
 
 
-def _mount(source: str, target: str, kind: str, flags: int) -> None:
-    words = (os.fsencode(text) for text in (source, target, kind))
-    _call_libc("mount", *words, ctypes.c_ulong(flags), None, name=target)
+def _mount(source: str, target: str, file_system: str, flags: int) -> None:
+    arguments = (os.fsencode(text) for text in (source, target, file_system))
+    _call_libc("mount", *arguments, ctypes.c_ulong(flags), None, name=target)
 
 
 def _call_libc(function: str, *arguments: object, name: str = "") -> None:

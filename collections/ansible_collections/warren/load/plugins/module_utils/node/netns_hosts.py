@@ -58,15 +58,15 @@ def up(directory: str, name: str, wanted: NetworkSpec, check_mode: bool = False)
     with _locked(directory):
         resources = NetworkResources(directory, name)
         network = resources.plan_network(wanted)
-        todo = resources.pending_changes(network, wanted)
-        if todo.shaped and wanted.shaping and not iproute.supports_netem():
+        changes = resources.pending_changes(network, wanted)
+        if changes.shaped and wanted.shaping and not iproute.supports_netem():
             raise NetnsError(
                 "warren_load_netns_latency and warren_load_netns_loss need the kernel's netem, which this kernel "
                 "lacks (module sch_netem, CONFIG_NET_SCH_NETEM): load the module, or leave both settings at 0."
             )
-        if todo.changed and not check_mode:
-            resources.bring_up(network, wanted, todo)
-        return todo
+        if changes.changed and not check_mode:
+            resources.bring_up(network, wanted, changes)
+        return changes
 
 
 def down(directory: str, name: str, owner: str, check_mode: bool = False) -> Outcome:
@@ -124,22 +124,22 @@ def _lock(directory: str) -> int:
         os.close(handle)
 
 
-def _check_request(name: str, wanted: NetworkSpec) -> None:
+def _check_request(name: str, spec: NetworkSpec) -> None:
     """Raise NetnsError if the machine is unsuitable, or if the name, range, latency or loss is invalid."""
     _check_machine(name)
     try:
-        network = ipaddress.ip_network(DEFAULT_RANGES[0] if wanted.range == AUTO else wanted.range)
+        network = ipaddress.ip_network(DEFAULT_RANGES[0] if spec.range == AUTO else spec.range)
     except ValueError:
         network = None
     if network is None or network.version != 4 or not network.is_private or network.prefixlen > 29:
         raise NetnsError(
-            f"warren_load_netns_range is {wanted.range!r}: give a private IPv4 network of 8 addresses or more, "
+            f"warren_load_netns_range is {spec.range!r}: give a private IPv4 network of 8 addresses or more, "
             "such as 10.213.0.0/16."
         )
-    for option, value, most in (("latency", wanted.latency, 10000.0), ("loss", wanted.loss, 100.0)):
-        if not 0 <= value <= most:
+    for option, value, maximum in (("latency", spec.latency, 10000.0), ("loss", spec.loss, 100.0)):
+        if not 0 <= value <= maximum:
             unit = "milliseconds" if option == "latency" else "percent"
-            raise NetnsError(f"warren_load_netns_{option} is {value:g}: give {unit} from 0 to {most:g}.")
+            raise NetnsError(f"warren_load_netns_{option} is {value:g}: give {unit} from 0 to {maximum:g}.")
 
 
 def _check_machine(name: str) -> None:

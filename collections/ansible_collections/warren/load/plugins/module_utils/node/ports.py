@@ -21,8 +21,8 @@ UDP = "udp:"
 
 def has_valid_port(address: str) -> bool:
     """Return whether the address ends with a valid port number."""
-    number = address.rpartition(":")[2]
-    return number.isascii() and number.isdigit() and 0 < int(number) < 65536
+    port = address.rpartition(":")[2]
+    return port.isascii() and port.isdigit() and 0 < int(port) < 65536
 
 
 def is_in_use(address: str) -> bool:
@@ -37,15 +37,15 @@ def is_forbidden(address: str) -> bool:
 
 def _bind_errno(address: str) -> int:
     """Try to bind the address, and return the errno, or 0 on success."""
-    datagrams = address.startswith(UDP)
-    host, _colon, number = address[len(UDP) if datagrams else 0 :].rpartition(":")
+    is_udp = address.startswith(UDP)
+    host, _colon, port = address[len(UDP) if is_udp else 0 :].rpartition(":")
     host = host.strip("[]") or "127.0.0.1"
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     try:
-        with socket.socket(family, socket.SOCK_DGRAM if datagrams else socket.SOCK_STREAM) as trial:
-            if not datagrams:
+        with socket.socket(family, socket.SOCK_DGRAM if is_udp else socket.SOCK_STREAM) as trial:
+            if not is_udp:
                 trial.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # ignore connections in TIME_WAIT
-            trial.bind((host, int(number)))
+            trial.bind((host, int(port)))
     except OSError as error:
         return error.errno or 0
     return 0
@@ -54,7 +54,7 @@ def _bind_errno(address: str) -> int:
 def describe_listener(address: str) -> str:
     """Describe the process that listens on the address: `nginx (process 4711)`, or `another program` if unknown."""
     pid = process_table.listener_pid(int(address.rpartition(":")[2]), datagrams=address.startswith(UDP))
-    words = process_table.command_line(pid) if pid is not None else []
+    argv = process_table.command_line(pid) if pid is not None else []
     # Sanitise the process name, because it is untrusted input.
-    name = untrusted.sanitise_line(os.path.basename(words[0]))[:MAX_NAME_LENGTH] if words else ""
+    name = untrusted.sanitise_line(os.path.basename(argv[0]))[:MAX_NAME_LENGTH] if argv else ""
     return f"{name} (process {pid})" if name else "another program"

@@ -39,25 +39,29 @@ class Program:
 
 def of(pid: int) -> Program:
     """Return the program that a process runs. For Python, that is the script."""
-    words = process_table.command_line(pid)
-    given, place = words[0] if words else "", _program_place(words)
-    name, path, readable = _executable(pid)
-    name = name or os.path.basename(given)
+    argv = process_table.command_line(pid)
+    argv0, program_index = argv[0] if argv else "", _program_place(argv)
+    name, path, readable_path = _executable(pid)
+    name = name or os.path.basename(argv0)
     # The first argument can be any text, and may be relative to a folder that we do not know.
-    is_file = os.path.basename(given)[:NAME_LENGTH] == name[:NAME_LENGTH] and (given[:1] == "/" or "/" not in given)
-    if not path and is_file:
-        path = readable = shutil.which(given) or ""
-    if not place:
-        return Program(name, path, readable)
-    file = os.path.join(process_table.working_dir(pid), words[place])
-    if os.path.isabs(file) and os.path.isfile(file):
-        path = readable = file
-    return Program(os.path.basename(file), path, readable, os.path.basename(given).lower().startswith("python"))
+    names_executable = os.path.basename(argv0)[:NAME_LENGTH] == name[:NAME_LENGTH] and (
+        argv0[:1] == "/" or "/" not in argv0
+    )
+    if not path and names_executable:
+        path = readable_path = shutil.which(argv0) or ""
+    if not program_index:
+        return Program(name, path, readable_path)
+    program_file = os.path.join(process_table.working_dir(pid), argv[program_index])
+    if os.path.isabs(program_file) and os.path.isfile(program_file):
+        path = readable_path = program_file
+    return Program(
+        os.path.basename(program_file), path, readable_path, os.path.basename(argv0).lower().startswith("python")
+    )
 
 
-def arguments(words: Sequence[str]) -> Sequence[str]:
+def arguments(argv: Sequence[str]) -> Sequence[str]:
     """Return the part of a command line that follows the program or script."""
-    return words[_program_place(words) + 1 :]
+    return argv[_program_place(argv) + 1 :]
 
 
 def contains(pid: int, texts: tuple[bytes, ...]) -> bool | None:
@@ -85,8 +89,8 @@ def _contains(path: str, texts: tuple[bytes, ...], *_cache_key: float) -> bool:
 def _executable(pid: int) -> tuple[str, str, str]:
     """Return the name, path and readable path that the kernel has for a process's file; each is "" if it is hidden."""
     if not process_table.has_proc():
-        listed = commands.output(["lsof", "-w", "-a", "-p", str(pid), "-d", "txt", "-Fn"]).splitlines()
-        path = next((line[1:] for line in listed if line.startswith("n/") and os.path.isfile(line[1:])), "")
+        lsof_lines = commands.output(["lsof", "-w", "-a", "-p", str(pid), "-d", "txt", "-Fn"]).splitlines()
+        path = next((line[1:] for line in lsof_lines if line.startswith("n/") and os.path.isfile(line[1:])), "")
         return os.path.basename(path), path, path
     folder = os.path.join(process_table.PROC, str(pid))
     name = process_table.read_text(f"{folder}/comm").rstrip("\n")
@@ -96,8 +100,8 @@ def _executable(pid: int) -> tuple[str, str, str]:
         return name, "", ""
 
 
-def _program_place(words: Sequence[str]) -> int:
+def _program_place(argv: Sequence[str]) -> int:
     """Return the index of the program in a command line. It is 0 unless a RUNNER runs the program."""
-    if not (words and RUNNER.fullmatch(os.path.basename(words[0]))):
+    if not (argv and RUNNER.fullmatch(os.path.basename(argv[0]))):
         return 0
-    return next((place for place, word in enumerate(words) if place and not word.startswith("-")), 0)
+    return next((index for index, word in enumerate(argv) if index and not word.startswith("-")), 0)

@@ -203,7 +203,7 @@ def all_arguments() -> dict[int, list[str]]:
 
 def command_lines() -> dict[int, str]:
     """Return the command line of every process as text, by pid."""
-    return {pid: " ".join(words) for pid, words in all_arguments().items()}
+    return {pid: " ".join(argv) for pid, argv in all_arguments().items()}
 
 
 def parent(pid: int) -> int | None:
@@ -280,8 +280,8 @@ def _read_thread_files(pid: int, name: str) -> list[str]:
 
 def cpu_wait_seconds(pid: int) -> float | None:
     """Return the total seconds that a process's threads have waited for a CPU, or None if unknown."""
-    waits = [text.split() for text in _read_thread_files(pid, "schedstat")]
-    nanoseconds = [int(words[1]) for words in waits if len(words) == 3]  # skip threads that have just exited
+    schedstats = [text.split() for text in _read_thread_files(pid, "schedstat")]
+    nanoseconds = [int(fields[1]) for fields in schedstats if len(fields) == 3]  # skip threads that have just exited
     return sum(nanoseconds) / 1e9 if nanoseconds else None
 
 
@@ -324,8 +324,8 @@ def steal_seconds() -> float | None:
 
 def _cpu_times() -> list[float]:
     """Return the first eight columns of the `cpu` line of /proc/stat, in seconds; empty if unavailable."""
-    words = read_text(os.path.join(PROC, "stat")).partition("\n")[0].split()[1:9]
-    return [int(word) / TICKS for word in words] if len(words) == 8 and all(map(str.isdecimal, words)) else []
+    fields = read_text(os.path.join(PROC, "stat")).partition("\n")[0].split()[1:9]
+    return [int(word) / TICKS for word in fields] if len(fields) == 8 and all(map(str.isdecimal, fields)) else []
 
 
 def count_open_files(pid: int) -> int | None:
@@ -361,7 +361,7 @@ def has_hidden_listener(port: int, host: str = "") -> bool:
 
 def listen_addresses(port: int) -> list[str]:
     """Return the addresses, as ``host:port``, of the sockets that listen on a TCP port in our network namespace."""
-    return [row.local for row in _read_sockets("self", port=port) if row.listening]
+    return [sock.local for sock in _read_sockets("self", port=port) if sock.listening]
 
 
 def tcp_sockets(pid: int) -> tuple[list[Socket], bool]:
@@ -369,11 +369,11 @@ def tcp_sockets(pid: int) -> tuple[list[Socket], bool]:
 
     If its open files cannot be read, return ``(the sockets of its user in its network namespace, False)``.
     """
-    rows, links = _read_sockets(str(pid)), _open_links(pid)
-    if links is not None:
-        return [row for row in rows if row.link in links], True
-    users = user_ids(pid)
-    return [row for row in rows if row.user_id in users], False
+    sockets, open_links = _read_sockets(str(pid)), _open_links(pid)
+    if open_links is not None:
+        return [sock for sock in sockets if sock.link in open_links], True
+    uids = user_ids(pid)
+    return [sock for sock in sockets if sock.user_id in uids], False
 
 
 def has_own_network(pid: int) -> bool:
@@ -394,9 +394,9 @@ def has_own_folder(pid: int, folder: str) -> bool:
     if _inode(root) is None:
         return False
     while True:
-        ours, theirs = _inode(folder), _inode(root + folder)
-        if ours or theirs or folder == os.path.dirname(folder):
-            return ours != theirs
+        our_inode, their_inode = _inode(folder), _inode(root + folder)
+        if our_inode or their_inode or folder == os.path.dirname(folder):
+            return our_inode != their_inode
         folder = os.path.dirname(folder)
 
 
@@ -462,17 +462,17 @@ def _usage_from_proc(pid: int) -> Usage | None:
 
 def _usage_from_ps(pid: int) -> Usage | None:
     row = _ps(pid, "stat=,rss=,time=,lstart=")
-    words = row.split() if row else []
-    if not words or words[0].startswith("Z"):
+    fields = row.split() if row else []
+    if not fields or fields[0].startswith("Z"):
         return None
-    if len(words) < 4 or not words[1].isdecimal() or _parse_ps_time(words[2]) is None:
+    if len(fields) < 4 or not fields[1].isdecimal() or _parse_ps_time(fields[2]) is None:
         raise ValueError(f"ps: {row}")
     return Usage(
         pid=pid,
-        start=" ".join(words[3:]),
-        rss=int(words[1]) * 1024,
+        start=" ".join(fields[3:]),
+        rss=int(fields[1]) * 1024,
         private=None,
-        cpu=_parse_ps_time(words[2]),
+        cpu=_parse_ps_time(fields[2]),
         open_files=None,
         threads=None,
         source="ps",
@@ -481,20 +481,20 @@ def _usage_from_ps(pid: int) -> Usage | None:
 
 def _listening_sockets(port: int, datagrams: bool = False, host: str = "") -> set[str]:
     """Return the links of the sockets that listen on a port."""
-    rows = _read_sockets("self", datagrams, port) if port else []
-    return {row.link for row in rows if row.listening and _accepts_host(row.local, host)}
+    sockets = _read_sockets("self", datagrams, port) if port else []
+    return {sock.link for sock in sockets if sock.listening and _accepts_host(sock.local, host)}
 
 
 def _read_sockets(process: str, datagrams: bool = False, port: int = 0) -> list[Socket]:
     """Return the listening and connected sockets in a process's network namespace, on one local port or on all."""
-    listening, connected, suffix = "07" if datagrams else "0A", "01", f":{port:04X}" if port else ""
+    listen_state, connected_state, suffix = "07" if datagrams else "0A", "01", f":{port:04X}" if port else ""
     sockets: list[Socket] = []
     for table in ("udp", "udp6") if datagrams else ("tcp", "tcp6"):
         rows = map(str.split, read_text(os.path.join(PROC, process, "net", table)).splitlines()[1:])
         sockets += [
-            Socket(_decode(row[1]), _decode(row[2]), row[3] == listening, int(row[7]), f"socket:[{row[9]}]")
+            Socket(_decode(row[1]), _decode(row[2]), row[3] == listen_state, int(row[7]), f"socket:[{row[9]}]")
             for row in rows
-            if len(row) > 9 and row[3] in (listening, connected) and row[1].endswith(suffix)
+            if len(row) > 9 and row[3] in (listen_state, connected_state) and row[1].endswith(suffix)
         ]
     return sockets
 
@@ -510,8 +510,8 @@ def _decode(address: str) -> str:
 
 def _accepts_host(local: str, host: str) -> bool:
     """Return whether a socket bound to ``local`` accepts connections to ``host``. Always true unless that is an IP."""
-    bound, wanted = addresses.parse(local), addresses.parse(f"{host}:0")
-    return not host or wanted.is_name or bound.is_wildcard or bound.host == wanted.host
+    bound, destination = addresses.parse(local), addresses.parse(f"{host}:0")
+    return not host or destination.is_name or bound.is_wildcard or bound.host == destination.host
 
 
 def _readlink(path: str) -> str:
@@ -523,10 +523,10 @@ def _readlink(path: str) -> str:
 
 def _parse_ps_time(clock: str) -> float | None:
     """Convert a ps time in the format [[dd-]hh:]mm:ss[.cc] to seconds; None if it is malformed."""
-    days, dash, rest = clock.rpartition("-")
+    days, dash, time_of_day = clock.rpartition("-")
     try:
         total = 0.0
-        for part in rest.split(":"):
+        for part in time_of_day.split(":"):
             total = total * 60 + float(part)
         return total + (int(days) * 86400 if dash else 0)
     except ValueError:

@@ -82,11 +82,11 @@ def build_instructions(host_system: str, host_architecture: str) -> str:
 
 def check_platform(path: str, host_system: str, host_architecture: str, subject: str = "this host is") -> None:
     """Raise ProgramError if the file was built for another system or architecture."""
-    for built, needed in ((binary_system(path), host_system), (binary_architecture(path), host_architecture)):
-        if ANY not in (built, needed) and built != needed:
+    for built_for, needed in ((binary_system(path), host_system), (binary_architecture(path), host_architecture)):
+        if ANY not in (built_for, needed) and built_for != needed:
             raise ProgramError(
-                f"{path} was built for {SYSTEMS.get(built, built)}, and {subject} {SYSTEMS.get(needed, needed)}: "
-                f"{build_instructions(host_system, host_architecture)}."
+                f"{path} was built for {SYSTEMS.get(built_for, built_for)}, and {subject} "
+                f"{SYSTEMS.get(needed, needed)}: {build_instructions(host_system, host_architecture)}."
             )
 
 
@@ -114,15 +114,15 @@ def remove_old_builds(path: str) -> None:
     """Mark the build at ``path`` as the newest, and remove those beside it, except for the newest and running ones."""
     os.utime(path)
     folder = os.path.dirname(path)
-    installed = {}
+    mtime_by_path = {}
     for entry in os.scandir(folder):
         with contextlib.suppress(OSError):  # another playbook may be removing it
             if INSTALLED_NAME.fullmatch(entry.name):
-                installed[entry.path] = entry.stat().st_mtime_ns
-    if old := sorted(installed, key=installed.__getitem__)[:-KEPT_BUILDS]:
+                mtime_by_path[entry.path] = entry.stat().st_mtime_ns
+    if old_builds := sorted(mtime_by_path, key=mtime_by_path.__getitem__)[:-KEPT_BUILDS]:
         # A script appears after its interpreter. Nodes are always started by the build's path.
-        running = {word for words in process_table.all_arguments().values() for word in words[:2]}
-        for build in set(old) - running - {path}:
+        running = {word for argv in process_table.all_arguments().values() for word in argv[:2]}
+        for build in set(old_builds) - running - {path}:
             with contextlib.suppress(OSError):
                 os.unlink(build)
 
@@ -138,21 +138,21 @@ def detect_features(path: str) -> Features:
         raise ProgramError(
             f"{path} is on a file system that is mounted noexec: set warren_load_state_dir to a folder on another one."
         )
-    root = commands.output([path, "--help"], TIMEOUT)
-    init = commands.output([path, "cluster", "init", "--help"], TIMEOUT)
-    if "--data-dir" not in init:
+    root_help = commands.output([path, "--help"], TIMEOUT)
+    init_help = commands.output([path, "cluster", "init", "--help"], TIMEOUT)
+    if "--data-dir" not in init_help:
         raise ProgramError(
             f"{path} is not a Warren program that runs on this host: check the output of {path} --help on the host."
         )
     version = commands.output([path, "--version"], TIMEOUT).split("\n")[0].strip()
-    flags = [flag for flag in FLAGS if flag in root or flag in init]
-    join = commands.output([path, "manager", "join", "--help"], TIMEOUT) if flags else ""
+    flags = [flag for flag in FLAGS if flag in root_help or flag in init_help]
+    join_help = commands.output([path, "manager", "join", "--help"], TIMEOUT) if flags else ""
     # A script shows no RPCs. Warren v1.1 both renamed them and added the command init.
-    has_init = re.search(r"^\W*(warren )?init\b", root, re.MULTILINE)
+    has_init = re.search(r"^\W*(warren )?init\b", root_help, re.MULTILINE)
     return {
         "dialect": detect_dialect(path) or ("containers" if has_init else "tasks"),
         "flags": flags,
-        "_not_for_join": [flag for flag in flags if flag not in join],
+        "_not_for_join": [flag for flag in flags if flag not in join_help],
         "version": version,
         "writes": [SOCKET] if _contains(path, SOCKET.encode()) else [],
     }

@@ -52,19 +52,19 @@ class Python:
 def find(named: str = "") -> Python:
     """Find the Python with the given name or path, or by default the first that is new enough. Raises PythonError."""
     search_path = os.pathsep.join(filter(None, [os.environ.get("PATH"), *FALLBACK_DIRS]))
-    older = ""
+    too_old_note = ""
     for name in [named] if named else [sys.executable, *NAMES]:
         path = shutil.which(name, path=search_path) if name else None
         version = _version(path) if path else None
         if path and version and version >= OLDEST:
             return Python(path, version)
-        if path and version and not older:
-            older = f"{path} is Python {version[0]}.{version[1]}"
-    wanted = ".".join(map(str, OLDEST))
+        if path and version and not too_old_note:
+            too_old_note = f"{path} is Python {version[0]}.{version[1]}"
+    minimum_version = ".".join(map(str, OLDEST))
     raise PythonError(
-        f"Hosts that send load or run hollow workers need Python {wanted} or newer, but "
-        f"{older or f'{named or NAMES[0]} is not Python'} on {platform.node()}: install a newer one there (such as "
-        "the package python3.12), or name it in generator_base_python."
+        f"Hosts that send load or run hollow workers need Python {minimum_version} or newer, but "
+        f"{too_old_note or f'{named or NAMES[0]} is not Python'} on {platform.node()}: install a newer one there "
+        "(such as the package python3.12), or name it in generator_base_python."
     )
 
 
@@ -97,9 +97,9 @@ def install_libraries(archive: str, sha256: str, folder: str, python: Python) ->
     staging = f"{folder}.{os.getpid()}"
     state_folder.make(staging)
     try:
-        with zipfile.ZipFile(archive) as packed:
-            packed.extractall(staging)
-            names = packed.namelist()
+        with zipfile.ZipFile(archive) as zip_file:
+            zip_file.extractall(staging)
+            names = zip_file.namelist()
         _check_imports(staging, [name for name in names if name.endswith(".so")], python)
         with open(launcher_path(staging), "w", encoding="utf-8") as script:
             # -S skips the host's site-packages, where an old protobuf could shadow ours.
@@ -120,8 +120,8 @@ def _version(path: str) -> tuple[int, int] | None:
 
 
 def _query_version(path: str) -> tuple[int, int] | None:
-    words = commands.output([path, "-I", "-S", "-c", VERSION]).split()
-    return (int(words[0]), int(words[1])) if len(words) == 2 and all(word.isdigit() for word in words) else None
+    numbers = commands.output([path, "-I", "-S", "-c", VERSION]).split()
+    return (int(numbers[0]), int(numbers[1])) if len(numbers) == 2 and all(word.isdigit() for word in numbers) else None
 
 
 def _machine() -> str:
@@ -138,10 +138,10 @@ def _system() -> str:
         return "musl"
 
 
-def _check_imports(folder: str, compiled: list[str], python: Python) -> None:
+def _check_imports(folder: str, compiled_files: list[str], python: Python) -> None:
     """Import every compiled module, to detect a missing system library or a noexec mount. Raises PythonError."""
-    modules = [name.partition(".")[0].replace("/", ".") for name in compiled]
-    done = subprocess.run(  # pylint: disable=ansible-bad-function
+    modules = [name.partition(".")[0].replace("/", ".") for name in compiled_files]
+    process = subprocess.run(  # pylint: disable=ansible-bad-function
         [python.path, "-S", "-c", IMPORT, *modules],
         env={**os.environ, "PYTHONPATH": folder},
         stdin=subprocess.DEVNULL,
@@ -151,8 +151,8 @@ def _check_imports(folder: str, compiled: list[str], python: Python) -> None:
         check=False,
         timeout=IMPORT_TIMEOUT,
     )
-    if done.returncode:
-        reason = untrusted.sanitise_line((done.stderr.strip().splitlines() or ["no reason was given"])[-1])
+    if process.returncode:
+        reason = untrusted.sanitise_line((process.stderr.strip().splitlines() or ["no reason was given"])[-1])
         raise PythonError(
             f"The load engine's libraries do not run on {platform.node()} ({reason}): install what is missing there, "
             "or set warren_load_state_dir to a folder on a file system that allows execution."
@@ -163,7 +163,7 @@ def _remove_unused(parent: str, keep: str) -> None:
     """Remove the library folders under ``parent``, except ``keep`` and those that a running process uses."""
     if not process_table.has_proc():
         return
-    used = {
+    folders_in_use = {
         variable.partition(b"=")[2].decode("utf-8", "replace")
         for pid in process_table.pids()
         for variable in process_table.environment(pid)
@@ -171,5 +171,5 @@ def _remove_unused(parent: str, keep: str) -> None:
     }
     for name in os.listdir(parent):
         folder = os.path.join(parent, name)
-        if folder != keep and os.path.isfile(launcher_path(folder)) and folder not in used:
+        if folder != keep and os.path.isfile(launcher_path(folder)) and folder not in folders_in_use:
             state_folder.remove(folder)

@@ -36,19 +36,25 @@ def socket_of(pid: int) -> str:
     Its connection is better evidence than its flags: v1.6.0 ignores --containerd-socket.
     """
     path = next((peer for peer in _peers(pid) if os.path.exists(_in_root(pid, f"{peer}.ttrpc"))), "") or _by_flags(pid)
-    theirs = _in_root(pid, path)
+    path_in_root = _in_root(pid, path)
     # In another mount namespace, the same path may be another socket.
-    return theirs if path and os.path.exists(theirs) and not _is_same(theirs, path) else path
+    return path_in_root if path and os.path.exists(path_in_root) and not _is_same(path_in_root, path) else path
 
 
 def survey(sockets: Mapping[int, str]) -> Runtimes:
     """Tell the tested cluster's containerd from other Warrens'. ``sockets`` has socket_of() for its nodes, by pid."""
-    others = (pid for pid in process_table.read_process_table() if pid not in sockets and warren_nodes.is_node(pid))
-    theirs = [path for path in map(socket_of, others) if path]
-    used, existing = list(filter(None, sockets.values())), list(filter(os.path.exists, containerd.SOCKETS))
-    foreign = [path for path in dict.fromkeys(used + existing) if any(_is_same(path, other) for other in theirs)]
+    foreign_pids = (
+        pid for pid in process_table.read_process_table() if pid not in sockets and warren_nodes.is_node(pid)
+    )
+    foreign_sockets = [path for path in map(socket_of, foreign_pids) if path]
+    our_sockets, existing = list(filter(None, sockets.values())), list(filter(os.path.exists, containerd.SOCKETS))
+    foreign = [
+        path
+        for path in dict.fromkeys(our_sockets + existing)
+        if any(_is_same(path, other) for other in foreign_sockets)
+    ]
     free = [path for path in existing if path not in foreign]
-    default = next(iter(used + free), containerd.SOCKETS[-1])
+    default = next(iter(our_sockets + free), containerd.SOCKETS[-1])
     usable = bool(shutil.which("ctr")) and containerd.is_listening(default)
     return {"foreign": foreign, "default": default, "usable": usable}
 
@@ -81,19 +87,22 @@ def _peers(pid: int) -> list[str]:
     inodes, names = process_table.socket_inodes(pid), []
     if not inodes:
         return []
-    with contextlib.suppress(OSError), socket.socket(socket.AF_NETLINK, socket.SOCK_DGRAM, NETLINK_SOCK_DIAG) as link:
-        link.settimeout(1.0)
-        peers = (_attribute(link, inode, UNIX_DIAG_PEER) for inode in inodes)
-        names = [_attribute(link, struct.unpack("=I", peer)[0], UNIX_DIAG_NAME) for peer in peers if peer]
+    with (
+        contextlib.suppress(OSError),
+        socket.socket(socket.AF_NETLINK, socket.SOCK_DGRAM, NETLINK_SOCK_DIAG) as netlink,
+    ):
+        netlink.settimeout(1.0)
+        peers = (_attribute(netlink, inode, UNIX_DIAG_PEER) for inode in inodes)
+        names = [_attribute(netlink, struct.unpack("=I", peer)[0], UNIX_DIAG_NAME) for peer in peers if peer]
     return [os.fsdecode(name.rstrip(b"\0")) for name in names if name.startswith(b"/")]
 
 
-def _attribute(link: socket.socket, inode: int, wanted: int) -> bytes:
+def _attribute(netlink: socket.socket, inode: int, attribute_type: int) -> bytes:
     """Return one attribute of a Unix socket. It is empty if the socket lacks it, or is of another family."""
     header = (REQUEST.size, SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST, 0, 0)
-    link.send(REQUEST.pack(*header, socket.AF_UNIX, 0, 0, 2**32 - 1, inode, 1 << wanted, 2**64 - 1))
-    reply = link.recv(4096)
+    netlink.send(REQUEST.pack(*header, socket.AF_UNIX, 0, 0, 2**32 - 1, inode, 1 << attribute_type, 2**64 - 1))
+    reply = netlink.recv(4096)
     if struct.unpack_from("=IH", reply)[1] != SOCK_DIAG_BY_FAMILY or len(reply) <= REPLY_HEADER_SIZE:
         return b""
-    size, kind = struct.unpack_from("=HH", reply, REPLY_HEADER_SIZE)
-    return reply[REPLY_HEADER_SIZE + 4 : REPLY_HEADER_SIZE + size] if kind == wanted else b""
+    size, reply_type = struct.unpack_from("=HH", reply, REPLY_HEADER_SIZE)
+    return reply[REPLY_HEADER_SIZE + 4 : REPLY_HEADER_SIZE + size] if reply_type == attribute_type else b""

@@ -40,16 +40,16 @@ def write(path: str, main: ModuleType) -> str:
     modules = [main]
     for module in modules:  # the list grows during the loop, so indirect imports are included
         modules += [imported for imported in dict.fromkeys(_imported_modules(module)) if imported not in modules]
-    with zipfile.ZipFile(path, "w", zipfile.ZIP_STORED) as packed:
+    with zipfile.ZipFile(path, "w", zipfile.ZIP_STORED) as archive:
         folders = set()
         for module in modules:
-            words = module.__name__.split(".")
-            folders |= {"/".join(words[:depth]) for depth in range(1, len(words))}
-            packed.writestr("/".join(words) + ".py", source(module))
-            packed.writestr("/".join(words) + ".pyc", _bytecode(module))
+            name_parts = module.__name__.split(".")
+            folders |= {"/".join(name_parts[:depth]) for depth in range(1, len(name_parts))}
+            archive.writestr("/".join(name_parts) + ".py", source(module))
+            archive.writestr("/".join(name_parts) + ".pyc", _bytecode(module))
         for folder in sorted(folders):
-            packed.writestr(f"{folder}/__init__.py", b"")
-        packed.writestr("__main__.py", MAIN.format(module=main.__name__))
+            archive.writestr(f"{folder}/__init__.py", b"")
+        archive.writestr("__main__.py", MAIN.format(module=main.__name__))
     return path
 
 
@@ -74,7 +74,7 @@ def _bytecode(module: ModuleType) -> bytes:
     return importlib.util.MAGIC_NUMBER + UNCHECKED + marshal.dumps(loader.get_code(module.__name__))
 
 
-def source(part: ModuleType) -> bytes:
+def source(module: ModuleType) -> bytes:
     """Return a module's source code, even if it was loaded from a zip archive, as Ansible modules are."""
-    loader: Any = part.__loader__
-    return bytes(loader.get_data(part.__file__))
+    loader: Any = module.__loader__
+    return bytes(loader.get_data(module.__file__))

@@ -71,9 +71,9 @@ def is_known_panic(log: str) -> bool:
     plain_output = _LOGGED.sub("", log)
     if not (panic := _NIL_TOKEN.search(plain_output)):
         return False
-    printed = plain_output[: panic.start()]
+    before_panic = plain_output[: panic.start()]
     # The election may end between the request and the panic, but at most the token's heading is printed meanwhile.
-    if _LEADS in log and printed.count("\n") - _LOGGED.sub("", log.partition(_LEADS)[0]).count("\n") > 1:
+    if _LEADS in log and before_panic.count("\n") - _LOGGED.sub("", log.partition(_LEADS)[0]).count("\n") > 1:
         return False
-    last = printed.rstrip().rpartition("\n")[2]
-    return bool(_ABOUT_TOKENS.search(last)) or (_FOLLOWS in log and not last.startswith(_OTHER_STEP))
+    last_line = before_panic.rstrip().rpartition("\n")[2]
+    return bool(_ABOUT_TOKENS.search(last_line)) or (_FOLLOWS in log and not last_line.startswith(_OTHER_STEP))

@@ -76,8 +76,11 @@ def is_disk_full(path: str) -> bool:
 def write_error_message(description: str, place: str, error: Exception) -> str:
     """Return the error message for a failed write to a state folder. ``description`` names the data."""
     reason = getattr(error, "strerror", None) or str(error)
-    free = "free up space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
-    return f"{description} cannot be written to {place} ({reason}): {free}set warren_load_state_dir to another folder."
+    space_advice = "free up space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
+    return (
+        f"{description} cannot be written to {place} ({reason}): "
+        f"{space_advice}set warren_load_state_dir to another folder."
+    )
 
 
 def name_error(variable: str, name: str) -> str:
@@ -124,11 +127,11 @@ def foreign_files_error(path: str) -> str:
 
 def created_by_us(path: str) -> bool:
     """Return whether this collection created the folder or one of its parents, after resolving symlinks."""
-    real = os.path.realpath(path)
+    real_path = os.path.realpath(path)
     # Check for a marker file twice, because a concurrent task may add one while the folder's contents are inspected.
-    if _in_marked(real) or _unmarked_state_folder(real) or _in_marked(real):
+    if _in_marked(real_path) or _unmarked_state_folder(real_path) or _in_marked(real_path):
         return True
-    return _contains_only_our_files(real) and bool(os.listdir(real))
+    return _contains_only_our_files(real_path) and bool(os.listdir(real_path))
 
 
 def check_removal(path: str) -> None:
@@ -172,15 +175,15 @@ def open_trusted(path: str) -> Iterator[IO[str]]:
     The file must be in a safe folder, and must not be a symlink or be writable by other users. Raises StateFolderError
     or OSError.
     """
-    folder = _open_folder(os.path.dirname(path), make=False)
+    folder_fd = _open_folder(os.path.dirname(path), make=False)
     try:
-        handle = os.open(os.path.basename(path), os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC, dir_fd=folder)
+        handle = os.open(os.path.basename(path), os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC, dir_fd=folder_fd)
     except OSError as error:
         if error.errno == errno.ELOOP:
             raise StateFolderError(f"{path} is a link: remove it.") from error
         raise
     finally:
-        os.close(folder)
+        os.close(folder_fd)
     with open(handle, encoding="utf-8", errors="replace") as stream:
         _check_permissions(path, os.fstat(handle), last=True)
         yield stream
@@ -191,12 +194,12 @@ def _open_folder(path: str, make: bool) -> int:
     if not os.path.isabs(path):
         raise StateFolderError(f"{path} is not an absolute path: start it with /.")
     names = _components(path)
-    handle, place, links = os.open("/", OPEN_FOLDER_FLAGS), "/", 0
+    handle, current_path, link_count = os.open("/", OPEN_FOLDER_FLAGS), "/", 0
     try:
-        private = _check_permissions(place, os.fstat(handle), last=not names)
+        is_private = _check_permissions(current_path, os.fstat(handle), last=not names)
         while names:
             name = names.pop(0)
-            where = os.path.normpath(os.path.join(place, name))
+            next_path = os.path.normpath(os.path.join(current_path, name))
             try:
                 next_handle = os.open(name, OPEN_FOLDER_FLAGS, dir_fd=handle)
             except FileNotFoundError:
@@ -207,27 +210,27 @@ def _open_folder(path: str, make: bool) -> int:
                 except FileExistsError:
                     pass  # another process created the folder first; it is checked below like any other
                 except OSError as error:  # re-raise with the full path, because the error has only the last component
-                    raise type(error)(error.errno, error.strerror, where) from error
+                    raise type(error)(error.errno, error.strerror, next_path) from error
                 next_handle = os.open(name, OPEN_FOLDER_FLAGS, dir_fd=handle)
             except OSError as error:
                 status = os.stat(name, dir_fd=handle, follow_symlinks=False)
                 if not stat.S_ISLNK(status.st_mode):
-                    raise type(error)(error.errno, error.strerror, where) from error
-                links += 1
+                    raise type(error)(error.errno, error.strerror, next_path) from error
+                link_count += 1
                 # Follow trusted symlinks, such as /tmp on macOS.
                 # A symlink is unsafe if other users can write to its folder, or if it is the path's last component.
-                if not private or not names or status.st_uid not in _trusted_uids() or links > MAX_SYMLINKS:
+                if not is_private or not names or status.st_uid not in _trusted_uids() or link_count > MAX_SYMLINKS:
                     raise StateFolderError(
-                        f"{where} is a link owned by {user_name(status.st_uid)}, and is not followed: remove it, or "
-                        "set warren_load_state_dir to the target folder."
+                        f"{next_path} is a link owned by {user_name(status.st_uid)}, and is not followed: remove it, "
+                        "or set warren_load_state_dir to the target folder."
                     ) from error
                 target = os.readlink(name, dir_fd=handle)
                 names = _components(target) + names
                 next_handle = os.open("/" if os.path.isabs(target) else ".", OPEN_FOLDER_FLAGS, dir_fd=handle)
-                where = "/" if os.path.isabs(target) else place
+                next_path = "/" if os.path.isabs(target) else current_path
             os.close(handle)
-            handle, place = next_handle, where
-            private = _check_permissions(place, os.fstat(handle), last=not names)
+            handle, current_path = next_handle, next_path
+            is_private = _check_permissions(current_path, os.fstat(handle), last=not names)
     except FileNotFoundError as error:
         os.close(handle)
         raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path) from error
@@ -248,20 +251,20 @@ def _check_permissions(path: str, status: os.stat_result, last: bool) -> bool:
     replace ours.
     """
     danger = f"who could use it to run code as {user_name(os.geteuid())}"
-    instead = "set warren_load_state_dir to a folder of your own"
+    remedy = "set warren_load_state_dir to a folder of your own"
     if status.st_uid not in ({os.geteuid()} if last else _trusted_uids()):
         raise StateFolderError(
-            f"{path} belongs to {user_name(status.st_uid)}, {danger}: {'remove it, or ' if last else ''}{instead}."
+            f"{path} belongs to {user_name(status.st_uid)}, {danger}: {'remove it, or ' if last else ''}{remedy}."
         )
-    others = status.st_mode & OTHERS_WRITE
-    if others == stat.S_IWGRP and _is_private_group(status.st_gid, status.st_uid):
-        others = 0
-    if others and (last or not status.st_mode & stat.S_ISVTX):
+    others_write = status.st_mode & OTHERS_WRITE
+    if others_write == stat.S_IWGRP and _is_private_group(status.st_gid, status.st_uid):
+        others_write = 0
+    if others_write and (last or not status.st_mode & stat.S_ISVTX):
         raise StateFolderError(
             f"{path}, which belongs to {user_name(status.st_uid)}, can be written to by other users, {danger}: remove "
-            f"that permission (`chmod go-w {shlex.quote(str(path))}`), or {instead}."
+            f"that permission (`chmod go-w {shlex.quote(str(path))}`), or {remedy}."
         )
-    return not others
+    return not others_write
 
 
 def _trusted_uids() -> set[int]:
@@ -317,7 +320,9 @@ def _unmarked_state_folder(path: str) -> str:
 
     Old releases of this collection did not write marker files into their state folders.
     """
-    return next((place for place in _path_and_parents(path) if unmarked_state.is_old_state_folder(place, _is_ours)), "")
+    return next(
+        (folder for folder in _path_and_parents(path) if unmarked_state.is_old_state_folder(folder, _is_ours)), ""
+    )
 
 
 def _migrate(path: str) -> None:
@@ -325,10 +330,10 @@ def _migrate(path: str) -> None:
 
     Raises StateFolderError or OSError.
     """
-    real = os.path.realpath(path)
-    home = "" if _in_marked(real) else _unmarked_state_folder(real)
-    if home and check(home):
-        write(os.path.join(home, MARKER), MARKER_TEXT)
+    real_path = os.path.realpath(path)
+    old_folder = "" if _in_marked(real_path) else _unmarked_state_folder(real_path)
+    if old_folder and check(old_folder):
+        write(os.path.join(old_folder, MARKER), MARKER_TEXT)
 
 
 def _is_ours(entry: os.DirEntry[str]) -> bool:

@@ -75,8 +75,10 @@ class SupervisionError(Exception):
 
     def with_last_words(self) -> str:
         """Return the message, and the line of the log that most likely says why: a crash's first, or else the last."""
-        said = (self.crash and self.crash["stack"]) or [line.strip() for line in self.log_tail if line.strip()][-1:]
-        return f"{self} Its log says: {said[0][:MAX_QUOTED].rstrip('.')}." if said else str(self)
+        log_lines = (self.crash and self.crash["stack"]) or [line.strip() for line in self.log_tail if line.strip()][
+            -1:
+        ]
+        return f"{self} Its log says: {log_lines[0][:MAX_QUOTED].rstrip('.')}." if log_lines else str(self)
 
 
 @dataclass
@@ -142,8 +144,8 @@ def start(program: Program) -> tuple[Record, float]:
                 f"{program.name} cannot start: {ports.describe_listener(port)} listens on {port} already; "
                 f"stop it, or {remedy}."
             )
-    private = _isolate(program)
-    prefix = [*private, *isolation.bypass_proxy(program.peers)]
+    isolation_prefix = _isolate(program)
+    prefix = [*isolation_prefix, *isolation.bypass_proxy(program.peers)]
     _make_directories([os.path.dirname(program.pid_file)])
     remove(program.wipe)
     for path in existing_paths(program.unused):
@@ -151,9 +153,9 @@ def start(program: Program) -> tuple[Record, float]:
             f"{program.name} cannot start on the data that an earlier start left in {path}: remove the data with -e "
             "wipe=true, or use another folder."
         )
-    more = [program.chdir] if program.chdir and not os.path.isdir(program.chdir) else []
+    new_working_dir = [program.chdir] if program.chdir and not os.path.isdir(program.chdir) else []
     _make_directories(
-        [os.path.dirname(program.pid_file), os.path.dirname(program.log_file), *program.directories, *more]
+        [os.path.dirname(program.pid_file), os.path.dirname(program.log_file), *program.directories, *new_working_dir]
     )
     for path, content in program.files.items():
         state_folder.write(path, content)
@@ -185,7 +187,7 @@ def start(program: Program) -> tuple[Record, float]:
         remove([program.pid_file, *program.unused])
         raise
     child.detach()
-    if private and program.isolation == "manager":
+    if isolation_prefix and program.isolation == "manager":
         isolation.link_socket(node.pid)
     return node, time.monotonic() - began
 
@@ -226,8 +228,8 @@ def command_file(pid_file: str) -> str:
 
 def save_command(program: Program) -> None:
     """Save what restart() needs, without the steps that prepare or remove data. The file may hold a join token."""
-    again = replace(program, files={}, wipe=[], unused=[], before=[], ready_pattern=None, confirmed_later=True)
-    state_folder.write(command_file(program.pid_file), json.dumps(asdict(again)))
+    restartable = replace(program, files={}, wipe=[], unused=[], before=[], ready_pattern=None, confirmed_later=True)
+    state_folder.write(command_file(program.pid_file), json.dumps(asdict(restartable)))
 
 
 def saved_command(pid_file: str) -> Program | None:
@@ -241,8 +243,8 @@ def saved_command(pid_file: str) -> Program | None:
     return program if record and record.argv_sha256 == program.fingerprint() else None
 
 
-def restart(program: Program, ended: Record) -> float:
-    """Start a saved command in place of the process ``ended``, and return the seconds for which it was awaited.
+def restart(program: Program, ended_record: Record) -> float:
+    """Start a saved command in place of the process ``ended_record``, and return the seconds for which it was awaited.
 
     A program that is not ready in time keeps running. Raises SupervisionError if it cannot start, or exits.
     Under systemd it always gets a unit, because it would otherwise end with the caller's.
@@ -251,7 +253,7 @@ def restart(program: Program, ended: Record) -> float:
     try:
         return start(replace(program, unit=unit))[1]
     except BaseException:
-        _write_record(program.pid_file, ended)  # its labels say who may remove the data
+        _write_record(program.pid_file, ended_record)  # its labels say who may remove the data
         raise
 
 
@@ -279,9 +281,9 @@ def find_crash(name: str, pid_file: str, log_file: str) -> start_crash.Crash | N
 
 def _crash(name: str, log_file: str, code: int | None) -> start_crash.Crash:
     stack = start_crash.stack(_log_end(log_file, CRASH_BYTES))
-    last = [] if stack else [line for line in log_tail(log_file) if line.strip()][-3:]
-    stack, last = ([masked(line)[:MAX_QUOTED] for line in lines] for lines in (stack, last))
-    crash: start_crash.Crash = {"node": name, "code": code, "stack": stack, "last_lines": last, "known": False}
+    last_lines = [] if stack else [line for line in log_tail(log_file) if line.strip()][-3:]
+    stack, last_lines = ([masked(line)[:MAX_QUOTED] for line in lines] for lines in (stack, last_lines))
+    crash: start_crash.Crash = {"node": name, "code": code, "stack": stack, "last_lines": last_lines, "known": False}
     if state_folder.is_disk_full(os.path.dirname(log_file)):
         crash["full_disk"] = True
     return crash
@@ -309,8 +311,8 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
     SupervisionError and keeps the pid file.
     """
     record = running_record(pid_file) or recover_record(pid_file, addresses)
-    if record is None and (ended := read_record(pid_file)) and ended.unit and systemd.is_available():
-        _forget_unit(ended)  # systemd keeps the unit of a program that failed or was killed
+    if record is None and (ended_record := read_record(pid_file)) and ended_record.unit and systemd.is_available():
+        _forget_unit(ended_record)  # systemd keeps the unit of a program that failed or was killed
     stopped = killed = False
     for _turn in range(MAX_PROCESSES):
         if record is None:
@@ -348,11 +350,11 @@ def check_safe_to_delete(pid_file: str, paths: Sequence[str], future_paths: Sequ
     This prevents a misconfigured variable from deleting unrelated files. ``future_paths`` lists paths that will be
     deleted only if the program creates them. These are only checked for being inside the directory.
     """
-    home = os.path.realpath(os.path.dirname(pid_file))
+    node_dir = os.path.realpath(os.path.dirname(pid_file))
     for path in [*paths, *future_paths]:
-        real = os.path.realpath(path)
-        if real != home and not real.startswith(home + os.sep):
-            raise SupervisionError(f"wipe: {path} is not inside {home}, the directory of pid_file.")
+        real_path = os.path.realpath(path)
+        if real_path != node_dir and not real_path.startswith(node_dir + os.sep):
+            raise SupervisionError(f"wipe: {path} is not inside {node_dir}, the directory of pid_file.")
     for path in paths:
         state_folder.check_removal(path)
 
@@ -379,13 +381,15 @@ def check_permissions(program: Program) -> None:
 
     The check is made up front, because the program itself might only log the error, or not report it at all.
     """
-    refused = next((f"write to {path}" for path in program.writes if not _writable(path)), "")
+    forbidden_action = next((f"write to {path}" for path in program.writes if not _writable(path)), "")
     addresses = [*program.ready_ports, *program.free_ports]
-    refused = refused or next((f"listen on {port}" for port in addresses if ports.is_forbidden(port)), "")
-    if refused:
+    forbidden_action = forbidden_action or next(
+        (f"listen on {port}" for port in addresses if ports.is_forbidden(port)), ""
+    )
+    if forbidden_action:
         user = state_folder.user_name(os.geteuid())
         raise NeedsRootError(
-            f"{program.name} cannot start: it needs to {refused}, which {user} is not allowed to do; run the "
+            f"{program.name} cannot start: it needs to {forbidden_action}, which {user} is not allowed to do; run the "
             "playbook with sudo, or set ansible_become to true if this is a remote host."
         )
 
@@ -455,8 +459,8 @@ class _Child:
                     umask=0o022,  # systemd's default; the caller's umask may make new files world-writable
                 )
         except OSError as error:
-            what = error.filename or program.argv[0]
-            raise SupervisionError(f"{program.name} cannot start: {what}: {error.strerror}.") from error
+            path = error.filename or program.argv[0]
+            raise SupervisionError(f"{program.name} cannot start: {path}: {error.strerror}.") from error
         self.pid = self._process.pid
 
     def exit_code(self) -> int | None:
@@ -542,7 +546,7 @@ def _write_record(path: str, record: Record) -> None:
 def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
     pattern = re.compile(program.ready_pattern, re.MULTILINE) if program.ready_pattern else None
     matched = pattern is None
-    waits, cpu = 1, 0.0
+    timeout_factor, cpu = 1, 0.0
     while True:
         # Check for an exit first: if Warren cannot bind its port, it logs that it is ready and then exits with 0.
         code = child.exit_code()
@@ -551,24 +555,24 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
         if not matched and pattern is not None:
             matched = pattern.search(process_table.read_text(program.log_file)) is not None
         if program.confirmed_later:
-            over = time.monotonic() - began > program.ready_timeout
-            if over or (pattern and matched) or any(_accepts(port) for port in program.ready_ports):
+            timed_out = time.monotonic() - began > program.ready_timeout
+            if timed_out or (pattern and matched) or any(_accepts(port) for port in program.ready_ports):
                 return
         elif matched and all(_accepts(port) for port in program.ready_ports):
             return
-        elif time.monotonic() - began > waits * program.ready_timeout:
+        elif time.monotonic() - began > timeout_factor * program.ready_timeout:
             # Keep waiting while the program uses CPU: at startup, Warren generates a 4096-bit RSA key.
             # The time to generate an RSA key varies widely, and can be minutes on a slow host.
             usage = process_table.usage(child.pid)
-            before, cpu = cpu, (usage.cpu if usage else None) or 0.0
-            computing = cpu - before >= MIN_BUSY_CPU_SHARE * program.ready_timeout
-            if not computing or waits == MAX_TIMEOUT_FACTOR:
-                waited = f"{waits * program.ready_timeout:g} s{' of CPU time' if computing else ''}"
+            cpu_before, cpu = cpu, (usage.cpu if usage else None) or 0.0
+            computing = cpu - cpu_before >= MIN_BUSY_CPU_SHARE * program.ready_timeout
+            if not computing or timeout_factor == MAX_TIMEOUT_FACTOR:
+                waited = f"{timeout_factor * program.ready_timeout:g} s{' of CPU time' if computing else ''}"
                 missing = "it does not listen yet" if matched else f"its log does not show {program.ready_pattern!r}"
                 raise SupervisionError(
                     f"{program.name} was not ready after {waited}: {missing}.", log_tail(program.log_file)
                 )
-            waits += 1
+            timeout_factor += 1
         time.sleep(POLL)
 
 
@@ -621,8 +625,8 @@ def _signal(pid: int, number: signal.Signals, group: bool) -> None:
             raise
 
 
-def _accepts(port: str) -> bool:
-    host, _colon, number = port.rpartition(":")
+def _accepts(address: str) -> bool:
+    host, _colon, number = address.rpartition(":")
     try:
         with socket.create_connection((host.strip("[]") or "127.0.0.1", int(number)), timeout=0.5):
             return True

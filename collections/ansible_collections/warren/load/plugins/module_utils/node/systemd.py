@@ -44,16 +44,16 @@ def start_script(argv: list[str], environment: dict[str, str], log_file: str) ->
 def start(unit: str, script: str, description: str, folder: str | None, stop_timeout: float) -> int:
     """Start ``script`` as a transient unit, and return the program's pid. The script can be deleted afterwards."""
     remove_unit(unit)  # a failed unit with the same name may still be loaded
-    words = ["systemd-run", "--quiet", f"--unit={unit}", f"--description={description}", "--service-type=exec"]
-    words += [f"--property={setting}" for setting in (*PROPERTIES, f"TimeoutStopSec={stop_timeout:g}")]
-    words += [f"--working-directory={folder}"] if folder else []
-    done = _run([*words, "/bin/sh", script])
-    if done.returncode:
-        errors, code = done.stderr.strip().splitlines(), exit_code(unit)
+    argv = ["systemd-run", "--quiet", f"--unit={unit}", f"--description={description}", "--service-type=exec"]
+    argv += [f"--property={setting}" for setting in (*PROPERTIES, f"TimeoutStopSec={stop_timeout:g}")]
+    argv += [f"--working-directory={folder}"] if folder else []
+    process = _run([*argv, "/bin/sh", script])
+    if process.returncode:
+        errors, code = process.stderr.strip().splitlines(), exit_code(unit)
         if code and not errors:  # the program exited before systemd-run returned
             raise SystemdError(f"it ended with exit code {code} at once", code)
-        reason = errors[0] if errors else f"systemd-run ended with exit code {done.returncode}"
-        raise SystemdError(f"systemd: {reason.rstrip('.')}", done.returncode)
+        reason = errors[0] if errors else f"systemd-run ended with exit code {process.returncode}"
+        raise SystemdError(f"systemd: {reason.rstrip('.')}", process.returncode)
     deadline = time.monotonic() + START_TIMEOUT
     while time.monotonic() < deadline:
         properties = _show(unit)
@@ -90,15 +90,15 @@ def _is_shell(pid: int, script: str) -> bool:
 
 
 def _show(unit: str) -> dict[str, str]:
-    done = _run(["systemctl", "show", f"{unit}.service", "--property=MainPID,ActiveState,ExecMainStatus"])
-    return dict(line.partition("=")[::2] for line in done.stdout.splitlines())
+    process = _run(["systemctl", "show", f"{unit}.service", "--property=MainPID,ActiveState,ExecMainStatus"])
+    return dict(line.partition("=")[::2] for line in process.stdout.splitlines())
 
 
-def _run(words: list[str]) -> subprocess.CompletedProcess[str]:
+def _run(argv: list[str]) -> subprocess.CompletedProcess[str]:
     try:
         # We need the exit code, the output and a timeout; AnsibleModule.run_command has no timeout.
         return subprocess.run(  # pylint: disable=ansible-bad-function
-            words, capture_output=True, stdin=subprocess.DEVNULL, text=True, check=False, timeout=START_TIMEOUT + 60
+            argv, capture_output=True, stdin=subprocess.DEVNULL, text=True, check=False, timeout=START_TIMEOUT + 60
         )
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise SystemdError(f"{words[0]} did not work: {error}") from error
+        raise SystemdError(f"{argv[0]} did not work: {error}") from error

@@ -63,8 +63,8 @@ class Target:
 def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
     """Find the target's process. Return ``(pid, "")``, or ``(None, reason)`` if it is not found."""
     if target.pid:
-        runs = process_table.start_time(target.pid) is not None
-        return (target.pid, "") if runs else (None, f"no process has pid {target.pid}")
+        is_running = process_table.start_time(target.pid) is not None
+        return (target.pid, "") if is_running else (None, f"no process has pid {target.pid}")
     if not everywhere:
         return identity.find(pid_file=target.pid_file, kind=target.kind)
     return identity.find(**{key: getattr(target, key) for key in identity.SELECTORS})
@@ -79,15 +79,23 @@ def find_all(expected: Sequence[Target], cluster: Sequence[str] | None) -> list[
     if cluster is None:
         return lookups
     # A listed loopback address is relative to the generator. Here, use the address of a manager on this host instead.
-    remote = [address for address in cluster if not addresses.parse(address).is_loopback]
+    remote_addresses = [address for address in cluster if not addresses.parse(address).is_loopback]
     if [(target.kind, pid) for target, pid, _why in lookups if target.kind != "other"] == [("worker", None)]:
-        lookups += _hybrid_managers(remote)  # the inventory may list its API under another name
-    local = [warren_nodes.command(pid).api_address for target, pid, _why in lookups if pid and target.kind == "manager"]
-    for worker in warren_nodes.workers_of(remote + local):
+        lookups += _hybrid_managers(remote_addresses)  # the inventory may list its API under another name
+    local_addresses = [
+        warren_nodes.command(pid).api_address for target, pid, _why in lookups if pid and target.kind == "manager"
+    ]
+    for worker in warren_nodes.workers_of(remote_addresses + local_addresses):
         if all(pid != worker for _target, pid, _why in lookups):
             name = re.sub(r"[^\w.-]", "_", warren_nodes.command(worker).node_id)
             name += "-worker" if any(target.name == name for target in expected) else ""
-            lookups.append((Target(name, "worker", pprof_url=WORKER_PPROF, api_addresses=remote + local), worker, ""))
+            lookups.append(
+                (
+                    Target(name, "worker", pprof_url=WORKER_PPROF, api_addresses=remote_addresses + local_addresses),
+                    worker,
+                    "",
+                )
+            )
     return lookups
 
 
@@ -104,18 +112,18 @@ def serves_metrics_page(target: Target, pid: int | None) -> bool:
     Only loopback URLs can be checked. Warren's HTTP port is fixed, so only one manager on a host can listen on it.
     If the process was not found, a tunnel may lead to it, but the page of another node does not count.
     """
-    where = urlsplit(target.metrics_url or target.pprof_url or "")
-    if where.hostname not in LOOPBACK:
+    url = urlsplit(target.metrics_url or target.pprof_url or "")
+    if url.hostname not in LOOPBACK:
         return True
-    port = where.port or 80
+    port = url.port or 80
     if pid is None:
         owner = process_table.listener_pid(port) if target.api_addresses else None
         return owner is None or not warren_nodes.is_node(owner)
     if process_table.has_proc():
         return process_table.is_listening(pid, port) is not False
-    listed = commands.output(["lsof", "-w", "-nP", "-a", "-p", str(pid), "-iTCP", "-sTCP:LISTEN", "-Fn"])
-    ports = [addresses.parse(line[1:]).port for line in listed.splitlines() if line.startswith("n")]
-    return not ports or port in ports or not _answers(where.hostname, port)
+    lsof_output = commands.output(["lsof", "-w", "-nP", "-a", "-p", str(pid), "-iTCP", "-sTCP:LISTEN", "-Fn"])
+    ports = [addresses.parse(line[1:]).port for line in lsof_output.splitlines() if line.startswith("n")]
+    return not ports or port in ports or not _answers(url.hostname, port)
 
 
 def _answers(host: str | None, port: int) -> bool:

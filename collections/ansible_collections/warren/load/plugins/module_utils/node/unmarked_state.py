@@ -66,38 +66,38 @@ def _proves_ownership(entry: os.DirEntry[str], cluster: str) -> bool:
     if _fits(entry, files=r"ca\.crt"):
         return _require(b"Warren Root CA" in base64.b64decode(b"".join(_head(entry.path).split(b"-----")[2:3])))
     _require(entry.is_dir(follow_symlinks=False))
-    inside = list(_entries(entry.path))
+    children = list(_entries(entry.path))
     if entry.name == "locks":
-        _require(all(_fits(child, files=rf"{re.escape(cluster)}\.json(\.guard|\.new)?") for child in inside))
-        locks = [child.path for child in inside if child.name == f"{cluster}.json"]
+        _require(all(_fits(child, files=rf"{re.escape(cluster)}\.json(\.guard|\.new)?") for child in children))
+        locks = [child.path for child in children if child.name == f"{cluster}.json"]
         return bool(locks) and _require(_json_keys(locks[0]) == LOCK_KEYS)
     if entry.name == "runs":
-        _require(all(_fits(run, folders=RUN_FOLDER) for run in inside))
-        return any(_has_pid_file(run.path) or _has_matching_journal(run.path) for run in inside)
+        _require(all(_fits(run, folders=RUN_FOLDER) for run in children))
+        return any(_has_pid_file(run.path) or _has_matching_journal(run.path) for run in children)
     if entry.name == "faults":
-        _require(all(_fits(child, files="guard") or _is_fault(child) for child in inside))
-        return any(_has_pid_file(child.path) for child in inside)
+        _require(all(_fits(child, files="guard") or _is_fault(child) for child in children))
+        return any(_has_pid_file(child.path) for child in children)
     if entry.name == "logs":
-        _require(all(_fits(child, files=r".+\.(log|tar\.gz)") for child in inside))
+        _require(all(_fits(child, files=r".+\.(log|tar\.gz)") for child in children))
         return False
-    return _proves_node_ownership(entry.path, inside)
+    return _proves_node_ownership(entry.path, children)
 
 
-def _proves_node_ownership(path: str, inside: list[os.DirEntry[str]]) -> bool:
+def _proves_node_ownership(path: str, children: list[os.DirEntry[str]]) -> bool:
     """Return whether a node's folder proves that this collection created it.
 
     The proof is a pid file in our format or, for a stopped node, a log that contains the node's startup banner.
     """
-    _require(all(_fits(child, files=NODE_FILE, folders=NODE_FOLDER) for child in inside))
+    _require(all(_fits(child, files=NODE_FILE, folders=NODE_FOLDER) for child in children))
     if _has_pid_file(path):
         return True
-    logs = [child.path for child in inside if child.name.startswith("log")]
+    logs = [child.path for child in children if child.name.startswith("log")]
     node = re.escape(os.fsencode(os.path.basename(path)))
     banner = rb"(?m)^(Initializing|Starting|Joining) .*\n  Node ID: %s$|^Starting \d+ hollow workers \(simulator" % node
     if any(re.search(banner, _head(log)) for log in logs):
         return True
     # A failed start leaves only a log with mode 0600. Accept such a folder, but not as proof that we created it.
-    _require(len(logs) == len(inside) and all(os.lstat(log).st_mode & 0o777 == 0o600 for log in logs))
+    _require(len(logs) == len(children) and all(os.lstat(log).st_mode & 0o777 == 0o600 for log in logs))
     return False
 
 

@@ -81,18 +81,18 @@ def parse(arguments: Sequence[str]) -> Command:
     A changed Warren may have more flags, so a flag takes the next word as its value unless that word is another flag or
     the next subcommand of a node.
     """
-    words: tuple[str, ...] = ()
+    subcommands: tuple[str, ...] = ()
     flags: dict[str, str] = {}
-    waiting = ""  # the preceding flag, if it has no value yet
+    pending_flag = ""  # the preceding flag, if it has no value yet
     for word in arguments:
-        is_subcommand = any(command[: len(words) + 1] == (*words, word) for command in KINDS)
-        if waiting in TEXT_FLAGS or (waiting and not word.startswith("-") and not is_subcommand):
-            flags[waiting], waiting = word, ""
+        is_subcommand = any(command[: len(subcommands) + 1] == (*subcommands, word) for command in KINDS)
+        if pending_flag in TEXT_FLAGS or (pending_flag and not word.startswith("-") and not is_subcommand):
+            flags[pending_flag], pending_flag = word, ""
         elif word == "--":
             break
         elif word.startswith("-"):
             name, equals, flags[name] = word.partition("=")
-            waiting = "" if equals else name
+            pending_flag = "" if equals else name
         else:
-            words, waiting = (*words, word), ""
-    return Command(words, flags)
+            subcommands, pending_flag = (*subcommands, word), ""
+    return Command(subcommands, flags)

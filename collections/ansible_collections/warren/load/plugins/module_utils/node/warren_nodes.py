@@ -61,24 +61,26 @@ def find(kind: str, api_addresses: Sequence[str], name: str = "") -> tuple[int |
     Returns ``(pid, "")`` or ``(None, reason)``. Among equals, the process whose node id is ``name`` is chosen. For a
     worker, a wildcard address stands for a manager on the worker's own host.
     """
-    wanted = [addresses.parse(address) for address in api_addresses]
-    listeners = _listeners(wanted) if kind == "manager" else []
-    ranks, rejected = {}, []
+    cluster_addresses = [addresses.parse(address) for address in api_addresses]
+    listeners = _listeners(cluster_addresses) if kind == "manager" else []
+    ranks, rejections = {}, []
     for process in _candidates(kind, listeners):
         if process.command.kind == kind and not _runs_warren(process):
             continue
-        fit = max((_manager_fit if kind == "manager" else _worker_fit)(process, address) for address in wanted)
+        fit = max(
+            (_manager_fit if kind == "manager" else _worker_fit)(process, address) for address in cluster_addresses
+        )
         if not fit:
-            rejected.append(
+            rejections.append(
                 f"the {kind} with pid {process.pid} uses {_printable(process.address)}, not {api_addresses[0]}"
             )
         elif process_table.is_trusted(process.pid) or (
-            kind == "manager" and _listens_on(process, process.address, *wanted)
+            kind == "manager" and _listens_on(process, process.address, *cluster_addresses)
         ):
             ranks[process.pid] = (fit, process.command.node_id == name)
         else:  # any user can start a process that looks right, but only one can hold the port
             owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(process.pid))))
-            rejected.insert(0, f"process {process.pid} belongs to {owner}, not to root or the login user")
+            rejections.insert(0, f"process {process.pid} belongs to {owner}, not to root or the login user")
     best = [pid for pid, rank in ranks.items() if rank == max(ranks.values())]
     # A wrapper may look exactly like Warren, but it is the parent of the real process.
     best = [pid for pid in best if pid not in map(process_table.parent, best)]
@@ -86,7 +88,7 @@ def find(kind: str, api_addresses: Sequence[str], name: str = "") -> tuple[int |
         return best[0], ""
     if best:
         return None, f"{len(best)} processes on the host match"
-    return None, next(iter([*_other_listener(kind, wanted, listeners), *rejected]), NOT_RUNNING)
+    return None, next(iter([*_other_listener(kind, cluster_addresses, listeners), *rejections]), NOT_RUNNING)
 
 
 def workers_of(api_addresses: Sequence[str]) -> list[int]:
@@ -94,8 +96,8 @@ def workers_of(api_addresses: Sequence[str]) -> list[int]:
 
     A worker in another network namespace belongs to another host, as far as an inventory is concerned.
     """
-    here = (process for process in _candidates("worker", ()) if not process_table.has_own_network(process.pid))
-    trusted = (process for process in here if process_table.is_trusted(process.pid) and _runs_warren(process))
+    local_workers = (process for process in _candidates("worker", ()) if not process_table.has_own_network(process.pid))
+    trusted = (process for process in local_workers if process_table.is_trusted(process.pid) and _runs_warren(process))
     return [process.pid for process in trusted if connects_to(process.pid, api_addresses)]
 
 
@@ -127,28 +129,28 @@ def command(pid: int) -> warren_command.Command:
 
 def data_dir(pid: int) -> str | None:
     """Return the absolute path of a process's data folder, or None if it cannot be read."""
-    given = command(pid).data_dir
-    path = os.path.join(process_table.working_dir(pid), given) if given else ""
+    folder = command(pid).data_dir
+    path = os.path.join(process_table.working_dir(pid), folder) if folder else ""
     return path if os.path.isabs(path) else None
 
 
 def is_hybrid(pid: int) -> bool:
     """Return whether a manager is also a worker: its command has the flag --manager-only, and that flag is off."""
     parsed = command(pid)
-    may_be = parsed.words[:2] == ("cluster", "init") and not parsed.is_set("--manager-only")
-    return may_be and bool(process_program.contains(pid, (b"manager-only",)))
+    may_be_hybrid = parsed.words[:2] == ("cluster", "init") and not parsed.is_set("--manager-only")
+    return may_be_hybrid and bool(process_program.contains(pid, (b"manager-only",)))
 
 
-def _listeners(wanted: Sequence[addresses.Address]) -> list[int]:
+def _listeners(cluster_addresses: Sequence[addresses.Address]) -> list[int]:
     """Return the visible processes that listen on the addresses."""
-    pids = (process_table.listener_pid(address.port, host=address.host) for address in wanted)
+    pids = (process_table.listener_pid(address.port, host=address.host) for address in cluster_addresses)
     return [pid for pid in pids if pid is not None]
 
 
 def _candidates(kind: str, listeners: Sequence[int]) -> Iterator[_Candidate]:
     """Yield the processes with the subcommands of ``kind``, and the listeners that run Warren with any arguments."""
-    for pid, words in process_table.all_arguments().items():
-        parsed = warren_command.parse(process_program.arguments(words))
+    for pid, argv in process_table.all_arguments().items():
+        parsed = warren_command.parse(process_program.arguments(argv))
         if pid != os.getpid() and (parsed.kind == kind or (pid in listeners and _has_signature(pid))):
             yield _Candidate(pid, parsed, *process_table.tcp_sockets(pid))
 
@@ -166,10 +168,10 @@ def _runs_warren(process: _Candidate) -> bool:
     usage = process_table.usage(process.pid)
     if usage is None or usage.threads == 1:
         return False
-    signed = _has_signature(process.pid)
+    has_signature = _has_signature(process.pid)
     # The file may be compressed, or unreadable. Then the process must also act as its command line says.
-    may_be = "warren" in program.name or (signed is None and process_table.has_proc())
-    return bool(signed) or (may_be and _uses_its_address(process))
+    may_be_warren = "warren" in program.name or (has_signature is None and process_table.has_proc())
+    return bool(has_signature) or (may_be_warren and _uses_its_address(process))
 
 
 def _uses_its_address(process: _Candidate) -> bool:
@@ -183,8 +185,8 @@ def _uses_its_address(process: _Candidate) -> bool:
     )
 
 
-def _listens_on(process: _Candidate, *wanted: addresses.Address) -> bool:
-    return any(_bound(process, address.port) for address in wanted)
+def _listens_on(process: _Candidate, *cluster_addresses: addresses.Address) -> bool:
+    return any(_bound(process, address.port) for address in cluster_addresses)
 
 
 def _bound(process: _Candidate, port: int) -> list[addresses.Address]:
@@ -192,60 +194,82 @@ def _bound(process: _Candidate, port: int) -> list[addresses.Address]:
     return [address for address in listening if address.port == port]
 
 
-def _manager_fit(process: _Candidate, wanted: addresses.Address) -> Fit:
+def _manager_fit(process: _Candidate, cluster_address: addresses.Address) -> Fit:
     if process_table.has_own_network(process.pid):
-        reachable = process.address.port == wanted.port and not process.address.is_loopback
-        return Fit.TRANSLATED if reachable and _may_lead_to_a_container(wanted) else Fit.NONE
-    bound = _bound(process, wanted.port) if process.owns_sockets else []
-    if not bound and process.owns_sockets and _listeners([wanted]):
+        reachable = process.address.port == cluster_address.port and not process.address.is_loopback
+        return Fit.TRANSLATED if reachable and _may_lead_to_a_container(cluster_address) else Fit.NONE
+    bound = _bound(process, cluster_address.port) if process.owns_sockets else []
+    if not bound and process.owns_sockets and _listeners([cluster_address]):
         return Fit.NONE  # it has not got the port that it asks for
     return max(
-        Fit.EXACT if address.is_wildcard and address.port == wanted.port else _compare(address, wanted)
+        Fit.EXACT
+        if address.is_wildcard and address.port == cluster_address.port
+        else _compare(address, cluster_address)
         for address in bound or [process.address]
     )
 
 
-def _may_lead_to_a_container(wanted: addresses.Address) -> bool:
-    holders = [process_program.of(pid).name for pid in _listeners([wanted])]
-    return holders == [PORT_PUBLISHER] if holders else not wanted.is_loopback
+def _may_lead_to_a_container(cluster_address: addresses.Address) -> bool:
+    holders = [process_program.of(pid).name for pid in _listeners([cluster_address])]
+    return holders == [PORT_PUBLISHER] if holders else not cluster_address.is_loopback
 
 
-def _worker_fit(process: _Candidate, wanted: addresses.Address) -> Fit:
-    given = process.address
-    if wanted.host == ANY_HOST:
-        return Fit.TRANSLATED if given.port == wanted.port and not given.is_loopback else Fit.NONE
+def _worker_fit(process: _Candidate, cluster_address: addresses.Address) -> Fit:
+    flag_address = process.address
+    if cluster_address.host == ANY_HOST:
+        return (
+            Fit.TRANSLATED if flag_address.port == cluster_address.port and not flag_address.is_loopback else Fit.NONE
+        )
     peers = (addresses.parse(row.remote) for row in process.sockets if process.owns_sockets and not row.listening)
-    if not process_table.has_own_network(process.pid) and any(peer.same_as(wanted) for peer in peers):
+    if not process_table.has_own_network(process.pid) and any(peer.same_as(cluster_address) for peer in peers):
         return Fit.EXACT
-    if given.port != wanted.port:
+    if flag_address.port != cluster_address.port:
         return Fit.NONE
     if process_table.has_own_network(process.pid):  # its loopback is not the host's
-        return Fit.NONE if given.is_loopback or wanted.is_wildcard else _compare(given, wanted)
-    if wanted.is_wildcard:  # every address of this host leads to the manager, if the manager listens on all of them
-        bound = map(addresses.parse, process_table.listen_addresses(wanted.port))
-        unknown = Fit.NONE if process_table.has_proc() else Fit.TRANSLATED
         return (
-            Fit.NONE if not given.is_local else Fit.EXACT if any(address.is_wildcard for address in bound) else unknown
+            Fit.NONE
+            if flag_address.is_loopback or cluster_address.is_wildcard
+            else _compare(flag_address, cluster_address)
+        )
+    if (
+        cluster_address.is_wildcard
+    ):  # every address of this host leads to the manager, if the manager listens on all of them
+        bound = map(addresses.parse, process_table.listen_addresses(cluster_address.port))
+        fallback_fit = Fit.NONE if process_table.has_proc() else Fit.TRANSLATED
+        return (
+            Fit.NONE
+            if not flag_address.is_local
+            else Fit.EXACT
+            if any(address.is_wildcard for address in bound)
+            else fallback_fit
         )
     # Go connects to loopback if it is given a wildcard address.
-    return _compare(addresses.Address("localhost", given.port) if given.is_wildcard else given, wanted)
+    return _compare(
+        addresses.Address("localhost", flag_address.port) if flag_address.is_wildcard else flag_address, cluster_address
+    )
 
 
-def _compare(used: addresses.Address, wanted: addresses.Address) -> Fit:
-    if used.same_as(wanted):
+def _compare(node_address: addresses.Address, cluster_address: addresses.Address) -> Fit:
+    if node_address.same_as(cluster_address):
         return Fit.EXACT
     # NAT never applies to loopback, or to one of this host's own IP addresses.
-    direct = used.is_loopback or wanted.is_loopback or (not wanted.is_name and wanted.is_local)
-    return Fit.NONE if used.port != wanted.port or direct else Fit.TRANSLATED
+    without_nat = (
+        node_address.is_loopback
+        or cluster_address.is_loopback
+        or (not cluster_address.is_name and cluster_address.is_local)
+    )
+    return Fit.NONE if node_address.port != cluster_address.port or without_nat else Fit.TRANSLATED
 
 
-def _other_listener(kind: str, wanted: Sequence[addresses.Address], listeners: Sequence[int]) -> Iterator[str]:
+def _other_listener(
+    kind: str, cluster_addresses: Sequence[addresses.Address], listeners: Sequence[int]
+) -> Iterator[str]:
     """Yield the reason why the process on a manager's port was not chosen, if there is such a process."""
     if listeners and not is_node(listeners[0]):
         name = _printable(process_program.of(listeners[0]).name)
-        yield f"process {listeners[0]} ({name}) listens on {wanted[0]}, but is not a Warren manager"
-    elif kind == "manager" and process_table.has_hidden_listener(wanted[0].port, wanted[0].host):
-        yield f"the login user cannot see which process listens on {wanted[0]}: log in as root"
+        yield f"process {listeners[0]} ({name}) listens on {cluster_addresses[0]}, but is not a Warren manager"
+    elif kind == "manager" and process_table.has_hidden_listener(cluster_addresses[0].port, cluster_addresses[0].host):
+        yield f"the login user cannot see which process listens on {cluster_addresses[0]}: log in as root"
 
 
 def _printable(value: object) -> str:

@@ -70,16 +70,16 @@ def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
         )
     leftovers = containerd.wait_for_removal(address, ids, params["patience"])
     if strays := params.get("_strays"):
-        new = containerd.containers_of(address, strays["images"]).difference(strays["before"], leftovers)
-        states_now = containerd.states_with_orphans(address) if new else {}
+        new_ids = containerd.containers_of(address, strays["images"]).difference(strays["before"], leftovers)
+        states_now = containerd.states_with_orphans(address) if new_ids else {}
         leftovers |= {
-            container: containerd.STOPPED for container in new if states_now.get(container) == containerd.STOPPED
+            container: containerd.STOPPED for container in new_ids if states_now.get(container) == containerd.STOPPED
         }
     orphans = {}
     if params["known"] is not None:
-        present = containerd.states_with_orphans(address)
-        known = ids | set(params["known"])
-        orphans = {container: state for container, state in present.items() if container not in known}
+        present_states = containerd.states_with_orphans(address)
+        known_ids = ids | set(params["known"])
+        orphans = {container: state for container, state in present_states.items() if container not in known_ids}
     spared = set() if params["orphans"] else set(orphans)
     to_remove = {*leftovers, *orphans} - spared
     running_at = {container: time.time() for container, state in leftovers.items() if state == containerd.RUNNING}
@@ -109,12 +109,12 @@ def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
 def _combine(first: dict[str, t.Any], second: dict[str, t.Any]) -> dict[str, t.Any]:
     """Combine the results for two containerds on one host."""
 
-    def both(left: t.Any, right: t.Any) -> object:
+    def merge(left: t.Any, right: t.Any) -> object:
         if isinstance(left, str):
             return "; ".join(filter(None, (left, right)))
         return left | right if isinstance(left, (bool, dict)) else left + right
 
-    return first | {key: both(first[key], value) if key in first else value for key, value in second.items()}
+    return first | {key: merge(first[key], value) if key in first else value for key, value in second.items()}
 
 
 def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
@@ -135,7 +135,7 @@ def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[st
         if image:
             return {"failed": True, "msg": f"The image {image} cannot be pulled: {error}."}
         # Containers keep running while containerd is down, so count their shim processes instead.
-        left = len(containers.shim_pids(set(params["ids"])))
-        counts = {"running": left, "stopped": 0, "left": left, "orphans": {}, "orphans_left": 0}
+        shim_count = len(containers.shim_pids(set(params["ids"])))
+        counts = {"running": shim_count, "stopped": 0, "left": shim_count, "orphans": {}, "orphans_left": 0}
         return {"changed": False, "silent": str(error), **counts}
     return {"changed": missing, "silent": ""}

@@ -38,17 +38,17 @@ def run_action(params: dict[str, t.Any]) -> dict[str, t.Any]:
         return {"changed": False, **profiler.capture_now(folder, targets, "now", params["cpu_seconds"])}
     if state == "started":
         timing = {name: params[name] for name in ("cpu_seconds", "interval", "seconds")}
-        pid, replaced = profiler.start(folder, params["run_id"], targets, **timing)
-        return {"changed": True, "pid": pid, "ended": replaced}
+        pid, replaced_run_id = profiler.start(folder, params["run_id"], targets, **timing)
+        return {"changed": True, "pid": pid, "ended": replaced_run_id}
     if state == "settled":
         return {"changed": False, "taken": profiler.capture_after_removal(folder)}
     if state == "load":
         return {"changed": profiler.notify_load_start(folder)}
     if params["run_id"]:
         return {"changed": True, "ended": params["run_id"], **profiler.collect(folder, params["run_id"])}
-    ended = profiler.stop(folder)
+    stopped_run_id = profiler.stop(folder)
     supervision.remove([folder])
-    return {"changed": bool(ended), "ended": ended}
+    return {"changed": bool(stopped_run_id), "ended": stopped_run_id}
 
 
 def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:

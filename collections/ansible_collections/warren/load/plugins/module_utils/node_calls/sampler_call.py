@@ -70,19 +70,19 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
     timing = {name: params[name] for name in ("interval", "scrape", "seconds")}
     images = params["images"]
     sockets = params.get("_sockets") or {}
-    at_hand = sampler.images_present(images, list(sockets.values())) if images else None
+    images_pulled = sampler.images_present(images, list(sockets.values())) if images else None
     for kind, limit in params["memory_limits"].items():
         if kind not in sampler.KINDS or type(limit) not in (int, float) or not limit >= 0:
             raise supervision.SupervisionError(
                 f"memory_limits has {kind}: {limit!r}: give a number of MB for one of {', '.join(sampler.KINDS)}."
             )
     peers = {name: str(address) for name, address in params["peers"].items()}
-    pid, replaced = sampler.start(
+    pid, replaced_run_id = sampler.start(
         params["dir"],
         params["run_id"],
         targets,
         images=images,
-        images_pulled=at_hand,
+        images_pulled=images_pulled,
         memory_limits=params["memory_limits"],
         peers=peers,
         sockets=sockets,
@@ -90,10 +90,16 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
         **timing,
     )
     syncs = sampler.sync_times(params["dir"])
-    result = {"changed": True, "pid": pid, "ended": replaced, "image_at_hand": at_hand, "sync_times": syncs}
+    result = {
+        "changed": True,
+        "pid": pid,
+        "ended": replaced_run_id,
+        "image_at_hand": images_pulled,
+        "sync_times": syncs,
+    }
     if unreadable := sampler.unreadable_at_start(params["dir"], targets):
         result["_unreadable"] = unreadable
-    if sockets and at_hand is not None:
+    if sockets and images_pulled is not None:
         with contextlib.suppress(containerd.ContainerdError):
             result["_containers"] = [
                 container for path in set(sockets.values()) for container in containerd.containers_of(path, images)
@@ -113,7 +119,7 @@ def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
             window = (params["steady_from"], params["steady_to"])
             samples = sampler.collect(params["dir"], params["run_id"], window, params["shortest"], params["_retired"])
             return {"changed": True, "ended": params["run_id"], **samples}
-        ended = sampler.stop(params["dir"])
+        stopped_run_id = sampler.stop(params["dir"])
         supervision.remove([params["dir"]])
     except supervision.SupervisionError as error:
         return {"failed": True, "msg": str(error), "log_tail": error.log_tail}
@@ -121,4 +127,4 @@ def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
         return {"failed": True, "msg": str(error)}
     except OSError as error:
         return {"failed": True, "msg": f"The sampler cannot use {error.filename or params['dir']}: {error.strerror}."}
-    return {"changed": bool(ended), "ended": ended}
+    return {"changed": bool(stopped_run_id), "ended": stopped_run_id}

@@ -70,11 +70,11 @@ class Lock:
         if self.run_id == ended_run_id or (lease and os.path.lexists(lease) and not os.path.exists(lease)):
             return f"its owner {self.owner} has ended"
         overdue = now - self.clock - (self.expires - self.since)
-        silent = min(now - self.clock, _age(lease))
+        silent_seconds = min(now - self.clock, _age(lease))
         if overdue > 0:
             reason = f"it expired {int(overdue)} s ago"
-        elif lease and silent > self.silence:
-            reason = f"its owner {self.owner} has been silent for {int(silent)} s"
+        elif lease and silent_seconds > self.silence:
+            reason = f"its owner {self.owner} has been silent for {int(silent_seconds)} s"
         else:
             return None
         return None if _is_renewed(lease) else reason
@@ -90,10 +90,12 @@ class Locked(Exception):
         since = time.strftime("%H:%M:%S", time.localtime(lock.since))
         until = time.strftime("%H:%M:%S", time.localtime(lock.expires))
         pid = lock.pid if process_table.owner_alive(lock.machine, lock.pid, lock.pid_start) else running_pid
-        other = f"stop its process {pid}" if pid else "run the cleanup playbook with -e confirm=yes if that run is dead"
+        alternative = (
+            f"stop its process {pid}" if pid else "run the cleanup playbook with -e confirm=yes if that run is dead"
+        )
         super().__init__(
             f"Cluster {lock.cluster} is in use by {lock.owner} (run {lock.run_id}, since {since}, until {until} at "
-            f"the latest): wait for that run to end, or {other}."
+            f"the latest): wait for that run to end, or {alternative}."
         )
         self.lock = lock
         self.advice = {} if pid else {"playbook": "cleanup", "confirm": "yes"}
@@ -160,13 +162,13 @@ def acquire(
     With ``dry_run``, the outcome is the same, but nothing is written.
     """
     with nullcontext() if dry_run else _guard(path):
-        held = read(path)
+        current_lock = read(path)
         note = None
-        if held is not None and held.run_id != lock.run_id:
-            reason = held.stale_reason(now, runs_dir, dead)
+        if current_lock is not None and current_lock.run_id != lock.run_id:
+            reason = current_lock.stale_reason(now, runs_dir, dead)
             if reason is None:
-                raise Locked(held)
-            note = f"The lock of run {held.run_id} was taken over: {reason}."
+                raise Locked(current_lock)
+            note = f"The lock of run {current_lock.run_id} was taken over: {reason}."
         if not dry_run:
             state_folder.write(path, json.dumps(asdict(lock)))
         return note
@@ -189,17 +191,17 @@ def release(
     if not state_folder.check(os.path.dirname(path)):
         return None
     with nullcontext() if dry_run else _guard(path):
-        held = read(path)
-        if held is None:
+        current_lock = read(path)
+        if current_lock is None:
             return None
-        reason = held.stale_reason(now, runs_dir, dead)
+        reason = current_lock.stale_reason(now, runs_dir, dead)
         if run_id is None and reason is None:
-            raise Locked(held)
-        if run_id is not None and held.run_id != run_id:
+            raise Locked(current_lock)
+        if run_id is not None and current_lock.run_id != run_id:
             return None
         if not dry_run:
             os.unlink(path)
-        return held, reason or "its run released it"
+        return current_lock, reason or "its run released it"
 
 
 def stop_abandoned_runs(runs_dir: str, timeout: float) -> list[str]:
@@ -207,27 +209,33 @@ def stop_abandoned_runs(runs_dir: str, timeout: float) -> list[str]:
 
     Call this only when no run holds the lock. Waits up to ``timeout`` seconds for the engines to exit.
     """
-    waiting, ended = {}, []
+    start_time_by_pid, run_ids = {}, []
     for run_id in sorted(os.listdir(runs_dir)) if state_folder.check(runs_dir) else []:
         for folder in _work_folders(os.path.join(runs_dir, run_id)):
-            status, lease = os.path.join(folder, "status.json"), os.path.join(folder, "lease")
-            pid = _engine_pid(status)
+            status_file, lease = os.path.join(folder, "status.json"), os.path.join(folder, "lease")
+            pid = _engine_pid(status_file)
             if pid is not None:
-                waiting[pid] = process_table.start_time(pid)
-                ended.append(run_id)
+                start_time_by_pid[pid] = process_table.start_time(pid)
+                run_ids.append(run_id)
             # An engine that is still starting has a lease, but no status file yet.
-            if pid is not None or (os.path.isfile(lease) and not os.path.exists(status)):
+            if pid is not None or (os.path.isfile(lease) and not os.path.exists(status_file)):
                 _revoke_lease(lease)
     deadline = time.monotonic() + timeout
-    while any(process_table.start_time(pid) == start for pid, start in waiting.items()) and time.monotonic() < deadline:
+    while (
+        any(process_table.start_time(pid) == start for pid, start in start_time_by_pid.items())
+        and time.monotonic() < deadline
+    ):
         time.sleep(0.1)
-    return list(dict.fromkeys(ended))
+    return list(dict.fromkeys(run_ids))
 
 
-def _work_folders(run: str) -> list[str]:
+def _work_folders(run_folder: str) -> list[str]:
     """Return a run's folder and its subfolders. Each subfolder belongs to a load engine that runs in the background."""
     try:
-        return [run, *sorted(entry.path for entry in os.scandir(run) if entry.is_dir(follow_symlinks=False))]
+        return [
+            run_folder,
+            *sorted(entry.path for entry in os.scandir(run_folder) if entry.is_dir(follow_symlinks=False)),
+        ]
     except OSError:
         return []
 

@@ -62,18 +62,18 @@ class Removal:
             return False
         self.displaced.update(hollow_nodes.displaced_services(nodes))
         services = {service.id: service for service in await self._observer.services()}
-        attracting = any(service.mode == GLOBAL or is_foreign(service.name) for service in services.values())
-        closed = not attracting or await self._close(nodes)
+        may_get_containers = any(service.mode == GLOBAL or is_foreign(service.name) for service in services.values())
+        closed = not may_get_containers or await self._close(nodes)
         # A pass of the scheduler that began before a node was closed can still place a container on it.
-        unsettled = {name for name, at in self._open_at.items() if time.monotonic() - at < SCHEDULER_TICK}
+        unsettled = {name for name, open_at in self._open_at.items() if time.monotonic() - open_at < SCHEDULER_TICK}
         records = [record for record in await self._observer.containers() if record.node_id in self.left]
         if closed:
             await self._hand_back(records, services)
-        empty = self.left - unsettled - {record.node_id for record in records}
-        requests = (message("RemoveNodeRequest")(id=node_id) for node_id in sorted(empty))
+        empty_nodes = self.left - unsettled - {record.node_id for record in records}
+        requests = (message("RemoveNodeRequest")(id=node_id) for node_id in sorted(empty_nodes))
         await hollow_nodes.write_all(self._cluster.write, "RemoveNode", requests)
-        self.removed |= empty
-        self.left -= empty
+        self.removed |= empty_nodes
+        self.left -= empty_nodes
         return bool(self.left - self.loaded)
 
     async def _close(self, nodes: list[NodeRecord]) -> bool:
@@ -129,10 +129,11 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     async with await retries(open_cluster) as cluster:
         silent = await retries(lambda: _silent_hollow_nodes(cluster, options)) if options.hollow_prefix else set()
         removal = await remove(cluster, (silent | set(options.stopped)).__contains__, REMOVAL_TIMEOUT)
-    if left := sorted(removal.left):
+    if remaining := sorted(removal.left):
         why = "a load test's services still have containers there" if removal.loaded else "Warren kept their records"
         raise ValueError(
-            f"the cluster still lists {pluralize(len(left), 'node')} ({truncate_list(left)}), as {why}: run cleanup.yml"
+            f"the cluster still lists {pluralize(len(remaining), 'node')} ({truncate_list(remaining)}), "
+            f"as {why}: run cleanup.yml"
         )
     if removal.displaced and options.fail_if_displaced:
         raise ValueError(failure_text(sorted(removal.displaced)))
@@ -149,8 +150,10 @@ async def _silent_hollow_nodes(cluster: Cluster, options: Options) -> set[str]:
         or run_id_of_node(node.id)
         or hollow_nodes.is_numbered(node.id, options.hollow_prefix)
     ]
-    beats = {node.id: nanoseconds(node.last_heartbeat) for node in nodes}
+    first_heartbeats = {node.id: nanoseconds(node.last_heartbeat) for node in nodes}
     while any(node.status == "ready" and node.id not in options.stopped for node in nodes) and not query.stopped():
         await query.pause(POLL_INTERVAL)
-        nodes = [node for node in await observer.nodes() if beats.get(node.id) == nanoseconds(node.last_heartbeat)]
+        nodes = [
+            node for node in await observer.nodes() if first_heartbeats.get(node.id) == nanoseconds(node.last_heartbeat)
+        ]
     return {node.id for node in nodes}

@@ -85,15 +85,21 @@ class Leftovers:
 
         This is true if each of those services still has a record whose desired state is "running".
         """
-        old = {service_id for service_id, at in self._deleted_earlier.items() if time.time() - at >= MAX_REMOVAL_TIME}
-        return bool(old) and old <= {record.service_id for record in self._present.values() if _should_run(record)}
+        old_services = {
+            service_id
+            for service_id, deleted_at in self._deleted_earlier.items()
+            if time.time() - deleted_at >= MAX_REMOVAL_TIME
+        }
+        return bool(old_services) and old_services <= {
+            record.service_id for record in self._present.values() if _should_run(record)
+        }
 
     def _since_delete(self) -> float:
         return math.inf if self._deleted_at is None else time.monotonic() - self._deleted_at
 
     def observe(self, records: dict[str, ContainerRecord], services: set[str]) -> None:
         """Update the state from a poll: the container records by id, and the ids of the services that still exist."""
-        steps = len(self._stopped) + len(self._vanished)
+        changes_before = len(self._stopped) + len(self._vanished)
         self._vanished -= records.keys()  # a lagging follower may omit a record that later reappears
         should_run = {name: _should_run(record) for name, record in records.items()}
         self._in_use = (
@@ -101,53 +107,57 @@ class Leftovers:
         )
         self._orphaned -= self._in_use
         for name in records.keys() - self._in_use:
-            before = self._seen.get(name)
-            if before is None and self._deleted_at is None:
+            was_running = self._seen.get(name)
+            if was_running is None and self._deleted_at is None:
                 self._orphaned.add(name)
-            elif before is None:
+            elif was_running is None:
                 # A record first seen now was created just before the delete, so assume its desired state was "running".
-                before = True
-            stopped = before and not should_run[name] and records[name].actual_state != "failed"
+                was_running = True
+            stopped = was_running and not should_run[name] and records[name].actual_state != "failed"
             if stopped and name not in self._reported:
                 self._stopped.add(name)
-        soon = self._since_delete() < PROMPT_REMOVAL_TIME
-        for gone in self._present.keys() - records.keys():
-            if gone not in self._reported or (soon and self._seen[gone]):
-                self._vanished.add(gone)
-        self._warren_active = len(self._stopped) + len(self._vanished) > steps
+        just_deleted = self._since_delete() < PROMPT_REMOVAL_TIME
+        for record_id in self._present.keys() - records.keys():
+            if record_id not in self._reported or (just_deleted and self._seen[record_id]):
+                self._vanished.add(record_id)
+        self._warren_active = len(self._stopped) + len(self._vanished) > changes_before
         if self._deleted_at is not None:
             self._slowest = self._since_delete() if self._warren_active else self._slowest
-            marked = MARKED if self._since_delete() >= removal_time(self._slowest) else UNDECIDED
+            marked_fate = MARKED if self._since_delete() >= removal_time(self._slowest) else UNDECIDED
             for name in records.keys() - self._reported:
-                self._fates[name] = UNTOUCHED if should_run[name] else marked
+                self._fates[name] = UNTOUCHED if should_run[name] else marked_fate
         self._present = dict(records)
         self._seen |= should_run
 
     @property
     def being_removed(self) -> bool:
         """Whether Warren has marked most records for shutdown because of the deletes, and still has time for some."""
-        left = Counter(map(self._fates.get, self._present.keys() - self._in_use - self._orphaned - self._reported))
-        patient = self._since_delete() - self._slowest < self.patience
-        return patient and left[UNDECIDED] > 0 and len(self._stopped) > left[UNTOUCHED]
+        fate_counts = Counter(
+            map(self._fates.get, self._present.keys() - self._in_use - self._orphaned - self._reported)
+        )
+        within_patience = self._since_delete() - self._slowest < self.patience
+        return within_patience and fate_counts[UNDECIDED] > 0 and len(self._stopped) > fate_counts[UNTOUCHED]
 
     def to_purge(self) -> list[ContainerRecord]:
         """Return the records that may be purged now. Call this once per poll."""
         records = [record for record in self._present.values() if record.id not in self._in_use]
         if self.waiting:
             if self._canary is None:
-                wanted = [record.id for record in records if _should_run(record) and record.id not in self._orphaned]
-                self._canary = wanted[-1] if wanted else None
+                candidates = [
+                    record.id for record in records if _should_run(record) and record.id not in self._orphaned
+                ]
+                self._canary = candidates[-1] if candidates else None
             canary = self._present.get(self._canary or "")
-            passed = canary is None or not _should_run(canary)
+            canary_retired = canary is None or not _should_run(canary)
             # After Warren reacts to the trial purge, wait one more poll in case its reconciler has not finished.
-            done = (self._reconciler_ran and not self._warren_active) or self._since_delete() >= CANARY_TIMEOUT
-            self.waiting = (self._canary is not None and not done) or self.being_removed
-            self._reconciler_ran = passed
+            wait_is_over = (self._reconciler_ran and not self._warren_active) or self._since_delete() >= CANARY_TIMEOUT
+            self.waiting = (self._canary is not None and not wait_is_over) or self.being_removed
+            self._reconciler_ran = canary_retired
         if self.discarding:
             records = [record for record in records if record.id == self._canary]
         elif self.waiting:
-            early = self._orphaned | {self._canary}
-            records = [record for record in records if record.id in early]
+            purgeable_ids = self._orphaned | {self._canary}
+            records = [record for record in records if record.id in purgeable_ids]
         self._reported.update(record.id for record in records)
         return records
 
@@ -158,11 +168,11 @@ class Leftovers:
             record_id: REMOVED if record_id in self._vanished else self._fates.get(record_id, UNDECIDED)
             for record_id in ids
         }
-        others = {fate for record_id, fate in fates.items() if record_id != self._canary}
-        if self._canary in ids - self._vanished and UNTOUCHED not in others and (self._stopped or self._vanished):
+        other_fates = {fate for record_id, fate in fates.items() if record_id != self._canary}
+        if self._canary in ids - self._vanished and UNTOUCHED not in other_fates and (self._stopped or self._vanished):
             # The trial purge came before Warren could act, so only the other records tell what it would have done.
-            gone = others == {REMOVED} and self._canary not in self._present
-            fates[str(self._canary)] = REMOVED if gone else UNDECIDED
+            all_removed = other_fates == {REMOVED} and self._canary not in self._present
+            fates[str(self._canary)] = REMOVED if all_removed else UNDECIDED
         return fates
 
     @property

@@ -109,17 +109,17 @@ async def suppress_container_reports(pid_file: str | None) -> AsyncIterator[None
         yield
         return
 
-    async def ask() -> None:
+    async def keep_signalling() -> None:
         while True:
             supervision.send_signal(pid_file, "USR1")
             await asyncio.sleep(SIGNAL_INTERVAL)
 
-    asking = asyncio.create_task(ask())
+    signalling_task = asyncio.create_task(keep_signalling())
     await asyncio.sleep(0)  # let the task signal the workers before the first write
     try:
         yield
     finally:
-        asking.cancel()
+        signalling_task.cancel()
         supervision.send_signal(pid_file, "USR2")
 
 
@@ -179,7 +179,7 @@ class Cleanup:
 
     async def look(self, *, leader: bool = False) -> None:
         """Poll the remaining services and records. Confirm an empty result with the leader, as a follower may lag."""
-        before = self.services_left
+        services_before = self.services_left
         try:
             await self._read(self._leader if leader else self._observer)
             if not (self.left or leader):
@@ -188,13 +188,15 @@ class Cleanup:
             # If listing fails too, the cluster is down, so the deletes do not count as hanging.
             self._unanswered.clear()
             raise
-        if before - self.services_left:
+        if services_before - self.services_left:
             self._unanswered.clear()
         timeout = HUNG_TIMEOUT_DISCARDING if self.leftovers.discarding else HUNG_TIMEOUT
-        hanging = time.monotonic() - self._unanswered_since if self._unanswered else -math.inf
-        if hanging >= timeout / 2:  # start profiling Warren early, while the hanging deletes are still being sent
+        hanging_seconds = time.monotonic() - self._unanswered_since if self._unanswered else -math.inf
+        if (
+            hanging_seconds >= timeout / 2
+        ):  # start profiling Warren early, while the hanging deletes are still being sent
             self.deletes.report_hanging()
-        if hanging >= timeout and not self.hung:
+        if hanging_seconds >= timeout and not self.hung:
             self.hung = True
             call_times.current().add_hung("DeleteService", self._unanswered)
             self._reporter.problems.append(
@@ -233,8 +235,8 @@ class Cleanup:
     async def _read(self, observer: Observer) -> None:
         services = [service for service in await observer.services() if self._options.owns(service.name)]
         # A stale list still has services that are gone. That is a wrong reply, and not a delete that failed.
-        listed = {service.id for service in services} & self._acknowledged - self._confirmed_gone
-        self._confirmed_gone |= await lost_writes.find_gone(self._cluster, self._reporter, listed)
+        deleted_but_listed = {service.id for service in services} & self._acknowledged - self._confirmed_gone
+        self._confirmed_gone |= await lost_writes.find_gone(self._cluster, self._reporter, deleted_but_listed)
         services = [service for service in services if service.id not in self._confirmed_gone]
         services += await self._find_unlisted({service.id for service in services})
         self.retries.answered()
@@ -242,10 +244,10 @@ class Cleanup:
         services = [service for service in services if service.id not in self.claims]
         self.services.update((service.id, service) for service in services)
         self.services_left = {service.id for service in services}
-        ours = self._ids | self.services.keys()
+        our_service_ids = self._ids | self.services.keys()
         records, foreign = [], Counter[str]()
         for record in await observer.containers():
-            if record.service_id in ours or self._options.owns(record.service_name):
+            if record.service_id in our_service_ids or self._options.owns(record.service_name):
                 records.append(record)
             elif record.desired_state == "running":
                 foreign[record.node_id] += 1
@@ -257,11 +259,11 @@ class Cleanup:
         self._retired = len(retired)
         if not self.services_left:
             self._empty_since = min(self._empty_since, time.monotonic())
-        for new in self.containers_left.keys() - self.containers.keys():
+        for new_id in self.containers_left.keys() - self.containers.keys():
             if time.monotonic() - (self.last_delete or self._empty_since) > LATE_RECORDS:
-                self._late.add(new)
-            self.containers[new] = ContainerRef(
-                new, self.containers_left[new].service_id, self.containers_left[new].service_name
+                self._late.add(new_id)
+            self.containers[new_id] = ContainerRef(
+                new_id, self.containers_left[new_id].service_id, self.containers_left[new_id].service_name
             )
         self.leftovers.observe(self.containers_left, self.services_left)
         for record_id in self.containers.keys() - self.containers_left.keys():
@@ -270,9 +272,9 @@ class Cleanup:
             self._record_step(record_id, STOPPING)
         self._roll.take(self.containers_left.values())
 
-    async def _find_unlisted(self, listed: set[str]) -> list[ServiceRecord]:
+    async def _find_unlisted(self, listed_ids: set[str]) -> list[ServiceRecord]:
         """Use GetService to find services whose create was acknowledged but that never appeared in a list reply."""
-        self._never_listed -= listed
+        self._never_listed -= listed_ids
         unlisted = []
         for service_id in sorted(self._never_listed):
             try:
@@ -324,18 +326,21 @@ class Cleanup:
     def progress(self, *, now: bool = False) -> None:
         if self._silent:
             return
-        gone = len(self.containers) - len(self.containers_left)
-        services = len(self.services) - len(self.services_left)
-        text = f"{services} of {len(self.services)} services deleted, {gone} of {len(self.containers)} records gone"
+        records_gone = len(self.containers) - len(self.containers_left)
+        services_gone = len(self.services) - len(self.services_left)
+        text = (
+            f"{services_gone} of {len(self.services)} services deleted, "
+            f"{records_gone} of {len(self.containers)} records gone"
+        )
         # Measure progress in purge steps, because on a slow manager minutes pass before the first record is gone.
         if self.leftovers.discarding:
-            deleted = f"{services} of {len(self.services)} services deleted"
-            self._reporter.progress(services, len(self.services), "deletes", deleted, now=now)
+            deletes_text = f"{services_gone} of {len(self.services)} services deleted"
+            self._reporter.progress(services_gone, len(self.services), "deletes", deletes_text, now=now)
         elif self.left and self._steps_taken:
             steps = GONE * (len(self.services) + len(self.containers))
             self._reporter.progress(self._steps_taken, steps, "steps", text + self._under_way(), now=now)
         else:
-            self._reporter.progress(gone, len(self.containers), "records", text, now=now)
+            self._reporter.progress(records_gone, len(self.containers), "records", text, now=now)
 
     def _under_way(self) -> str:
         """Describe Warren's progress on the remaining records."""
@@ -348,29 +353,29 @@ class Cleanup:
 
         The next poll shows what to resend.
         """
-        waiting, end = iter(list(requests)), min(self.until, time.monotonic() + seconds)
-        broken = False
+        unsent, end = iter(list(requests)), min(self.until, time.monotonic() + seconds)
+        write_failed = False
 
         async def sender() -> None:
-            nonlocal broken
-            for request in waiting:
-                if broken or self._reporter.stopped() or time.monotonic() >= end:
+            nonlocal write_failed
+            for request in unsent:
+                if write_failed or self._reporter.stopped() or time.monotonic() >= end:
                     return
                 self.writes += 1
                 if method != "DeleteService" and request.actual_state == "failed":
                     reported = self.forced if request.container_id in self.failed_once else self.failed_once
                     reported.add(request.container_id)
-                sent = time.monotonic()
+                sent_at = time.monotonic()
                 deadline = max(0.1, min(WRITE_DEADLINE, self._reporter.time_left()))
-                timed = self.deletes.time_delete(request.id) if method == "DeleteService" else contextlib.nullcontext()
+                timer = self.deletes.time_delete(request.id) if method == "DeleteService" else contextlib.nullcontext()
                 try:
-                    with contextlib.suppress(NotFound), timed:
+                    with contextlib.suppress(NotFound), timer:
                         await self._cluster.write(method, request, deadline)
                 except WarrenError as error:
                     self.failed(error)
                     if method == "DeleteService":
-                        self._delete_failed(request.id, error, sent)
-                    broken = True  # probably no leader: poll again rather than let the other writes time out
+                        self._delete_failed(request.id, error, sent_at)
+                    write_failed = True  # probably no leader: poll again rather than let the other writes time out
                 else:
                     self.retries.answered()
                     if method == "DeleteService":
@@ -385,16 +390,16 @@ class Cleanup:
         self.first_delete = self.first_delete or time.time()
         await asyncio.gather(*(sender() for _sender in range(self._options.outstanding)))
 
-    def _delete_failed(self, service_id: str, error: WarrenError, sent: float) -> None:
+    def _delete_failed(self, service_id: str, error: WarrenError, sent_at: float) -> None:
         self._attempts[service_id] += not is_transient(error)
         if outcome_is_unknown(error):
             if not self._unanswered:
-                self._unanswered_since = sent
+                self._unanswered_since = sent_at
             self._unanswered[str(error)] += 1
-            self._last_unanswered[service_id] = sent
+            self._last_unanswered[service_id] = sent_at
 
     async def delete_services(self) -> None:
-        request = message("DeleteServiceRequest")
+        request_class = message("DeleteServiceRequest")
         # Retry unanswered deletes last: Warren may still be processing them, or they may hang again.
         service_ids = sorted(
             self.services_left - self.undeletable,
@@ -403,7 +408,7 @@ class Cleanup:
         self._reporter.event("delete", ids=service_ids)
         self.leftovers.record_delete()
         async with self.deletes.batch():
-            await self.write("DeleteService", [request(id=service_id) for service_id in service_ids])
+            await self.write("DeleteService", [request_class(id=service_id) for service_id in service_ids])
         self.last_delete = time.monotonic()
         # Keep half of the time for the purge.
         self.leftovers.patience = min(self.leftovers.patience, self._reporter.time_left() / 2)
@@ -449,13 +454,13 @@ class Cleanup:
 
     async def run(self) -> None:
         while True:
-            more, self._reports_cut_short = True, False
+            has_more_work, self._reports_cut_short = True, False
             started = time.monotonic()
             try:
-                more = await self.step()
+                has_more_work = await self.step()
             except WarrenError as error:
                 self.failed(error)
-            if not more or time.monotonic() >= self.until:
+            if not has_more_work or time.monotonic() >= self.until:
                 return
             if self._reporter.stopped() or self.retries.gone():
                 self._reporter.end_early(self.retries.gone() or "")
@@ -471,15 +476,15 @@ class Cleanup:
         """
         if self._reports_cut_short:
             return 0.0
-        jitter, polite = random.uniform(0.5, 1.5), POLL_INTERVAL_FACTOR * self._observer.last_time
+        jitter, low_load_interval = random.uniform(0.5, 1.5), POLL_INTERVAL_FACTOR * self._observer.last_time
         if not self.forced:
-            return max(self._options.interval * jitter, polite)
+            return max(self._options.interval * jitter, low_load_interval)
         racing = time.monotonic() - self._advanced_at > RACE_AFTER and any(
             record.id in self.forced and record.desired_state == "running" for record in self.containers_left.values()
         )
         if racing:
             return max(RACE_POLL_INTERVAL, self._observer.last_time) * jitter
-        return max(min(self._options.interval, FAST_POLL_INTERVAL) * jitter, min(polite, HEARTBEAT / 2))
+        return max(min(self._options.interval, FAST_POLL_INTERVAL) * jitter, min(low_load_interval, HEARTBEAT / 2))
 
 
 def next_report(record: ContainerRecord) -> t.Any:
@@ -496,8 +501,10 @@ def why_left(records: Iterable[ContainerRecord]) -> list[str]:
     """Explain why container records remain, with one message per combination of desired and actual state."""
     states: Counter[tuple[bool, str]] = Counter()
     for record in records:
-        wanted = record.desired_state == "running"
-        states[wanted, record.actual_state if record.actual_state == ("failed" if wanted else "complete") else ""] += 1
+        should_run = record.desired_state == "running"
+        states[
+            should_run, record.actual_state if record.actual_state == ("failed" if should_run else "complete") else ""
+        ] += 1
     reasons = {
         (True, "failed"): "reported failed, but not yet processed by Warren's reconciler",
         (True, ""): "reported running again by the worker, each time before Warren's reconciler saw the failure",

@@ -85,10 +85,14 @@ class TimedDeletes:
         A service's delete latency runs from the start of the first attempt to the end of the last. If the last
         attempt failed, the service counts as a missing sample.
         """
-        first = {delete.service_id: delete.sent for delete in reversed(self._deletes)}
-        last = {delete.service_id: delete for delete in self._deletes}
-        times = [1e3 * (delete.done - first[service]) for service, delete in last.items() if not delete.error]
+        first_sent_at = {delete.service_id: delete.sent for delete in reversed(self._deletes)}
+        last_attempts = {delete.service_id: delete for delete in self._deletes}
+        times = [
+            1e3 * (delete.done - first_sent_at[service])
+            for service, delete in last_attempts.items()
+            if not delete.error
+        ]
         return {
-            "delete_time": latency_summary(times, len(last) - len(times)),
+            "delete_time": latency_summary(times, len(last_attempts) - len(times)),
             "reads": None if self._reads is None else self._reads.measurements(),
         }

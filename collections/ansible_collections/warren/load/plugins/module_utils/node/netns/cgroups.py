@@ -21,8 +21,8 @@ def cgroup_mounts() -> list[str]:
     mounts = [(line.split()[4], line.partition(" - ")[2].split()[0]) for line in lines]
     mount_points = [
         mount_point
-        for mount_point, kind in mounts
-        if kind in ("cgroup", "cgroup2") and mount_point.startswith("/sys/fs/cgroup")
+        for mount_point, file_system in mounts
+        if file_system in ("cgroup", "cgroup2") and mount_point.startswith("/sys/fs/cgroup")
     ]
     return [mount_point for mount_point in dict.fromkeys(mount_points) if os.access(mount_point, os.W_OK)]
 

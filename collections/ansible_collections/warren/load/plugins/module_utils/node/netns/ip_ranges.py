@@ -28,13 +28,13 @@ def assign_addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
     """Assign the lowest free IP addresses of the network to the host names. Raises NetnsError if too few remain."""
     taken = {host.address for host in network.hosts.values()} | {network.gateway}
     free = (str(address) for address in ipaddress.ip_network(network.range).hosts() if str(address) not in taken)
-    given = dict(zip(names, free))
-    if len(given) < len(list(names)):
+    address_by_name = dict(zip(names, free))
+    if len(address_by_name) < len(list(names)):
         raise NetnsError(
             f"warren_load_netns_range is {network.range}, which is too small for the requested number of hosts: give "
             "a larger range, such as 10.213.0.0/16."
         )
-    return given
+    return address_by_name
 
 
 def find_conflict(cidr: str, interfaces: Sequence[Interface], routes: Sequence[Route], own_interface: str) -> str:
@@ -46,18 +46,20 @@ def find_conflict(cidr: str, interfaces: Sequence[Interface], routes: Sequence[R
     network = ipaddress.ip_network(cidr)
     for interface in interfaces:
         for address in interface.get("addr_info", []):
-            used = f"{address['local']}/{address['prefixlen']}"
-            if interface.get("ifname") != own_interface and network.overlaps(ipaddress.ip_network(used, strict=False)):
-                return f"interface {interface.get('ifname')} ({used})"
+            used_range = f"{address['local']}/{address['prefixlen']}"
+            if interface.get("ifname") != own_interface and network.overlaps(
+                ipaddress.ip_network(used_range, strict=False)
+            ):
+                return f"interface {interface.get('ifname')} ({used_range})"
     names = {interface.get("ifname") for interface in interfaces}
     for route in routes:
         device = route.get("dev", "")
         # Ignore the routes of an interface that was just removed, which `ip` lists by index (such as "if7").
-        gone = device not in names and re.fullmatch(r"if\d+", device)
-        if route.get("dst", "default") != "default" and device != own_interface and not gone:
-            used = route["dst"]
-            if network.overlaps(ipaddress.ip_network(used, strict=False)):
-                return f"the route to {used} over {route.get('dev', 'another machine')}"
+        is_removed = device not in names and re.fullmatch(r"if\d+", device)
+        if route.get("dst", "default") != "default" and device != own_interface and not is_removed:
+            used_range = route["dst"]
+            if network.overlaps(ipaddress.ip_network(used_range, strict=False)):
+                return f"the route to {used_range} over {route.get('dev', 'another machine')}"
     return ""
 
 

@@ -44,17 +44,17 @@ class Entry(Interface, Route):
 
 def supports_netem() -> bool:
     """Return whether the kernel supports netem, by trying it on `lo` in a temporary network namespace."""
-    words = ["unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms"]
+    argv = ["unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms"]
     try:
-        run(words)
+        run(argv)
     except (NetnsError, OSError):
         return False
     return True
 
 
 def shape(host: Host, shaping: str) -> None:
-    words = ["replace", "dev", "eth0", "root", *shaping.split()] if shaping else ["delete", "dev", "eth0", "root"]
-    run([*nsenter(host.pid), "tc", "qdisc", *words], may_fail=not shaping)
+    arguments = ["replace", "dev", "eth0", "root", *shaping.split()] if shaping else ["delete", "dev", "eth0", "root"]
+    run([*nsenter(host.pid), "tc", "qdisc", *arguments], may_fail=not shaping)
 
 
 def nsenter(pid: int) -> list[str]:
@@ -66,24 +66,24 @@ def ip_batch(pid: int, *lines: str) -> None:
     run([*nsenter(pid), "ip", "-batch", "-"], "\n".join(lines) + "\n")
 
 
-def ip(*words: str, may_fail: bool = False) -> None:
-    run(["ip", *words], may_fail=may_fail)
+def ip(*arguments: str, may_fail: bool = False) -> None:
+    run(["ip", *arguments], may_fail=may_fail)
 
 
-def ip_json(*words: str, inside: int = 0, may_fail: bool = False) -> list[Entry]:
-    family = [] if words[0] == "link" else ["-4"]
-    text = run([*(nsenter(inside) if inside else []), "ip", *family, "-json", *words], may_fail=may_fail)
+def ip_json(*arguments: str, inside: int = 0, may_fail: bool = False) -> list[Entry]:
+    family = [] if arguments[0] == "link" else ["-4"]
+    text = run([*(nsenter(inside) if inside else []), "ip", *family, "-json", *arguments], may_fail=may_fail)
     return [entry for entry in json.loads(text or "[]") if entry]
 
 
-def run(words: list[str], stdin: str = "", may_fail: bool = False) -> str:
+def run(argv: list[str], stdin: str = "", may_fail: bool = False) -> str:
     # Use subprocess, because AnsibleModule.run_command would not pass our lock's file descriptor to the child.
     # The child must inherit the lock on the state directory, so that the lock stays held even if we are killed.
-    done = subprocess.run(  # pylint: disable=ansible-bad-function
-        words, input=stdin, capture_output=True, text=True, check=False, close_fds=False
+    process = subprocess.run(  # pylint: disable=ansible-bad-function
+        argv, input=stdin, capture_output=True, text=True, check=False, close_fds=False
     )
-    if done.returncode and not may_fail:
-        reason = " ".join((done.stderr or done.stdout).split())[:300] or f"exit code {done.returncode}"
-        tool = next(word for word in words if word in ("ip", "tc"))
+    if process.returncode and not may_fail:
+        reason = " ".join((process.stderr or process.stdout).split())[:300] or f"exit code {process.returncode}"
+        tool = next(word for word in argv if word in ("ip", "tc"))
         raise NetnsError(f"The network of the hosts could not be set up: {tool} said {reason!r}.")
-    return done.stdout if not done.returncode else ""
+    return process.stdout if not process.returncode else ""

@@ -50,9 +50,10 @@ class Host:
             return self.boot == process_table.boot_id()
         # Old records have no boot id, so identify the process by its WARREN_LOAD_NETNS environment variable instead.
         # Another user's process cannot pose as ours, because environment() reads only the current user's processes.
-        words = map(os.fsdecode, process_table.environment(self.pid))
+        variables = map(os.fsdecode, process_table.environment(self.pid))
         return any(
-            word.startswith(f"{namespaces.LABEL_VARIABLE}=") and word.endswith(f"/{self.name}") for word in words
+            variable.startswith(f"{namespaces.LABEL_VARIABLE}=") and variable.endswith(f"/{self.name}")
+            for variable in variables
         )
 
     def record_holder(self, pid: int) -> bool:

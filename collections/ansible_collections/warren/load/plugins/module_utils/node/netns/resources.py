@@ -53,30 +53,30 @@ class NetworkResources:
         The keys are the host names, and "switch" for the namespace that contains the bridge.
         """
         prefix = self.folder + "/"
-        return {mark[len(prefix) :]: pid for mark, pid in namespaces.find_holder_pids(prefix).items()}
+        return {label[len(prefix) :]: pid for label, pid in namespaces.find_holder_pids(prefix).items()}
 
-    def plan_network(self, wanted: NetworkSpec) -> Network:
+    def plan_network(self, spec: NetworkSpec) -> Network:
         """Load the saved network, or start a new record, and add the requested hosts to it in memory.
 
         Raises NetnsError if the request conflicts with an existing network, interface or route.
         """
         network = read(self.directory, self.name)
         if network:
-            check_owner(network, wanted.owner, self.name)
+            check_owner(network, spec.owner, self.name)
         interfaces, routes = iproute.ip_json("address"), iproute.ip_json("route", "show", "table", "all")
-        if wanted.range == AUTO:
-            wanted = replace(
-                wanted, range=network.range if network else find_free_range(interfaces, routes, self.interface)
+        if spec.range == AUTO:
+            spec = replace(
+                spec, range=network.range if network else find_free_range(interfaces, routes, self.interface)
             )
-        if network and network.range != wanted.range:
+        if network and network.range != spec.range:
             raise NetnsError(
-                f"warren_load_netns_range is {wanted.range}, but the existing hosts use {network.range}: take them "
+                f"warren_load_netns_range is {spec.range}, but the existing hosts use {network.range}: take them "
                 "down first (playbook hosts-down), or leave the range as it is."
             )
-        used = find_conflict(wanted.range, interfaces, routes, self.interface)
-        if used:
+        conflict = find_conflict(spec.range, interfaces, routes, self.interface)
+        if conflict:
             raise NetnsError(
-                f"warren_load_netns_range is {wanted.range}, which {used} uses on this machine: choose another range."
+                f"warren_load_netns_range is {spec.range}, which {conflict} uses on this machine: choose another range."
             )
         if network is None:
             if iproute.ip_json("link", "show", "dev", self.interface, may_fail=True):
@@ -84,32 +84,32 @@ class NetworkResources:
                     f"Interface {self.interface} exists but does not belong to this inventory: give another "
                     "warren_load_netns_name."
                 )
-            gateway = str(ipaddress.ip_network(wanted.range)[-2])
-            network = Network(owner=wanted.owner, range=wanted.range, gateway=gateway)
-        new = {name: group for name, group in wanted.hosts.items() if name not in network.hosts}
-        for name, address in assign_addresses(network, list(new)).items():
-            network.hosts[name] = Host(name, new[name], address)
+            gateway = str(ipaddress.ip_network(spec.range)[-2])
+            network = Network(owner=spec.owner, range=spec.range, gateway=gateway)
+        new_hosts = {name: group for name, group in spec.hosts.items() if name not in network.hosts}
+        for name, address in assign_addresses(network, list(new_hosts)).items():
+            network.hosts[name] = Host(name, new_hosts[name], address)
         return network
 
-    def pending_changes(self, network: Network, wanted: NetworkSpec) -> Outcome:
+    def pending_changes(self, network: Network, spec: NetworkSpec) -> Outcome:
         """Return the changes that bring_up() has to make, without making them. Updates the pids in ``network``."""
         holders = self.find_holder_pids()
-        known = read(self.directory, self.name)
+        saved_network = read(self.directory, self.name)
         connected = SWITCH in holders and self._is_connected(holders[SWITCH], network)
-        wired = self._ready_link_names(holders[SWITCH]) if connected else set()
+        linked_hosts = self._ready_link_names(holders[SWITCH]) if connected else set()
         outcome = Outcome(network=not connected or bool(set(holders) - set(network.hosts) - {SWITCH}))
         for name, host in network.hosts.items():
             pid = holders.get(name, 0)
-            recorded = host.record_holder(pid)
-            if not (pid and recorded and name in wired):
+            record_is_current = host.record_holder(pid)
+            if not (pid and record_is_current and name in linked_hosts):
                 host.shaping = ""
-                fresh = known is None or name not in known.hosts
-                (outcome.made if fresh else outcome.repaired).append(name)
-            if host.shaping != wanted.shaping:
+                is_new = saved_network is None or name not in saved_network.hosts
+                (outcome.made if is_new else outcome.repaired).append(name)
+            if host.shaping != spec.shaping:
                 outcome.shaped.append(name)
         return outcome
 
-    def bring_up(self, network: Network, wanted: NetworkSpec, changes: Outcome) -> None:
+    def bring_up(self, network: Network, spec: NetworkSpec, changes: Outcome) -> None:
         """Create or repair the hosts that need it. The network's record is saved before and after the changes."""
         self._write(network)
         self._prepare_host_files(network)
@@ -125,8 +125,8 @@ class NetworkResources:
         self._link_hosts(switch, network, changes.repaired)
         for name in changes.shaped:
             host = network.hosts[name]
-            iproute.shape(host, wanted.shaping)
-            host.shaping = wanted.shaping
+            iproute.shape(host, spec.shaping)
+            host.shaping = spec.shaping
         self._write(network)
 
     def take_down(self, holder_pids: Mapping[str, int]) -> None:
@@ -134,10 +134,10 @@ class NetworkResources:
         state_folder.check_removal(self.folder)
         iproute.ip("link", "delete", self.interface, may_fail=True)
         self._kill_holders(holder_pids.values())
-        mounted = [line.split()[4] for line in process_table.read_text("/proc/self/mountinfo").splitlines()]
-        inside = [path for path in mounted if path.startswith(self.folder + "/")]
-        if inside:
-            raise NetnsError(f"The hosts' folder {self.folder} holds a mount: unmount {inside[0]} first.")
+        mount_points = [line.split()[4] for line in process_table.read_text("/proc/self/mountinfo").splitlines()]
+        inner_mounts = [path for path in mount_points if path.startswith(self.folder + "/")]
+        if inner_mounts:
+            raise NetnsError(f"The hosts' folder {self.folder} holds a mount: unmount {inner_mounts[0]} first.")
         for mount_point in cgroup_mounts():
             remove_cgroups(self._cgroup(mount_point))
         shutil.rmtree(os.path.join(self.folder, "hosts"), ignore_errors=True)
@@ -152,8 +152,8 @@ class NetworkResources:
         All networks on the machine are checked, wherever their records are stored, because removing a mount point
         would detach their mounts.
         """
-        others = [entry.path for entry in os.scandir(self.directory) if entry.is_dir()]
-        return os.path.exists(self.mountpoints) and not others and not namespaces.find_holder_pids("/")
+        network_folders = [entry.path for entry in os.scandir(self.directory) if entry.is_dir()]
+        return os.path.exists(self.mountpoints) and not network_folders and not namespaces.find_holder_pids("/")
 
     # ---- files and folders
 
@@ -198,12 +198,12 @@ class NetworkResources:
 
     def _make_mountpoints(self) -> None:
         """Create the mount points that the machine lacks, recording them first so that they can be removed later."""
-        wanted = {*PRIVATE_FOLDERS, *map(os.path.dirname, PRIVATE_FOLDERS)}
-        missing = [path for path in sorted(wanted) if not os.path.isdir(path)]
+        needed_paths = {*PRIVATE_FOLDERS, *map(os.path.dirname, PRIVATE_FOLDERS)}
+        missing = [path for path in sorted(needed_paths) if not os.path.isdir(path)]
         if missing:
-            made = _read_list(self.mountpoints)
+            created_earlier = _read_list(self.mountpoints)
             with open(self.mountpoints, "w", encoding="utf-8") as stream:
-                json.dump(sorted({*made, *missing}), stream)
+                json.dump(sorted({*created_earlier, *missing}), stream)
             for path in missing:
                 os.makedirs(path, exist_ok=True)
 
@@ -227,10 +227,10 @@ class NetworkResources:
             ) from error
 
     def _kill_holders(self, pids: Iterable[int]) -> None:
-        left = namespaces.kill_holders(pids)
-        if left:
+        survivors = namespaces.kill_holders(pids)
+        if survivors:
             raise NetnsError(
-                f"Process {left[0]} of a host survived SIGKILL: check what it is blocked on, and try again."
+                f"Process {survivors[0]} of a host survived SIGKILL: check what it is blocked on, and try again."
             )
 
     def _is_connected(self, switch: int, network: Network) -> bool:
@@ -281,9 +281,11 @@ class NetworkResources:
         """Connect each host to the bridge with a veth pair, if its link is missing or incomplete."""
         for name in repaired:  # delete the host's old link, which can linger briefly after its bridge is gone
             iproute.run([*iproute.nsenter(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
-        wired = self._ready_link_names(switch)
-        incomplete = {link["ifname"] for link in iproute.ip_json("link", "show", "type", "veth", inside=switch)} - wired
-        hosts = [host for host in network.hosts.values() if host.name not in wired]
+        ready_links = self._ready_link_names(switch)
+        incomplete = {
+            link["ifname"] for link in iproute.ip_json("link", "show", "type", "veth", inside=switch)
+        } - ready_links
+        hosts = [host for host in network.hosts.values() if host.name not in ready_links]
         lines = [f"link delete {host.name}" for host in hosts if host.name in incomplete]
         for host in hosts:
             lines.append(f"link add {host.name} type veth peer name eth0 netns {host.pid}")

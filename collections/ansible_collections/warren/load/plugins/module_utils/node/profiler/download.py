@@ -76,8 +76,8 @@ def get(url: str, timeout: float, max_bytes: int = MAX_PROFILE_BYTES) -> bytes:
     if response.status == 404:
         raise ProfileNotServed("the server has no such profile")
     if response.status != 200:
-        kind = ProfilerBusy if b"already in use" in content else CaptureError
-        raise kind(f"the server answers {response.status}: {_first_line(content)}")
+        error_class = ProfilerBusy if b"already in use" in content else CaptureError
+        raise error_class(f"the server answers {response.status}: {_first_line(content)}")
     check(content)
     return content
 
@@ -93,7 +93,7 @@ def _connect(connection: http.client.HTTPConnection) -> None:
         raise ConnectionFailed(f"the connection failed: {error.strerror or error}") from error
 
 
-def _read_body(response: http.client.HTTPResponse, deadline: float, largest: int) -> bytes:
+def _read_body(response: http.client.HTTPResponse, deadline: float, max_bytes: int) -> bytes:
     content = bytearray()
     while True:
         if time.monotonic() > deadline:
@@ -105,8 +105,8 @@ def _read_body(response: http.client.HTTPResponse, deadline: float, largest: int
                 raise http.client.IncompleteRead(bytes(content), response.length)
             return bytes(content)
         content += part
-        if len(content) > largest:
-            raise CaptureError(f"it has more than {largest >> 20} MB")
+        if len(content) > max_bytes:
+            raise CaptureError(f"it has more than {max_bytes >> 20} MB")
 
 
 def _first_line(content: bytes) -> str:
@@ -135,18 +135,18 @@ def check(content: bytes) -> None:
 
 def _is_profile_message(content: bytes) -> bool:
     """Return whether the top-level fields of ``content`` match profile.proto. The controller parses the rest."""
-    offset, types, fields = 0, 0, 0
+    offset, sample_types, field_count = 0, 0, 0
     try:
         while offset < len(content):
-            fields += 1
-            if fields > untrusted.MAX_PROFILE_FIELDS:
+            field_count += 1
+            if field_count > untrusted.MAX_PROFILE_FIELDS:
                 return False
             tag, offset = untrusted.read_varint(content, offset)
             size, offset = untrusted.read_varint(content, offset)
             if not 1 <= tag >> 3 <= MAX_FIELD_NUMBER or tag & 7 not in (0, 2):
                 return False
             offset += size if tag & 7 else 0
-            types += tag == 0x0A  # count the sample_type fields, whose protobuf tag is 0x0A
+            sample_types += tag == 0x0A  # count the sample_type fields, whose protobuf tag is 0x0A
     except (IndexError, OverflowError):
         return False
-    return offset == len(content) and types > 0
+    return offset == len(content) and sample_types > 0

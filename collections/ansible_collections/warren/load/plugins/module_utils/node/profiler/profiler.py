@@ -73,7 +73,7 @@ def start(
 
     Returns (pid of the new profiler, run id of the stopped profiler or ""). Raises SupervisionError or OSError.
     """
-    replaced = stop(folder)
+    replaced_run_id = stop(folder)
     supervision.remove([folder])
     state_folder.make(folder)
     profiling.ProfileCapturer(targets, folder, cpu_seconds).take("baseline")
@@ -95,7 +95,7 @@ def start(
             ready_timeout=READY_TIMEOUT,
         )
     )
-    return record.pid, replaced
+    return record.pid, replaced_run_id
 
 
 def notify_load_start(folder: str) -> bool:
@@ -124,8 +124,10 @@ def stop(folder: str, graceful: bool = False) -> str:
     If ``graceful`` is true, a capture in progress is allowed to finish first.
     """
     record = identity.running_record(os.path.join(folder, "pid.json"))
-    wait = float(record.labels.get("cpu_seconds") or 0) + STOP_GRACE_SECONDS if record is not None and graceful else 1.0
-    supervision.stop(os.path.join(folder, "pid.json"), wait)
+    timeout = (
+        float(record.labels.get("cpu_seconds") or 0) + STOP_GRACE_SECONDS if record is not None and graceful else 1.0
+    )
+    supervision.stop(os.path.join(folder, "pid.json"), timeout)
     return record.labels.get("run_id", "?") if record is not None else ""
 
 
@@ -138,10 +140,10 @@ def collect(folder: str, run_id: str) -> ProfileArchive:
     if settings["run_id"] != run_id:
         note = f"No profiles of this run are on this host: the profiles here belong to run {settings['run_id']}."
         return {"rows": [], "archive": "", "unavailable": [note]}
-    ran = bool(stop(folder, graceful=True))
-    lost = list(_missing_profile_notes(folder, targets, settings, ran=ran))
+    was_running = bool(stop(folder, graceful=True))
+    notes = list(_missing_profile_notes(folder, targets, settings, ran=was_running))
     profiling.ProfileCapturer(targets, folder, 0.0).take("after")
-    return pack_profiles(folder, lost)
+    return pack_profiles(folder, notes)
 
 
 def _missing_profile_notes(
@@ -163,15 +165,15 @@ def _missing_profile_notes(
         reason = log[-1].strip().rstrip(".") if log else "the run ended before the profile started"
     rows = profiling.read_rows(folder)
     recorded = {row["process"] for row in rows if row["moment"] == "load" and row["profile"] in ("cpu", "")}
-    lost = [
+    unprofiled = [
         target
         for target in targets
         if target.kind == "manager" and target.name not in recorded and settings["cpu_seconds"]
     ]
-    for target in lost:
-        where = f"{urlsplit(profiling.base_url(target)).netloc} on {platform.node()}"
-        yield f"{target.name} has no CPU profile of the load: {where}, {reason}."
-    if died and not lost:
+    for target in unprofiled:
+        address = f"{urlsplit(profiling.base_url(target)).netloc} on {platform.node()}"
+        yield f"{target.name} has no CPU profile of the load: {address}, {reason}."
+    if died and not unprofiled:
         yield f"The profiler on {platform.node()} was no longer running when the run ended."
 
 
@@ -181,21 +183,22 @@ def pack_profiles(folder: str, extra_messages: Sequence[str] = ()) -> ProfileArc
     Returns the profiles' metadata (``rows``), the archive's path (``archive``), and messages about missing
     profiles (``unavailable``). The messages are the errors of failed captures, followed by ``extra_messages``.
     """
-    damaged: list[str] = []
-    rows = profiling.read_rows(folder, damaged)
-    if damaged:
-        where = f"{profiling.ROWS} on {platform.node()}"
+    damaged_lines: list[str] = []
+    rows = profiling.read_rows(folder, damaged_lines)
+    if damaged_lines:
+        location = f"{profiling.ROWS} on {platform.node()}"
         extra_messages = [
             *extra_messages,
-            f"Profiles are missing: {where} has damaged lines ({len(damaged)}), such as {damaged[0][:80]!r}.",
+            f"Profiles are missing: {location} has damaged lines ({len(damaged_lines)}), "
+            f"such as {damaged_lines[0][:80]!r}.",
         ]
     files = [row["file"] for row in rows if row.get("file")]
-    target = os.path.join(folder, ARCHIVE) if files else ""
+    archive_path = os.path.join(folder, ARCHIVE) if files else ""
     if files:
-        fd = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+        fd = os.open(archive_path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
         # No compression: the profiles are already gzipped.
         with open(fd, "wb") as raw, tarfile.open(fileobj=raw, mode="w") as archive:
             for name in files:
                 archive.add(os.path.join(folder, name), arcname=name)
     unavailable = list(dict.fromkeys([*(row["error"] for row in rows if row["error"]), *extra_messages]))
-    return {"rows": [row for row in rows if row.get("file")], "archive": target, "unavailable": unavailable}
+    return {"rows": [row for row in rows if row.get("file")], "archive": archive_path, "unavailable": unavailable}

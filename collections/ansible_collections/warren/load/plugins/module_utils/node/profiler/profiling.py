@@ -132,9 +132,9 @@ def workload_counts(target: resource_sampling.Target) -> dict[str, float | None]
 
 def port_conflict_message(target: resource_sampling.Target, pid: int) -> str:
     """Return the error message for a target whose profiling port is held by another process."""
-    where = urlsplit(base_url(target))
-    owner = process_table.listener_pid(where.port or 80)
-    sentence = f"{target.name} has no profile: {where.netloc} on {platform.node()}, "
+    url = urlsplit(base_url(target))
+    owner = process_table.listener_pid(url.port or 80)
+    sentence = f"{target.name} has no profile: {url.netloc} on {platform.node()}, "
     sentence += f"{f'process {owner}' if owner else 'another process'} listens there"
     if target.kind == "worker":
         return f"{sentence}, not the worker's process {pid}: stop the other process, and restart the worker."
@@ -151,8 +151,8 @@ def unreachable_message(
 
     If ``pid`` is None, ``not_found_reason`` is the reason that the process was not found.
     """
-    where = urlsplit(base_url(target)).netloc
-    sentence = f"{target.name} has no profile: {where} on {platform.node()}, {error}"
+    address = urlsplit(base_url(target)).netloc
+    sentence = f"{target.name} has no profile: {address} on {platform.node()}, {error}"
     if isinstance(error, download.ConnectionFailed):
         return f"{sentence}: check that this address is valid on the process's host."
     if pid is None and (target.pid or target.pid_file or target.match or target.api_addresses):
@@ -175,25 +175,25 @@ class ProfileCapturer:
         self.seconds = seconds
         self._lock = threading.Lock()
 
-    def take(self, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> list[ProfileRow]:
+    def take(self, moment: str, target_kind: str = "", profiles: tuple[str, ...] = ()) -> list[ProfileRow]:
         """Capture profiles, and return a record of each attempt, including failed ones. Raises OSError.
 
-        ``moment`` is the stage of the run, such as `baseline`. ``kind`` limits the capture to managers or to
+        ``moment`` is the stage of the run, such as `baseline`. ``target_kind`` limits the capture to managers or to
         workers. ``profiles`` overrides the kinds of profile that are normally captured at that stage.
         """
         rows: list[ProfileRow] = []
         errors: list[OSError] = []
 
-        def work(target: resource_sampling.Target) -> None:
+        def capture(target: resource_sampling.Target) -> None:
             try:
                 self._capture_target(target, moment, profiles or MOMENTS[moment], rows)
             except OSError as error:  # for example, a full disk
                 errors.append(error)
 
         threads = [
-            threading.Thread(target=work, args=(target,), daemon=True)
+            threading.Thread(target=capture, args=(target,), daemon=True)
             for target in self.targets
-            if kind in ("", target.kind)
+            if target_kind in ("", target.kind)
         ]
         for thread in threads:
             thread.start()
@@ -207,25 +207,28 @@ class ProfileCapturer:
         self, target: resource_sampling.Target, moment: str, profiles: tuple[str, ...], rows: list[ProfileRow]
     ) -> None:
         pid, why = resource_sampling.find(target)
-        base: ProfileRow = {"process": target.name, "kind": target.kind, "moment": moment, "pid": pid}
+        common_fields: ProfileRow = {"process": target.name, "kind": target.kind, "moment": moment, "pid": pid}
         if not resource_sampling.serves_metrics_page(target, pid):
             error = port_conflict_message(target, pid) if pid else f"{target.name} has no profile: {why}."
-            self._append_row(rows, {**base, "profile": "", "error": error})
+            self._append_row(rows, {**common_fields, "profile": "", "error": error})
             return
-        idle = self._background_cpu(pid) if pid is not None else 0.0
+        idle_cpu = self._background_cpu(pid) if pid is not None else 0.0
         for profile in profiles:
             if profile == "cpu" and not self.seconds:
                 continue
-            row, end = self._capture_one(target, profile, moment, (pid, why), idle), time.monotonic() + BUSY_TIMEOUT
+            row, deadline = (
+                self._capture_one(target, profile, moment, (pid, why), idle_cpu),
+                time.monotonic() + BUSY_TIMEOUT,
+            )
             # Go serves one CPU profile at a time, and the sampler may be taking one.
-            while row and row.pop("busy", False) and time.monotonic() < end:
+            while row and row.pop("busy", False) and time.monotonic() < deadline:
                 time.sleep(1.0)
-                row = self._capture_one(target, profile, moment, (pid, why), idle)
+                row = self._capture_one(target, profile, moment, (pid, why), idle_cpu)
             if row is None:
                 continue
-            silent = row.pop("silent", False)
-            self._append_row(rows, {**base, "profile": profile, **row})
-            if silent:
+            unreachable = row.pop("silent", False)
+            self._append_row(rows, {**common_fields, "profile": profile, **row})
+            if unreachable:
                 return
 
     def _background_cpu(self, pid: int) -> float:
@@ -236,7 +239,12 @@ class ProfileCapturer:
         return (after - before) / IDLE_SAMPLE_SECONDS if before is not None and after is not None else 0.0
 
     def _capture_one(
-        self, target: resource_sampling.Target, profile: str, moment: str, lookup: tuple[int | None, str], idle: float
+        self,
+        target: resource_sampling.Target,
+        profile: str,
+        moment: str,
+        lookup: tuple[int | None, str],
+        idle_cpu: float,
     ) -> ProfileRow | None:
         pid, why = lookup
         url = f"{base_url(target)}/{SERVED[profile]}"
@@ -246,8 +254,8 @@ class ProfileCapturer:
         elif profile == "heap" and moment in FORCED_GC_MOMENTS:
             url += "?gc=1"
         load = workload_counts(target)  # read the service and container counts now; they change during a CPU profile
-        before, used = (process_table.usage(pid), process_cpu_seconds(pid)) if pid else (None, None)
-        began, clock = time.time(), time.monotonic()
+        usage_before, cpu_before = (process_table.usage(pid), process_cpu_seconds(pid)) if pid else (None, None)
+        began, began_monotonic = time.time(), time.monotonic()
         row: ProfileRow = {"url": url, "began": round(began, 3), "error": "", "file": ""}
         content = b""
         try:
@@ -255,8 +263,10 @@ class ProfileCapturer:
                 download.get(url, download.TIMEOUT)  # force an extra GC, because Go needs two to free pooled buffers
             content = download.get(url, download.TIMEOUT + seconds)
         except download.ServerTimeout as error:
-            where = f"{urlsplit(url).netloc} on {platform.node()}"
-            row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; check whether the process hangs."
+            address = f"{urlsplit(url).netloc} on {platform.node()}"
+            row["error"] = (
+                f"{target.name} has no {profile} profile: {address}, {error}; check whether the process hangs."
+            )
             row["silent"] = True
         except (download.ProfileNotServed, download.ServerUnreachable) as error:
             if profile in ("mutex", "block"):
@@ -264,27 +274,27 @@ class ProfileCapturer:
             row["error"] = unreachable_message(target, error, pid, why)
             row["silent"] = isinstance(error, download.ServerUnreachable)
         except download.CaptureError as error:
-            where = f"{urlsplit(url).netloc} on {platform.node()}"
-            row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; capture it again."
+            address = f"{urlsplit(url).netloc} on {platform.node()}"
+            row["error"] = f"{target.name} has no {profile} profile: {address}, {error}; capture it again."
             row["busy"] = isinstance(error, download.ProfilerBusy)
-        spent = time.monotonic() - clock
-        after, used_after = (process_table.usage(pid), process_cpu_seconds(pid)) if pid else (None, None)
-        if pid and (before is None or after is None or before.start != after.start):
+        duration = time.monotonic() - began_monotonic
+        usage_after, cpu_after = (process_table.usage(pid), process_cpu_seconds(pid)) if pid else (None, None)
+        if pid and (usage_before is None or usage_after is None or usage_before.start != usage_after.start):
             new_pid, _why = resource_sampling.find(target)
-            instead = f", and process {new_pid} runs in its place" if new_pid not in (None, pid) else ""
-            what = f"{target.name} has no complete {profile} profile"
-            row["error"] = f"{what}: its process {pid} ended during the capture{instead}; see its log."
+            replacement_note = f", and process {new_pid} runs in its place" if new_pid not in (None, pid) else ""
+            problem = f"{target.name} has no complete {profile} profile"
+            row["error"] = f"{problem}: its process {pid} ended during the capture{replacement_note}; see its log."
             row["silent"], row["busy"] = True, False
-        cpu = used_after - used if used is not None and used_after is not None else None
+        cpu = cpu_after - cpu_before if cpu_before is not None and cpu_after is not None else None
         row.update(
             {
-                "seconds": round(spent, 4),
+                "seconds": round(duration, 4),
                 "bytes": len(content),
-                "rss_before": before.rss if before else None,
-                "rss_after": after.rss if after else None,
+                "rss_before": usage_before.rss if usage_before else None,
+                "rss_after": usage_after.rss if usage_after else None,
                 "cpu": None if cpu is None else round(cpu, 6),
                 # The overhead of CPU profiling is unknown, because it cannot be told apart from the load's CPU use.
-                "cost": None if cpu is None or seconds else round(max(0.0, cpu - idle * spent), 6),
+                "cost": None if cpu is None or seconds else round(max(0.0, cpu - idle_cpu * duration), 6),
                 "load": load,
             }
         )
@@ -354,39 +364,43 @@ def next_capture_delay(count: int, interval: float) -> float:
     return min(FIRST_CAPTURE_DELAY * 2**count, interval) if count < EARLY else interval * 2 ** (count // 10)
 
 
-def run(taker: ProfileCapturer, interval: float, seconds: float, stop_flag: _StopFlag) -> None:
+def run(capturer: ProfileCapturer, interval: float, seconds: float, stop_flag: _StopFlag) -> None:
     """Capture profiles on schedule until a stop is requested, ``seconds`` have passed, or the folder is removed."""
     begin = time.monotonic()
-    due, soon, taken = begin + next_capture_delay(0, interval), float("inf"), 0
-    cpu: threading.Thread | None = None
-    steady = False
-    while not stop_flag.asked and time.monotonic() - begin < seconds and os.path.isdir(taker.folder):
+    periodic_due, memory_due, capture_count = begin + next_capture_delay(0, interval), float("inf"), 0
+    cpu_thread: threading.Thread | None = None
+    steady_started = False
+    while not stop_flag.asked and time.monotonic() - begin < seconds and os.path.isdir(capturer.folder):
         now = time.monotonic()
-        if cpu is None and os.path.exists(os.path.join(taker.folder, LOAD_STARTED_FILE)):
+        if cpu_thread is None and os.path.exists(os.path.join(capturer.folder, LOAD_STARTED_FILE)):
             # Capture the CPU profile in a thread, so that it does not delay the memory profiles.
-            cpu = threading.Thread(target=_try_capture, args=(taker, "load", "", ("cpu",)), daemon=True)
-            cpu.start()
-            soon, taken = now + MEMORY_PROFILE_DELAY, 0
-            due = soon + next_capture_delay(0, interval)
-        elif cpu and not (steady or cpu.is_alive()) and os.path.exists(os.path.join(taker.folder, STEADY)):
-            steady = True
-            cpu = threading.Thread(target=_try_capture, args=(taker, STEADY, "manager"), daemon=True)
-            cpu.start()
-        elif now >= soon:
-            soon = float("inf")
-            _try_capture(taker, "load", "", MEMORY)
-        elif now >= due:
-            taken += _try_capture(taker, "during")
-            due = time.monotonic() + next_capture_delay(taken, interval)
+            cpu_thread = threading.Thread(target=_try_capture, args=(capturer, "load", "", ("cpu",)), daemon=True)
+            cpu_thread.start()
+            memory_due, capture_count = now + MEMORY_PROFILE_DELAY, 0
+            periodic_due = memory_due + next_capture_delay(0, interval)
+        elif (
+            cpu_thread
+            and not (steady_started or cpu_thread.is_alive())
+            and os.path.exists(os.path.join(capturer.folder, STEADY))
+        ):
+            steady_started = True
+            cpu_thread = threading.Thread(target=_try_capture, args=(capturer, STEADY, "manager"), daemon=True)
+            cpu_thread.start()
+        elif now >= memory_due:
+            memory_due = float("inf")
+            _try_capture(capturer, "load", "", MEMORY)
+        elif now >= periodic_due:
+            capture_count += _try_capture(capturer, "during")
+            periodic_due = time.monotonic() + next_capture_delay(capture_count, interval)
         time.sleep(POLL_INTERVAL)
-    if cpu is not None and os.path.isdir(taker.folder):
-        cpu.join()
+    if cpu_thread is not None and os.path.isdir(capturer.folder):
+        cpu_thread.join()
 
 
-def _try_capture(taker: ProfileCapturer, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> bool:
+def _try_capture(capturer: ProfileCapturer, moment: str, target_kind: str = "", profiles: tuple[str, ...] = ()) -> bool:
     """Capture profiles. Return False if they cannot be saved, as when the disk is full or the folder was removed."""
     try:
-        taker.take(moment, kind, profiles)
+        capturer.take(moment, target_kind, profiles)
     except OSError as error:
         sys.stderr.write(f"profiles cannot be kept: {error.strerror or error}\n")
         sys.stderr.flush()
@@ -394,9 +408,9 @@ def _try_capture(taker: ProfileCapturer, moment: str, kind: str = "", profiles: 
     return True
 
 
-def build_settings(targets: list[resource_sampling.Target], **rest: object) -> dict[str, object]:
+def build_settings(targets: list[resource_sampling.Target], **settings: object) -> dict[str, object]:
     """Return the content of the background profiler's settings file."""
-    return {"targets": [dataclasses.asdict(target) for target in targets], **rest}
+    return {"targets": [dataclasses.asdict(target) for target in targets], **settings}
 
 
 def main(arguments: list[str]) -> int:
@@ -405,8 +419,8 @@ def main(arguments: list[str]) -> int:
     stop_flag = _StopFlag()
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, stop_flag.ask)
-    taker = ProfileCapturer(targets, os.path.dirname(arguments[0]), settings["cpu_seconds"])
+    capturer = ProfileCapturer(targets, os.path.dirname(arguments[0]), settings["cpu_seconds"])
     sys.stdout.write(f"{READY}\n")
     sys.stdout.flush()
-    run(taker, settings["interval"], settings["seconds"], stop_flag)
+    run(capturer, settings["interval"], settings["seconds"], stop_flag)
     return 0

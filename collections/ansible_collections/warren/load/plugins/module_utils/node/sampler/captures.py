@@ -65,11 +65,11 @@ class Captures:
                 requests = _REQUEST.findall(stream.read())
         except OSError:
             return None
-        new, self._served = requests[self._served :], len(requests)
-        if not new:
+        new_requests, self._served = requests[self._served :], len(requests)
+        if not new_requests:
             return None
-        families = sorted({family for reason, _seconds in new for family in reason.split("+")})
-        return "+".join(families), min(MAX_CAPTURE_SECONDS, max(float(seconds) for _reason, seconds in new))
+        families = sorted({family for reason, _seconds in new_requests for family in reason.split("+")})
+        return "+".join(families), min(MAX_CAPTURE_SECONDS, max(float(seconds) for _reason, seconds in new_requests))
 
     def should_capture_heap(self, process: str, kind: str, rss: float) -> bool:
         """Return whether to capture a process's heap, given its resident memory ``rss`` in bytes.

@@ -22,15 +22,21 @@ def encode(readings: Mapping[float, float | None], restarts: Sequence[float]) ->
 
     ``restarts`` lists the known restart times. Any drop in the counter is also treated as a restart.
     """
-    points = sorted((when, value) for when, value in readings.items() if value is not None)
+    points = sorted((timestamp, value) for timestamp, value in readings.items() if value is not None)
     segments: list[list[tuple[float, float]]] = []
-    for when, value in points:
-        last = segments[-1][-1] if segments else None
-        if last is None or value < last[1] or bisect.bisect(restarts, last[0]) != bisect.bisect(restarts, when):
+    for timestamp, value in points:
+        previous = segments[-1][-1] if segments else None
+        if (
+            previous is None
+            or value < previous[1]
+            or bisect.bisect(restarts, previous[0]) != bisect.bisect(restarts, timestamp)
+        ):
             segments.append([])
-        segments[-1].append((when, value))
+        segments[-1].append((timestamp, value))
     step = max(1, math.ceil(len(points) / MAX_POINTS))
-    return "|".join(" ".join(f"{when:.3f}:{value:.15g}" for when, value in segment[::step]) for segment in segments)
+    return "|".join(
+        " ".join(f"{timestamp:.3f}:{value:.15g}" for timestamp, value in segment[::step]) for segment in segments
+    )
 
 
 def decode(text: str) -> list[list[tuple[float, float]]]:
@@ -39,4 +45,4 @@ def decode(text: str) -> list[list[tuple[float, float]]]:
     Raises ValueError if the string is malformed.
     """
     segments = ([point.partition(":") for point in segment.split()] for segment in text.split("|") if segment)
-    return [[(float(when), float(value)) for when, _colon, value in segment] for segment in segments]
+    return [[(float(timestamp), float(value)) for timestamp, _colon, value in segment] for segment in segments]

@@ -44,21 +44,23 @@ def add_contention(
         read_metric(path, resource_sampling.CPU_WAITED),
         read_metric(path, resource_sampling.HOST_CPU_BUSY).get(resource_sampling.OWN, {}),
     )
-    asleep = read_metric(path, resource_sampling.CPU_IDLE)
+    idle_marks = read_metric(path, resource_sampling.CPU_IDLE)
     kinds = {row["name"]: row["kind"] for row in rows}
     warren_series = [samples for name, samples in series.items() if kinds.get(name) in ("manager", "worker")]
     for row in rows:
         if row["kind"] == "manager":
-            share = contention_wait_rate(waited.get(row["name"], {}), busy, warren_series, window)
-            row["disturbed"] = measurement(share, "ms/s", None, 1)
-            share = steal_wait_rate(stolen, busy, series.get(row["name"], Series()), window)
-            row["stolen"] = measurement(share, "ms/s", None, 1)
+            wait_rate = contention_wait_rate(waited.get(row["name"], {}), busy, warren_series, window)
+            row["disturbed"] = measurement(wait_rate, "ms/s", None, 1)
+            wait_rate = steal_wait_rate(stolen, busy, series.get(row["name"], Series()), window)
+            row["stolen"] = measurement(wait_rate, "ms/s", None, 1)
         if row["kind"] == "manager" or row["name"] in waited:
             points = cpu_wait_series(waited.get(row["name"], {}), stolen, busy, warren_series)
-            kept = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
-            sleeping = sorted(asleep.get(row["name"], {}))[-MAX_WAIT_POINTS:]
-            words = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in kept] + [f"@{now:.2f}" for now in sleeping]
-            row["cpu_wait"] = " ".join(words)
+            downsampled = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
+            idle_times = sorted(idle_marks.get(row["name"], {}))[-MAX_WAIT_POINTS:]
+            entries = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in downsampled] + [
+                f"@{now:.2f}" for now in idle_times
+            ]
+            row["cpu_wait"] = " ".join(entries)
 
 
 def own_cpu_share(
@@ -69,11 +71,11 @@ def own_cpu_share(
     Only intervals in which the CPUs were saturated count, and only those in ``window`` if it has any. Return None if
     the CPUs were never saturated.
     """
-    busy, containers = (
+    busy, container_cpu = (
         read_metric(path, name).get(resource_sampling.OWN, {})
         for name in (resource_sampling.HOST_CPU_BUSY, resource_sampling.CONTAINERS_CPU)
     )
-    times, scans = sorted(busy), sorted(containers)
+    times, scan_times = sorted(busy), sorted(container_cpu)
     spans = [
         (start, end)
         for start, end in zip(times, times[1:])
@@ -83,9 +85,9 @@ def own_cpu_share(
     counters = [dict(zip(samples.times, samples.cpu)) for samples in series]
     own_seconds = sum(_increase(counter, *span) for counter in counters for span in spans)
     for start, end in spans:  # containers are scanned less often, so use their mean rate between two scans
-        if 0 < (index := bisect.bisect_right(scans, start)) < len(scans):
-            before, after = scans[index - 1 : index + 1]
-            own_seconds += _increase(containers, before, after) * (end - start) / (after - before)
+        if 0 < (index := bisect.bisect_right(scan_times, start)) < len(scan_times):
+            before, after = scan_times[index - 1 : index + 1]
+            own_seconds += _increase(container_cpu, before, after) * (end - start) / (after - before)
     return min(100.0, 100 * own_seconds / sum(_increase(busy, *span) for span in spans)) if spans else None
 
 
@@ -108,11 +110,11 @@ def cpu_wait_series(
     times = sorted(busy)
     points = [(now, 0.0) for now in times[:1]]
     for before, now in zip(times, times[1:]):
-        used, lost = _increase(busy, before, now), _increase(stolen, before, now)
-        warren = sum(_increase(counter, before, now) for counter in used_by_warren)
-        delay = _increase(waited, before, now) * (max(0.0, 1 - warren / used) if used else 0.0)
-        if lost:
-            delay += min(lost, (now - before) * lost / (lost + used))
+        machine_cpu, steal = _increase(busy, before, now), _increase(stolen, before, now)
+        warren_cpu = sum(_increase(counter, before, now) for counter in used_by_warren)
+        delay = _increase(waited, before, now) * (max(0.0, 1 - warren_cpu / machine_cpu) if machine_cpu else 0.0)
+        if steal:
+            delay += min(steal, (now - before) * steal / (steal + machine_cpu))
         points.append((now, points[-1][1] + delay))
     return points
 
@@ -139,10 +141,10 @@ def contention_wait_rate(
     if len(times) < 2:
         return None
     first, last = min(times), max(times)
-    used = _increase_between(busy, first, last)
-    warren = sum(_increase_between(dict(zip(samples.times, samples.cpu)), first, last) for samples in warren_series)
-    others = min(1.0, max(0.0, 1 - warren / used)) if used > 0 else 0.0
-    return 1e3 * _increase_between(waited, first, last) * others / (last - first)
+    machine_cpu = _increase_between(busy, first, last)
+    warren_cpu = sum(_increase_between(dict(zip(samples.times, samples.cpu)), first, last) for samples in warren_series)
+    foreign_share = min(1.0, max(0.0, 1 - warren_cpu / machine_cpu)) if machine_cpu > 0 else 0.0
+    return 1e3 * _increase_between(waited, first, last) * foreign_share / (last - first)
 
 
 def steal_wait_rate(
@@ -161,11 +163,11 @@ def steal_wait_rate(
     if len(times) < 2 or not manager.times:
         return None
     first, last = min(times), max(times)
-    lost, used = _increase_between(stolen, first, last), _increase_between(busy, first, last)
-    if not used:
+    steal, machine_cpu = _increase_between(stolen, first, last), _increase_between(busy, first, last)
+    if not machine_cpu:
         return 0.0
-    share = min(1.0, _increase_between(dict(zip(manager.times, manager.cpu)), first, last) / used)
-    return 1e3 * min(lost * share / (last - first), lost / (lost + used))
+    share = min(1.0, _increase_between(dict(zip(manager.times, manager.cpu)), first, last) / machine_cpu)
+    return 1e3 * min(steal * share / (last - first), steal / (steal + machine_cpu))
 
 
 def _shared_times(
@@ -178,5 +180,5 @@ def _shared_times(
 
 def _increase_between(values: dict[float, float | None], first: float, last: float) -> float:
     """Return how much a counter grew from time ``first`` to ``last``, ignoring drops caused by a process restart."""
-    known = [value for now, value in sorted(values.items()) if first <= now <= last and value is not None]
-    return sum(max(0.0, current - previous) for previous, current in zip(known, known[1:]))
+    readings = [value for now, value in sorted(values.items()) if first <= now <= last and value is not None]
+    return sum(max(0.0, current - previous) for previous, current in zip(readings, readings[1:]))

@@ -39,9 +39,9 @@ class CrashParser:
             self.lines += [line] if _MESSAGE.match(line) else []
         elif _GOROUTINE.match(line):
             self._goroutines += 1
-        elif self._goroutines and (place := _PLACE.match(line)):
+        elif self._goroutines and (location := _PLACE.match(line)):
             if not self._function.startswith(_RUNTIME):
                 name = self._function.rpartition("(")[0].rpartition("/")[2]
-                self.lines.append(f"{name} ({place[1]})")
+                self.lines.append(f"{name} ({location[1]})")
         else:
             self._function = line

@@ -32,8 +32,12 @@ _NUMBERS = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*(?:-[0-9a-f]*\d[0-9a-f]*)*\b|\d+")
 
 def find(pid: int, databases: Mapping[str, str]) -> str:
     """Return a process's data folder, valid from any mount namespace, or "" if it is unknown."""
-    given = warren_nodes.data_dir(pid)
-    return f"{process_table.PROC}/{pid}/root{given}" if given else os.path.dirname(min(databases.values(), default=""))
+    data_dir = warren_nodes.data_dir(pid)
+    return (
+        f"{process_table.PROC}/{pid}/root{data_dir}"
+        if data_dir
+        else os.path.dirname(min(databases.values(), default=""))
+    )
 
 
 def sizes(folder: str) -> Counter[str]:
@@ -69,11 +73,11 @@ class Growth:
 
     def metrics(self) -> dict[str, int]:
         """Return the growth of the folder and of the files that grew most, and the sizes of rewritten files."""
-        now, modified = _scan(self.folder, self._began)
-        grown = now - self._before
-        rewritten = Counter({name: size for name, size in modified.items() if name not in grown})
-        metrics = {GROWTH: max(0, sum(now.values()) - sum(self._before.values()))}
-        for metric, files in ((GROWTH, grown), (REWRITTEN, +rewritten)):
+        current_sizes, modified = _scan(self.folder, self._began)
+        growth = current_sizes - self._before
+        rewritten = Counter({name: size for name, size in modified.items() if name not in growth})
+        metrics = {GROWTH: max(0, sum(current_sizes.values()) - sum(self._before.values()))}
+        for metric, files in ((GROWTH, growth), (REWRITTEN, +rewritten)):
             for name, size in files.most_common(FILES_SHOWN):
                 metrics[f"{metric}:{untrusted.sanitise_line(name)[:100]}"] = size
         return metrics

@@ -46,8 +46,8 @@ def is_hybrid(target: resource_sampling.Target) -> bool:
 def why_not_found(target: resource_sampling.Target) -> str:
     """Return why a manager or worker on a listed host was never sampled, or "" for any other target."""
     # Without a pid file, the target is only an address that the user gave.
-    listed = target.api_addresses and target.pid_file
-    return (resource_sampling.find(target)[1] or "it started only after the last sample") if listed else ""
+    is_listed = target.api_addresses and target.pid_file
+    return (resource_sampling.find(target)[1] or "it started only after the last sample") if is_listed else ""
 
 
 def missing_data_notes(target: resource_sampling.Target, row: ProcessRow) -> list[str]:

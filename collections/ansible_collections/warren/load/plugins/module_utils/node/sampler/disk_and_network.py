@@ -38,14 +38,14 @@ TIME_LIMIT = 2.0  # maximum seconds to spend on one measurement of disk sync tim
 
 def data_files(pid: int) -> dict[str, str]:
     """Return ``{file name: path}`` for a manager's database files. The paths are valid from any mount namespace."""
-    process = os.path.join(process_table.PROC, str(pid))
+    proc_folder = os.path.join(process_table.PROC, str(pid))
     files = {}
     with contextlib.suppress(OSError):
-        for number in os.listdir(f"{process}/fd"):
+        for descriptor in os.listdir(f"{proc_folder}/fd"):
             with contextlib.suppress(OSError):
-                path = os.readlink(f"{process}/fd/{number}")
+                path = os.readlink(f"{proc_folder}/fd/{descriptor}")
                 if os.path.basename(path) in SIZES:
-                    files[os.path.basename(path)] = f"{process}/root{path}"
+                    files[os.path.basename(path)] = f"{proc_folder}/root{path}"
     return files
 
 
@@ -72,9 +72,9 @@ def measure_sync_times(pid: int) -> list[float]:
     files = data_files(pid)
     if not files:
         return times
-    folder, end = os.path.dirname(min(files.values())), time.monotonic() + TIME_LIMIT
+    folder, deadline = os.path.dirname(min(files.values())), time.monotonic() + TIME_LIMIT
     with contextlib.suppress(OSError), tempfile.TemporaryFile(buffering=0, dir=folder) as file:
-        while len(times) < SYNCS and (began := time.monotonic()) < end:
+        while len(times) < SYNCS and (began := time.monotonic()) < deadline:
             os.pwrite(file.fileno(), PAGE, 0)
             os.fdatasync(file.fileno())
             times.append(1e3 * (time.monotonic() - began))
@@ -94,10 +94,10 @@ def measure_round_trip(address: str) -> float | None:
     times: list[float] = []
     with contextlib.suppress(OSError, ValueError):
         # A host name can resolve to several addresses, so find one that answers before starting the timing.
-        with socket.create_connection(parse_address(address), TIME_LIMIT) as first:
-            family, peer = first.family, first.getpeername()
-        end = time.monotonic() + TIME_LIMIT
-        while len(times) < CONNECTS and time.monotonic() < end:
+        with socket.create_connection(parse_address(address), TIME_LIMIT) as probe:
+            family, peer = probe.family, probe.getpeername()
+        deadline = time.monotonic() + TIME_LIMIT
+        while len(times) < CONNECTS and time.monotonic() < deadline:
             with socket.socket(family) as connection:
                 connection.settimeout(TIME_LIMIT)
                 began = time.monotonic()

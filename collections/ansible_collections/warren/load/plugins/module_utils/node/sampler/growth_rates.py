@@ -44,30 +44,30 @@ def memory_growth(
     begin, end = window
     if begin is None:
         return {**result, "why": "the load was never steady, because not all containers ran"}
-    kept = [
+    points = [
         (now, size / MEGABYTE)
         for now, size, process in zip(series.times, series.private, series.identities)
         if now >= begin and (end is None or now <= end) and process == series.identities[-1]
     ]
-    span = kept[-1][0] - kept[0][0] if kept else 0.0
-    result["window"] = measurement(span, "s", len(kept), 1)
-    short = f"the load was steady for only {span:.0f} s"
-    if span < min_seconds or len(kept) < 4:
-        return {**result, "needs": min_seconds, "why": f"{short}, and a trend needs {min_seconds:.0f} s"}
-    trend = trends.sustained_trend([now / 60 for now, _size in kept], [size for _now, size in kept], CONFIDENCE)
+    span = points[-1][0] - points[0][0] if points else 0.0
+    result["window"] = measurement(span, "s", len(points), 1)
+    too_short = f"the load was steady for only {span:.0f} s"
+    if span < min_seconds or len(points) < 4:
+        return {**result, "needs": min_seconds, "why": f"{too_short}, and a trend needs {min_seconds:.0f} s"}
+    trend = trends.sustained_trend([now / 60 for now, _size in points], [size for _now, size in points], CONFIDENCE)
     rate = (trend.slope, trend.low, trend.high)
-    gap = max(current[0] - previous[0] for previous, current in zip(kept, kept[1:]))
+    gap = max(current[0] - previous[0] for previous, current in zip(points, points[1:]))
     if trend.high is None and gap > span / trends.BLOCKS:
         return {**result, "why": f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load"}
     if trend.high is None or (trend.high >= RESOLUTION and (trend.low is None or trend.low <= 0)):
         # Estimate the observation time needed. The width of a slope's confidence interval is proportional to t ** -1.5.
-        reach = trend.high - trend.slope if trend.high is not None else 0.0
-        first, longest = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
-        needs = f"about {first:.0f} s to detect"
+        margin = trend.high - trend.slope if trend.high is not None else 0.0
+        shortest, longest = (-(-span * max(1.5, (margin / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
+        needs = f"about {shortest:.0f} s to detect"
         result["needs"] = longest
-        if longest > first:
+        if longest > shortest:
             needs += f" growth of {LIMITS[0]:g} MB a minute, and {longest:.0f} s to detect {LIMITS[1]:g}"
-        return {**result, "why": f"{short}, and its memory changes so unevenly that a trend needs {needs}"}
+        return {**result, "why": f"{too_short}, and its memory changes so unevenly that a trend needs {needs}"}
     value, low, high = (None if part is None else round(part, 3) for part in rate)
     result["rate"] = {"value": value, "unit": "MB/min", "low": low, "high": high, "n": int(trend.effective)}
     return result
@@ -86,13 +86,13 @@ def count_growth(
         for now, value, process in zip(series.times, values, series.identities)
         if begin is not None and now >= begin and (end is None or now <= end) and process == series.identities[-1]
     ]
-    kept = [(now, float(value)) for now, value in steady if value is not None]
-    if len(kept) < 4 or 60 * (kept[-1][0] - kept[0][0]) < min_seconds:
+    points = [(now, float(value)) for now, value in steady if value is not None]
+    if len(points) < 4 or 60 * (points[-1][0] - points[0][0]) < min_seconds:
         return None
-    trend = trends.sustained_trend([now for now, _value in kept], [value for _now, value in kept], CONFIDENCE)
+    trend = trends.sustained_trend([now for now, _value in points], [value for _now, value in points], CONFIDENCE)
     if trend.low is None or trend.high is None:
         return None
-    if 2 * len(kept) < len(steady) and trend.low <= 0:
+    if 2 * len(points) < len(steady) and trend.low <= 0:
         return None  # most samples are missing, so there is too little evidence to rule out growth
     value, low, high = (round(part, 3) for part in (trend.slope, trend.low, trend.high))
     return {"value": value, "unit": "1/min", "low": low, "high": high, "n": int(trend.effective)}
@@ -103,10 +103,10 @@ def values_at(times: list[float], changes: dict[float, float | None]) -> list[fl
     values: list[float | None] = []
     ordered = sorted(changes.items(), key=lambda change: change[0])
     index = 0
-    last: float | None = None
+    current_value: float | None = None
     for now in times:
         while index < len(ordered) and ordered[index][0] <= now:
-            last = ordered[index][1]
+            current_value = ordered[index][1]
             index += 1
-        values.append(last)
+        values.append(current_value)
     return values

@@ -61,9 +61,9 @@ class Follower:
 
     def _read(self, stream: IO[bytes]) -> None:
         while chunk := stream.read(CHUNK):
-            lines, _newline, rest = (self._rest + chunk.replace(b"\0", b"")).rpartition(b"\n")
+            lines, _newline, partial_line = (self._rest + chunk.replace(b"\0", b"")).rpartition(b"\n")
             self.count += sum(map(is_heartbeat_error, lines.split(b"\n")))
-            self._rest = rest[:MAX_HEARTBEAT_BYTES]
+            self._rest = partial_line[:MAX_HEARTBEAT_BYTES]
 
 
 def from_journal(location: str, cursor: str) -> dict[float, float | None]:

@@ -186,12 +186,12 @@ class Counts:
         peer = peer_of(line)
         if peer not in self.errors_by_peer and len(self.errors_by_peer) >= MAX_PEERS:
             peer = ""
-        count, first = self.errors_by_peer.get(peer) or (0, format_line(line.decode("utf-8", "replace")))
-        self.errors_by_peer[peer] = count + 1, first
+        count, first_line = self.errors_by_peer.get(peer) or (0, format_line(line.decode("utf-8", "replace")))
+        self.errors_by_peer[peer] = count + 1, first_line
 
     def row(self) -> dict[str, object]:
         """Return the line count and the first line of each log level, as a dict for the run's results."""
-        first = {f"first_{level}": self.first.get(level) for level in LEVELS}
+        first_lines = {f"first_{level}": self.first.get(level) for level in LEVELS}
         crash = {"crash": [format_line(line) for line in self.crash.lines]} if self.crash.lines else {}
         longest = format_line(COLOURS.sub(b"", self.longest).decode("utf-8", "replace"))
         volume = {
@@ -203,7 +203,7 @@ class Counts:
             for peer, (count, line) in self.errors_by_peer.items()
         ]
         grouped = {"error_groups": groups} if any(self.errors_by_peer) else {}
-        return {"place": self.place, **self.counts, **first, **crash, **grouped, **volume}
+        return {"place": self.place, **self.counts, **first_lines, **crash, **grouped, **volume}
 
 
 def peer_of(line: bytes) -> str:
@@ -261,18 +261,18 @@ def count_since(begin: LogPosition) -> Counts | None:
                 _count(stream, counts)
             return counts
         snapshots = [FileSnapshot(*fields) for fields in begin.held]
-        marked = snapshots[-1]
-        older = rotated_files(begin.path)
-        for file in older:
+        current_file_snapshot = snapshots[-1]
+        rotated = rotated_files(begin.path)
+        for file in rotated:
             try:
                 _count_new(file, snapshots, counts)
             except (OSError, EOFError, zlib.error):
                 counts.lost = True
-        if os.path.exists(begin.path) or not older:
+        if os.path.exists(begin.path) or not rotated:
             _count_new(begin.path, snapshots, counts)
     except OSError:
         return None
-    counts.lost = counts.lost or (marked in snapshots and marked.size > 0)
+    counts.lost = counts.lost or (current_file_snapshot in snapshots and current_file_snapshot.size > 0)
     return counts
 
 
@@ -350,16 +350,16 @@ def _count_new(path: str, snapshots: list[FileSnapshot], counts: Counts) -> None
 
 
 def _count(stream: IO[bytes], counts: Counts) -> None:
-    rest = b""
+    partial_line = b""
     while True:
         chunk = stream.read(CHUNK)
         if not chunk:
             break
         chunk = chunk.replace(b"\0", b"")  # a log that was truncated while open without O_APPEND starts with NUL bytes
         counts.size += len(chunk)
-        lines = (rest + chunk).split(b"\n")
-        rest = lines.pop()[:CHUNK]  # carry over the incomplete last line, truncated to limit memory use
+        lines = (partial_line + chunk).split(b"\n")
+        partial_line = lines.pop()[:CHUNK]  # carry over the incomplete last line, truncated to limit memory use
         for line in lines:
             counts.add(line)
-    if rest:
-        counts.add(rest)
+    if partial_line:
+        counts.add(partial_line)

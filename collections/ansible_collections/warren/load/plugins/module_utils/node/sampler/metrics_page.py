@@ -65,17 +65,17 @@ def get_bytes(url: str, timeout: float, *, first_line: bool = False, max_bytes: 
                 raise ValueError(f"its page has more than {max_bytes >> 20} MB")
             if time.monotonic() > deadline:
                 raise TimeoutError("timed out")
-            part = connection.recv(65536)
-            if not part:
+            chunk = connection.recv(65536)
+            if not chunk:
                 break
-            response += part
+            response += chunk
             if first_line and b"\n" in bytes(response).partition(b"\r\n\r\n")[2]:
                 break
     head, _empty, body = bytes(response).partition(b"\r\n\r\n")
-    words = head.split(b" ", 2)
-    if len(words) < 2 or words[1] != b"200":
-        kind = InternalServerError if words[1:2] == [b"500"] else OSError
-        raise kind(f"it answers {head.splitlines()[0].decode('ascii', 'replace') if head else 'nothing'}")
+    status_fields = head.split(b" ", 2)
+    if len(status_fields) < 2 or status_fields[1] != b"200":
+        error_class = InternalServerError if status_fields[1:2] == [b"500"] else OSError
+        raise error_class(f"it answers {head.splitlines()[0].decode('ascii', 'replace') if head else 'nothing'}")
     if re.search(rb"\ntransfer-encoding:[^\n]*chunked", head, re.IGNORECASE):
         # Reject chunked encoding, because a chunk boundary could split a number.
         raise ValueError("its page uses chunked encoding, which HTTP/1.0 does not allow")

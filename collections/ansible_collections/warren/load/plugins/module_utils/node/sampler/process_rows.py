@@ -40,22 +40,22 @@ TYPICAL_BENCHMARK_SECONDS = 0.005
 def row_from_samples(
     target: resource_sampling.Target,
     series: Series,
-    pages: dict[str, dict[str, float]],
+    metrics: dict[str, dict[str, float]],
     window: tuple[float | None, float | None],
     goroutine_counts: dict[float, float | None] | None = None,
-    shortest: float = MIN_MEMORY_WINDOW,
+    min_trend_seconds: float = MIN_MEMORY_WINDOW,
 ) -> ProcessRow:
     """Summarise a process's samples as a result row.
 
     ``goroutine_counts`` maps each time at which the process's goroutine count changed to the new count.
     """
-    cpu, peak, peak_at = cpu_use(series)
+    cpu, cpu_peak, cpu_peak_at = cpu_use(series)
     span = series.times[-1] - series.times[0]
     count = len(series.times)
-    largest = series.rss.index(max(series.rss))
+    rss_peak_index = series.rss.index(max(series.rss))
     instances = len(dict.fromkeys(series.identities))
-    goroutines = pages.get(resource_sampling.GOROUTINES)
-    containers = summarise_containers(pages)
+    goroutines = metrics.get(resource_sampling.GOROUTINES)
+    containers = summarise_containers(metrics)
     open_files, open_files_peak = _last_and_peak(series.open_files)
     threads, threads_peak = _last_and_peak(series.threads)
     row: ProcessRow = {
@@ -65,40 +65,44 @@ def row_from_samples(
         "source": "/proc" if process_table.has_proc() else "ps",
         "rss": megabytes(series.rss[-1], 1),
         "rss_peak": megabytes(max(series.rss), count),
-        "rss_peak_at": series.times[largest],
+        "rss_peak_at": series.times[rss_peak_index],
         "cpu": measurement(cpu, "s", count, 2),
         "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
-        "cpu_share_peak": measurement(peak, "%", count, 1),
-        "cpu_share_peak_at": peak_at,
+        "cpu_share_peak": measurement(cpu_peak, "%", count, 1),
+        "cpu_share_peak_at": cpu_peak_at,
         "open_files": open_files,
         "open_files_peak": open_files_peak,
         "threads": threads,
         "threads_peak": threads_peak,
         "goroutines": int(goroutines["end"]) if goroutines else None,
         "goroutines_peak": int(goroutines["max"]) if goroutines else None,
-        "goroutines_peak_at": max(goroutine_counts.items(), key=lambda seen: seen[1] or 0)[0]
+        "goroutines_peak_at": max(goroutine_counts.items(), key=lambda change: change[1] or 0)[0]
         if goroutine_counts and goroutines
         else None,
         "restarts": 0 if target.transient else instances - 1,
         "ended": series.absent and not target.transient,
-        "growth": None if target.kind == "other" else memory_growth(series, window, shortest),
+        "growth": None if target.kind == "other" else memory_growth(series, window, min_trend_seconds),
         "open_files_growth": None,
         "goroutines_growth": None,
     }
     # Omit mapped_at_peak if it is 0, as on systems that do not report memory-mapped files separately.
-    if mapped := series.rss[largest] - series.private[largest]:
+    if mapped := series.rss[rss_peak_index] - series.private[rss_peak_index]:
         row["mapped_at_peak"] = megabytes(mapped, 1)
     if target.kind != "other":
-        row["open_files_growth"] = count_growth(series, series.open_files, window, min(shortest, MIN_COUNT_WINDOW))
-        row["goroutines_growth"] = count_growth(
-            series, values_at(series.times, goroutine_counts or {}), window, min(shortest, MIN_COUNT_WINDOW)
+        row["open_files_growth"] = count_growth(
+            series, series.open_files, window, min(min_trend_seconds, MIN_COUNT_WINDOW)
         )
-        hosted = containers["count_peak"] if containers and target.kind == "manager" else 0
-        row["rises"] = rising_usage.find_rising(series, values_at(series.times, goroutine_counts or {}), window, hosted)
+        row["goroutines_growth"] = count_growth(
+            series, values_at(series.times, goroutine_counts or {}), window, min(min_trend_seconds, MIN_COUNT_WINDOW)
+        )
+        hosted_containers = containers["count_peak"] if containers and target.kind == "manager" else 0
+        row["rises"] = rising_usage.find_rising(
+            series, values_at(series.times, goroutine_counts or {}), window, hosted_containers
+        )
     if target.kind == "manager":
         row["metrics"] = {
             name: values
-            for name, values in pages.items()
+            for name, values in metrics.items()
             if name.partition(":")[0]
             not in (
                 resource_sampling.CPU_WAITED,
@@ -113,9 +117,9 @@ def row_from_samples(
     return row
 
 
-def summarise_containers(pages: dict[str, dict[str, float]]) -> Containers | None:
+def summarise_containers(metrics: dict[str, dict[str, float]]) -> Containers | None:
     """Return the number and peak memory of a worker's containers, or None if no containers were seen."""
-    count, memory, shims = (pages.get(name) for name in resource_sampling.CONTAINERS)
+    count, memory, shims = (metrics.get(name) for name in resource_sampling.CONTAINERS)
     if count is None or memory is None or shims is None:
         return None
     return {
@@ -126,16 +130,16 @@ def summarise_containers(pages: dict[str, dict[str, float]]) -> Containers | Non
     }
 
 
-def row_from_metrics(target: resource_sampling.Target, pages: dict[str, dict[str, float]]) -> ProcessRow | None:
+def row_from_metrics(target: resource_sampling.Target, metrics: dict[str, dict[str, float]]) -> ProcessRow | None:
     """Build a process's result row from its scraped metrics alone. Return None if they lack its memory use.
 
     This is used when the process cannot be sampled directly, for example because only its address is known.
     """
-    rss, cpu = pages.get("process_resident_memory_bytes"), pages.get("process_cpu_seconds_total")
+    rss, cpu = metrics.get("process_resident_memory_bytes"), metrics.get("process_cpu_seconds_total")
     if rss is None:
         return None
-    files, goroutines = pages.get("process_open_fds"), pages.get(resource_sampling.GOROUTINES)
-    began = pages.get("process_start_time_seconds", {"start": 0, "end": 0, "max": 0})
+    files, goroutines = metrics.get("process_open_fds"), metrics.get(resource_sampling.GOROUTINES)
+    start_time = metrics.get("process_start_time_seconds", {"start": 0, "end": 0, "max": 0})
     return {
         "name": target.name,
         "kind": target.kind,
@@ -153,12 +157,12 @@ def row_from_metrics(target: resource_sampling.Target, pages: dict[str, dict[str
         "threads_peak": None,
         "goroutines": int(goroutines["end"]) if goroutines else None,
         "goroutines_peak": int(goroutines["max"]) if goroutines else None,
-        "restarts": int(began["end"] != began["start"]),
+        "restarts": int(start_time["end"] != start_time["start"]),
         "ended": False,
         "growth": None,
         "open_files_growth": None,
         "goroutines_growth": None,
-        "metrics": pages,
+        "metrics": metrics,
     }
 
 
@@ -169,28 +173,28 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
     """
     total = 0.0
     shares: list[tuple[float, float]] = []
-    before: tuple[float, float] | None = None
+    previous: tuple[float, float] | None = None
     if series.began_absent and series.cpu:
         total = series.cpu[0] or 0.0
-    for index, spent in enumerate(series.cpu):
-        if spent is None:
+    for index, cpu_seconds in enumerate(series.cpu):
+        if cpu_seconds is None:
             return None, None, None
         now = series.times[index]
         if index and series.identities[index] != series.identities[index - 1]:
             # The process restarted since the previous sample, so its CPU counter started again from zero.
-            total, before = total + spent, (now, spent)
+            total, previous = total + cpu_seconds, (now, cpu_seconds)
             continue
-        if before is not None:
-            total += spent - before[1]
-            if now > before[0]:
-                shares.append((100 * (spent - before[1]) / (now - before[0]), now))
-        before = (now, spent)
+        if previous is not None:
+            total += cpu_seconds - previous[1]
+            if now > previous[0]:
+                shares.append((100 * (cpu_seconds - previous[1]) / (now - previous[0]), now))
+        previous = (now, cpu_seconds)
     return (total, *max(shares)) if shares else (total, None, None)
 
 
 def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -> None:
     """Add a ``counters`` entry to each row of Warren, with series of its CPU time, memory, writes and commits."""
-    used, page_cpu, allocated, written = (
+    cpu_used, page_cpu, allocated, written = (
         read_metric(path, name)
         for name in (
             resource_sampling.CPU_USED,
@@ -208,7 +212,7 @@ def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -
             for now, current, previous in zip(samples.times[1:], samples.identities[1:], samples.identities)
             if current != previous
         )
-        cpu = used.get(name) or dict(zip(samples.times, samples.cpu)) or page_cpu.get(name, {})
+        cpu = cpu_used.get(name) or dict(zip(samples.times, samples.cpu)) or page_cpu.get(name, {})
         row["counters"] = {
             "cpu": counters.encode(cpu, restarts),
             "allocated": counters.encode(allocated.get(name, {}), restarts),
@@ -219,26 +223,26 @@ def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -
         }
 
 
-def add_heartbeat_errors(rows: list[ProcessRow], marks: dict[str, LogPosition], path: str) -> None:
+def add_heartbeat_errors(rows: list[ProcessRow], log_positions: dict[str, LogPosition], path: str) -> None:
     """Add the failed heartbeats of each worker whose log was read: their number, and their times."""
-    followed = read_metric(path, heartbeat_errors.METRIC)
+    counts_by_name = read_metric(path, heartbeat_errors.METRIC)
     for row in rows:
         if (row["kind"] == "worker" or row.get("hybrid")) and (log := row.get("log")):
-            begin, counts = marks[row["name"]], followed.get(row["name"], {})
-            if begin.path.startswith(journald.PREFIX) and (log["error"] or log["refused"]):
-                counts = heartbeat_errors.from_journal(begin.path, begin.cursor)
+            position, counts = log_positions[row["name"]], counts_by_name.get(row["name"], {})
+            if position.path.startswith(journald.PREFIX) and (log["error"] or log["refused"]):
+                counts = heartbeat_errors.from_journal(position.path, position.cursor)
             log[heartbeat_errors.METRIC] = int(max((count or 0 for count in counts.values()), default=0))
             row["counters"][heartbeat_errors.METRIC] = counters.encode(counts, [])
 
 
-def sampler_row(samples: Series, pages: dict[str, dict[str, float]], interval: float) -> SamplerRow | None:
+def sampler_row(samples: Series, metrics: dict[str, dict[str, float]], interval: float) -> SamplerRow | None:
     """Return a result row with the sampler's own overhead, or None if it recorded no samples."""
     if not samples.times:
         return None
     cpu = cpu_use(samples)[0]
     span = samples.times[-1] - samples.times[0]
-    scrapes, spent, failed, work = (
-        pages.get(name, {}).get("end", 0.0) for name in ("scrapes", "scrape_s", "scrapes_failed", "work_s")
+    scrapes, scrape_seconds, failed_scrapes, benchmark_seconds = (
+        metrics.get(name, {}).get("end", 0.0) for name in ("scrapes", "scrape_s", "scrapes_failed", "work_s")
     )
     return {
         "host": platform.node(),
@@ -250,12 +254,14 @@ def sampler_row(samples: Series, pages: dict[str, dict[str, float]], interval: f
         "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", len(samples.times), 2),
         "rss": megabytes(max(samples.rss), len(samples.times)),
         "scrapes": int(scrapes),
-        "scrape_time": measurement(1000 * spent / scrapes if scrapes else None, "ms", int(scrapes), 2),
-        "scrapes_failed": int(failed),
-        "slowness": measurement(work / TYPICAL_BENCHMARK_SECONDS if work else None, "1", 1, 1),
+        "scrape_time": measurement(1000 * scrape_seconds / scrapes if scrapes else None, "ms", int(scrapes), 2),
+        "scrapes_failed": int(failed_scrapes),
+        "slowness": measurement(
+            benchmark_seconds / TYPICAL_BENCHMARK_SECONDS if benchmark_seconds else None, "1", 1, 1
+        ),
     }
 
 
 def _last_and_peak(values: list[int | None]) -> tuple[int | None, int | None]:
-    known = [value for value in values if value is not None]
-    return (known[-1], max(known)) if known else (None, None)
+    readings = [value for value in values if value is not None]
+    return (readings[-1], max(readings)) if readings else (None, None)

@@ -193,12 +193,12 @@ class Sampler:
                 for watch in [watch for watch in nodes if watch.seen] or nodes
             }
             if workers and clock >= self._next_container_scan:
-                begun = time.process_time()
-                seen = {address: containers.measure_containers(address) for address in workers}
-                self._next_container_scan = clock + (time.process_time() - begun) / SCAN_CPU_SHARE
-                lines += [self._container_lines(watch, now, seen[address]) for address, watch in workers.items()]
+                cpu_before = time.process_time()
+                scans = {address: containers.measure_containers(address) for address in workers}
+                self._next_container_scan = clock + (time.process_time() - cpu_before) / SCAN_CPU_SHARE
+                lines += [self._container_lines(watch, now, scans[address]) for address, watch in workers.items()]
                 lines.append(
-                    f"{now:.2f},{OWN},{CONTAINERS_CPU},{sum(scan.cpu for scan in seen.values() if scan):.2f}\n"
+                    f"{now:.2f},{OWN},{CONTAINERS_CPU},{sum(scan.cpu for scan in scans.values() if scan):.2f}\n"
                 )
             own_metrics = {
                 "scrapes": self.scrapes,
@@ -218,30 +218,30 @@ class Sampler:
 
     def run(self, seconds: float) -> None:
         """Sample until ``seconds`` have passed or the sampler's folder is removed."""
-        begin = due = time.monotonic()
+        begin = sample_due = time.monotonic()
         scrape_at = folder_check_at = begin
         announced = False
-        while due - begin < seconds:
+        while sample_due - begin < seconds:
             now = time.monotonic()
             if now >= folder_check_at:
                 folder_check_at = now + FOLDER_CHECK_INTERVAL
                 if not os.path.isdir(self.folder):
                     return
             # Compare scheduled times, not actual times, so that jitter cannot postpone a scrape to the next sample.
-            pages = due + self.interval / 2 >= scrape_at
-            if pages:
-                scrape_at = due + self.scrape
-            self.tick(time.time(), pages=pages)
+            scrape_now = sample_due + self.interval / 2 >= scrape_at
+            if scrape_now:
+                scrape_at = sample_due + self.scrape
+            self.tick(time.time(), pages=scrape_now)
             if not announced:
                 announced = True
                 sys.stdout.write(f"{READY}\n")
                 sys.stdout.flush()
             # Keep to a fixed schedule, so that delays do not accumulate. Samples missed during a stall are skipped.
-            due += self.interval * max(1, -(-(time.monotonic() - due) // self.interval))
-            while due - time.monotonic() > REQUEST_POLL_INTERVAL:
+            sample_due += self.interval * max(1, -(-(time.monotonic() - sample_due) // self.interval))
+            while sample_due - time.monotonic() > REQUEST_POLL_INTERVAL:
                 time.sleep(REQUEST_POLL_INTERVAL)
                 self._start_captures()
-            time.sleep(max(0.0, due - time.monotonic()))
+            time.sleep(max(0.0, sample_due - time.monotonic()))
 
     def close(self) -> None:
         """Stop recording container events, and close the output files."""
@@ -259,20 +259,20 @@ class Sampler:
     def _start_captures(self) -> None:
         """Capture the profiles that the controller requested, and the heap of any process over its memory limit."""
         request = self.captures.read_new_requests()
-        by_kind = {"manager": request}
+        request_by_kind = {"manager": request}
         if request and captures.CONTAINERS in request[0].split("+"):
-            by_kind["worker"] = (captures.CONTAINERS, request[1])
+            request_by_kind["worker"] = (captures.CONTAINERS, request[1])
         for watch in self.watches:
             name, kind, url = watch.target.name, watch.target.kind, watch.target.profiles_url
             rss = watch.rss or watch.told.get("process_resident_memory_bytes", 0)
-            asked, too_large = by_kind.get(kind), self.captures.should_capture_heap(name, kind, rss)
-            if not (url and (asked or too_large)):
+            capture_request, too_large = request_by_kind.get(kind), self.captures.should_capture_heap(name, kind, rss)
+            if not (url and (capture_request or too_large)):
                 continue
             if not self._serves_own_page(watch):
                 self.captures.record_error(name, "it is not running, or another process has its profiling port")
                 continue
-            if asked:
-                self.captures.start(name, url, *asked)
+            if capture_request:
+                self.captures.start(name, url, *capture_request)
             if too_large:
                 self.captures.start_heap_capture(name, url)
 
@@ -295,8 +295,8 @@ class Sampler:
         """Record the number of unparsable records, with the first one as an example."""
         if records:
             example = " ".join(records[0].split())[:1000]
-            words = (source, watch.target.name, str(len(records)), example)
-            self._write(self._unreadable, ",".join(map(csv_cells.format_cell, words)) + "\n")
+            cells = (source, watch.target.name, str(len(records)), example)
+            self._write(self._unreadable, ",".join(map(csv_cells.format_cell, cells)) + "\n")
 
     def _sample_target(self, watch: TargetState, now: float, clock: float) -> str:
         """Sample the target, and return its line for resources.csv.
@@ -306,10 +306,10 @@ class Sampler:
         """
         usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
         if usage is None or usage.start != watch.start:
-            everywhere = clock >= watch.search_at
-            if everywhere:
+            search_everywhere = clock >= watch.search_at
+            if search_everywhere:
                 watch.search_at = clock + SEARCH_INTERVAL
-            watch.pid, _why = find(watch.target, everywhere=everywhere)
+            watch.pid, _why = find(watch.target, everywhere=search_everywhere)
             usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
             watch.start, watch.data_files, watch.growth = usage.start if usage is not None else "", {}, None
         if usage is None:
@@ -333,7 +333,7 @@ class Sampler:
             if not watch.owner[1]:
                 return self._mark_unavailable(watch, now)
             page = metrics_page.get(url, SCRAPE_TIMEOUT, first_line=not target.metrics_url)
-            received = now + time.monotonic() - clock
+            received_at = now + time.monotonic() - clock
             metrics = self._parse(watch, page)
             self.scrapes += 1
             watch.failures, watch.answered = 0, True
@@ -349,20 +349,20 @@ class Sampler:
         changed = [
             (name, value) for name, value in metrics.items() if name in COUNTERS or watch.told.get(name) != value
         ]
-        gone = "" if GOROUTINES in metrics else self._mark_unavailable(watch, now)
+        unavailable_line = "" if GOROUTINES in metrics else self._mark_unavailable(watch, now)
         watch.told = metrics
-        process, timestamps = csv_cells.format_cell(target.name), dict.fromkeys(COUNTERS, received)
-        return gone + "".join(
+        process, timestamps = csv_cells.format_cell(target.name), dict.fromkeys(COUNTERS, received_at)
+        return unavailable_line + "".join(
             f"{timestamps.get(name, now):.2f},{process},{csv_cells.format_cell(name)},{value:.15g}\n"
             for name, value in changed
         )
 
     def _parse(self, watch: TargetState, text: str) -> dict[str, float]:
         """Return the metrics on a target's page. Raises ValueError if the page is not of the expected kind."""
-        bad: list[str] = []
+        bad_lines: list[str] = []
         try:
             if watch.target.metrics_url:
-                metrics = metrics_page.parse_metrics(text, bad.append)
+                metrics = metrics_page.parse_metrics(text, bad_lines.append)
             else:
                 metrics = {GOROUTINES: float(metrics_page.parse_goroutine_count(text))}
         except ValueError:
@@ -371,7 +371,7 @@ class Sampler:
             raise
         watch.expected |= metrics.keys() & REQUIRED_METRICS
         self._record_unreadable(
-            PAGE, watch, bad or [f"a page without {name}" for name in sorted(watch.expected - metrics.keys())]
+            PAGE, watch, bad_lines or [f"a page without {name}" for name in sorted(watch.expected - metrics.keys())]
         )
         return metrics
 
@@ -418,11 +418,11 @@ class Sampler:
     @staticmethod
     def _cpu_time_line(watch: TargetState) -> str:
         """Return a metrics.csv line with a manager's CPU time, stamped with the time of the reading."""
-        used = None if watch.pid is None else process_table.cpu_clock(watch.pid)
+        cpu_seconds = None if watch.pid is None else process_table.cpu_clock(watch.pid)
         return (
             ""
-            if used is None
-            else f"{time.time():.2f},{csv_cells.format_cell(watch.target.name)},{CPU_USED},{used:.4f}\n"
+            if cpu_seconds is None
+            else f"{time.time():.2f},{csv_cells.format_cell(watch.target.name)},{CPU_USED},{cpu_seconds:.4f}\n"
         )
 
     @staticmethod
@@ -439,8 +439,8 @@ class Sampler:
         if watch.target.kind != "manager":
             return line
         # Take a new timestamp: on a busy host, this check happens noticeably later than the start of the sample.
-        asleep = f"{time.time():.2f},{name},{CPU_IDLE},1\n" if process_table.is_runnable(watch.pid) is False else ""
-        return line + asleep
+        idle_line = f"{time.time():.2f},{name},{CPU_IDLE},1\n" if process_table.is_runnable(watch.pid) is False else ""
+        return line + idle_line
 
     def _serves_own_page(self, watch: TargetState) -> bool:
         """Return whether the target's metrics or pprof page is served by the target's own process.
@@ -449,8 +449,8 @@ class Sampler:
         """
         if watch.pid is not None or watch.seen:
             return watch.pid is not None and serves_metrics_page(watch.target, watch.pid)
-        where = urlsplit(watch.target.metrics_url or watch.target.pprof_url or "")
-        port = where.port or 80
+        url = urlsplit(watch.target.metrics_url or watch.target.pprof_url or "")
+        port = url.port or 80
         if any(process_table.is_listening(other.pid, port) for other in self.watches if other.pid is not None):
             return False
         return serves_metrics_page(watch.target, None)

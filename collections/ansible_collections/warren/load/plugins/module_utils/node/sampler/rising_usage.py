@@ -39,25 +39,29 @@ def find_rising(
     since_restart = [index for index, process in enumerate(series.identities) if process == series.identities[-1]]
     rises = {}
     for name, values in (("goroutines", goroutines), ("open_files", series.open_files)):
-        known = [(series.times[index], value) for index in since_restart if (value := values[index]) is not None]
-        allowed = MIN_COUNT_RISE + (containers * GOROUTINES_PER_CONTAINER if name == "goroutines" else 0)
+        points = [(series.times[index], value) for index in since_restart if (value := values[index]) is not None]
+        min_rise = MIN_COUNT_RISE + (containers * GOROUTINES_PER_CONTAINER if name == "goroutines" else 0)
         if (
-            known
-            and min(value for now, value in known if now >= known[-1][0] - SUSTAINED_SECONDS) >= known[0][1] + allowed
+            points
+            and min(value for now, value in points if now >= points[-1][0] - SUSTAINED_SECONDS)
+            >= points[0][1] + min_rise
         ):
-            rises[name] = {"first": float(known[0][1]), "last": float(known[-1][1])}
+            rises[name] = {"first": float(points[0][1]), "last": float(points[-1][1])}
     begin, end = window
-    steady = [
+    steady_memory = [
         series.private[index] / MEGABYTE
         for index in since_restart
         if begin is not None and begin <= series.times[index] <= (end or series.times[-1])
     ]
-    if len(steady) >= 2 * PARTS:
+    if len(steady_memory) >= 2 * PARTS:
         # Use the minimum memory of each time slice, to filter out the sawtooth pattern of garbage collection.
-        floors = [min(steady[part * len(steady) // PARTS : (part + 1) * len(steady) // PARTS]) for part in range(PARTS)]
+        floors = [
+            min(steady_memory[part * len(steady_memory) // PARTS : (part + 1) * len(steady_memory) // PARTS])
+            for part in range(PARTS)
+        ]
         steps = [current - previous for previous, current in zip(floors, floors[1:])]
         # Memory that was given back by the end of the run was garbage that awaited a rare collection.
-        kept = series.private[since_restart[-1]] / MEGABYTE >= floors[0]
-        if kept and min(steps) >= MIN_MEMORY_RISE / (2 * PARTS) and sum(steps) >= MIN_MEMORY_RISE:
-            rises["memory"] = {"first": round(steady[0], 1), "last": round(steady[-1], 1)}
+        memory_stayed = series.private[since_restart[-1]] / MEGABYTE >= floors[0]
+        if memory_stayed and min(steps) >= MIN_MEMORY_RISE / (2 * PARTS) and sum(steps) >= MIN_MEMORY_RISE:
+            rises["memory"] = {"first": round(steady_memory[0], 1), "last": round(steady_memory[-1], 1)}
     return rises

@@ -79,26 +79,26 @@ def start(
     whether those images were already pulled, and is stored for collect(). The `sampler` module documents
     ``memory_limits`` and ``peers``.
     """
-    replaced = stop(folder)
+    replaced_run_id = stop(folder)
     supervision.remove([folder])
     state_folder.make(folder)
-    managers = {target.name: resource_sampling.find(target)[0] for target in targets if target.kind == "manager"}
+    manager_pids = {target.name: resource_sampling.find(target)[0] for target in targets if target.kind == "manager"}
     round_trips = {name: disk_and_network.measure_round_trip(address) for name, address in (peers or {}).items()}
-    paths = {target.name: _log_location(target) or "" for target in targets}
+    log_paths = {target.name: _log_location(target) or "" for target in targets}
     hybrids = [target.name for target in targets if is_hybrid(target)]
     workers = [target for target in targets if target.kind == "worker" or target.name in hybrids]
-    of_workers = {target.name: paths[target.name] for target in workers}
+    worker_logs = {target.name: log_paths[target.name] for target in workers}
     for target in workers:
-        stderr = worker_output.stderr_file(resource_sampling.find(target)[0], paths[target.name])
-        paths[worker_output.STDERR.format(target.name)] = stderr
+        stderr = worker_output.stderr_file(resource_sampling.find(target)[0], log_paths[target.name])
+        log_paths[worker_output.STDERR.format(target.name)] = stderr
     settings = {
         "hybrids": hybrids,
-        "worker_logs": {name: path for name, path in of_workers.items() if os.path.isfile(path)},
+        "worker_logs": {name: path for name, path in worker_logs.items() if os.path.isfile(path)},
         "sockets": dict(sockets or {}),
         "run_id": run_id,
         "memory_limits": dict(memory_limits or {}),
         "syncs": {
-            name: disk_and_network.measure_sync_times(pid) for name, pid in managers.items() if pid and time_syncs
+            name: disk_and_network.measure_sync_times(pid) for name, pid in manager_pids.items() if pid and time_syncs
         },
         "round_trips": {name: ms for name, ms in round_trips.items() if ms is not None},
         "targets": [asdict(target) for target in targets],
@@ -109,8 +109,8 @@ def start(
         "image_at_hand": images_pulled,
         "stats": {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file},
     }
-    marks = {name: asdict(log_lines.end_position(path)) for name, path in paths.items() if path}
-    for name, content in (("settings.json", settings), ("logs.json", marks)):
+    log_positions = {name: asdict(log_lines.end_position(path)) for name, path in log_paths.items() if path}
+    for name, content in (("settings.json", settings), ("logs.json", log_positions)):
         state_folder.write(os.path.join(folder, name), json.dumps(content))
     program = standalone.write(os.path.join(folder, "sampler.pyz"), resource_sampling)
     record, _seconds = supervision.start(
@@ -125,7 +125,7 @@ def start(
             ready_timeout=READY_TIMEOUT,
         )
     )
-    return record.pid, replaced
+    return record.pid, replaced_run_id
 
 
 def sync_times(folder: str) -> dict[str, float]:
@@ -140,17 +140,17 @@ def unreadable_at_start(folder: str, targets: Sequence[resource_sampling.Target]
     The memory of a process that cannot be read may still be on its metrics page.
     """
     series = read_series(os.path.join(folder, FILES["resources"]))
-    pages = read_metrics(os.path.join(folder, FILES["metrics"]))
+    metrics = read_metrics(os.path.join(folder, FILES["metrics"]))
     unreadable = {}
     for target in (target for target in targets if target.kind != "other"):
-        samples, page = series.get(target.name, Series()), pages.get(target.name, {})
+        samples, target_metrics = series.get(target.name, Series()), metrics.get(target.name, {})
         readable = {
             "process": samples.times,
-            "memory": samples.times or row_from_metrics(target, page),
-            "goroutines": resource_sampling.GOROUTINES in page,
+            "memory": samples.times or row_from_metrics(target, target_metrics),
+            "goroutines": resource_sampling.GOROUTINES in target_metrics,
             "open_files": any(count is not None for count in samples.open_files),
         }
-        if lacking := [what for what, is_readable in readable.items() if not is_readable]:
+        if lacking := [resource for resource, is_readable in readable.items() if not is_readable]:
             unreadable[target.name] = lacking
     return unreadable
 
@@ -181,7 +181,7 @@ def collect(
     try:
         targets, settings = resource_sampling.load(os.path.join(folder, "settings.json"))
         with open(os.path.join(folder, "logs.json"), encoding="utf-8") as stream:
-            marks = {name: log_lines.LogPosition(**raw) for name, raw in json.load(stream).items()}
+            log_positions = {name: log_lines.LogPosition(**raw) for name, raw in json.load(stream).items()}
     except (OSError, ValueError, TypeError):
         return _empty_result(f"There is no process data for {platform.node()}: no sampler was started there.")
     if settings["run_id"] != run_id:
@@ -189,7 +189,7 @@ def collect(
             f"There is no process data for {platform.node()}: its sampler belongs to run {settings['run_id']}."
         )
     # A process may exit after the last sample, so this function also checks which processes are still running.
-    ran = bool(stop(folder))
+    was_running = bool(stop(folder))
     # Record the time at which sampling ended, because any later resource use belongs to the next run.
     now = time.time()
     unreadable = read_parse_failures(os.path.join(folder, resource_sampling.UNREADABLE_FILE))
@@ -198,19 +198,19 @@ def collect(
     goroutines = read_metric(os.path.join(folder, FILES["metrics"]), resource_sampling.GOROUTINES)
     own_series = series.pop(resource_sampling.OWN, Series())
     result: SamplerResults = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
-    missing: dict[str, list[str]] = {}
-    captured = captures.Captures(folder, {})
+    names_by_note: dict[str, list[str]] = {}
+    capturer = captures.Captures(folder, {})
     for target in targets:
-        known = series.get(target.name, Series())
-        if known.times and not target.transient and not known.absent:
-            known.absent = not _is_running(known.identities[-1])
-        pages = metrics.get(target.name, {})
+        samples = series.get(target.name, Series())
+        if samples.times and not target.transient and not samples.absent:
+            samples.absent = not _is_running(samples.identities[-1])
+        target_metrics = metrics.get(target.name, {})
         row = (
-            row_from_samples(target, known, pages, window, goroutines.get(target.name), min_trend_seconds)
-            if known.times
-            else row_from_metrics(target, pages)
+            row_from_samples(target, samples, target_metrics, window, goroutines.get(target.name), min_trend_seconds)
+            if samples.times
+            else row_from_metrics(target, target_metrics)
         )
-        absent = not known.times and not target.transient
+        absent = not samples.times and not target.transient
         if absent and target.kind == "worker" and any(is_hybrid(other) for other in targets):
             result["unavailable"].append(IN_MANAGER.format(target.name))
             result.setdefault("_in_manager", []).append(target.name)
@@ -224,15 +224,15 @@ def collect(
         row["host"] = platform.node()
         if target.kind != "other":
             syncs = settings.get("syncs", {}).get(target.name, [])
-            row["disk"] = disk_and_network.disk_row(syncs, pages, row["restarts"])
-            row["grown_files"] = disk_and_network.largest_files(pages, data_folder.GROWTH)
-            row["rewritten_files"] = disk_and_network.largest_files(pages, data_folder.REWRITTEN)
+            row["disk"] = disk_and_network.disk_row(syncs, target_metrics, row["restarts"])
+            row["grown_files"] = disk_and_network.largest_files(target_metrics, data_folder.GROWTH)
+            row["rewritten_files"] = disk_and_network.largest_files(target_metrics, data_folder.REWRITTEN)
         if target.kind == "manager":
             row["round_trips"] = settings.get("round_trips", {})
         if settings.get("memory_limits"):
-            _capture_suspects(captured, target, row)
-        begin = marks.get(target.name)
-        counts = log_lines.count_since(begin) if begin is not None else None
+            _capture_suspects(capturer, target, row)
+        log_start = log_positions.get(target.name)
+        counts = log_lines.count_since(log_start) if log_start is not None else None
         row["log"] = counts.row() if counts is not None else None
         if counts is not None and counts.unreadable:
             unreadable.add(LOG_SOURCE, counts.first["unreadable"], target.name, counts.unreadable)
@@ -241,17 +241,17 @@ def collect(
         if target.name in settings.get("hybrids", ()):
             row["hybrid"] = True
         if target.kind == "worker" or row.get("hybrid"):
-            output = worker_output.summarise(target.name, row["pid"], marks, counts)
+            output = worker_output.summarise(target.name, row["pid"], log_positions, counts)
             result.setdefault("_worker_logs", []).append(output)
         result["rows"].append(row)
         notes = [] if why else missing_data_notes(target, row)
         for sentence in [*notes, *([LOST] if counts is not None and counts.lost else [])]:
-            missing.setdefault(sentence, []).append(target.name)
-    result["unavailable"] += [sentence.format(all_of(names)) for sentence, names in missing.items()]
+            names_by_note.setdefault(sentence, []).append(target.name)
+    result["unavailable"] += [sentence.format(all_of(names)) for sentence, names in names_by_note.items()]
     add_contention(result["rows"], series, os.path.join(folder, FILES["metrics"]), window)
     add_counters(result["rows"], series, os.path.join(folder, FILES["metrics"]))
-    add_heartbeat_errors(result["rows"], marks, os.path.join(folder, FILES["metrics"]))
-    if not ran and own_series.times:
+    add_heartbeat_errors(result["rows"], log_positions, os.path.join(folder, FILES["metrics"]))
+    if not was_running and own_series.times:
         result["unavailable"].append(
             f"The sampler on {platform.node()} ended {now - own_series.times[-1]:.0f} s before the run did: there is "
             "no data for that time."
@@ -268,10 +268,10 @@ def collect(
         )
         result["sampler"]["own_cpu"] = None if share is None else round(share, 1)
         result["sampler"]["machine"] = process_table.boot_id()[:8]
-        result["sampler"]["missed"] = 0.0 if ran else round(now - own_series.times[-1], 1)
+        result["sampler"]["missed"] = 0.0 if was_running else round(now - own_series.times[-1], 1)
     result["files"] = [_compress(folder, name) for name in FILES.values()]
     result["unreadable"] = unreadable.rows()
-    result["captures"], result["capture_errors"] = captured.pack(), captured.errors()
+    result["captures"], result["capture_errors"] = capturer.pack(), capturer.errors()
     stats = {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file}
     result["hollow"] = [
         fleet_stats.stats_between(settings["stats"][name], latest) for name, latest in stats.items() if latest
@@ -283,34 +283,39 @@ def collect(
             result["_missed_heartbeats"] = {**result.get("_missed_heartbeats", {}), **misses}
     if retired:
         logs = (hollow_log.read_stops(target.stats_file, set(retired)) for target in targets if target.stats_file)
-        result["_stops"] = {name: at for log in logs for name, at in log.items()}
+        result["_stops"] = {name: stopped_at for log in logs for name, stopped_at in log.items()}
     if settings["images"]:
-        events = Tally()
+        unreadable_events = Tally()
         lines = data_lines(
-            os.path.join(folder, containerd_events.WATCH_FILE), events.callback_for(containerd_events.WATCH_FILE)
+            os.path.join(folder, containerd_events.WATCH_FILE),
+            unreadable_events.callback_for(containerd_events.WATCH_FILE),
         )
-        seen = containerd_events.parse_lifetimes(lines, events.add)
+        lifetimes = containerd_events.parse_lifetimes(lines, unreadable_events.add)
         stale = bool(own_series.times) and now - own_series.times[-1] > settings["interval"] + STALE_SECONDS
-        if (stale or not ran) and seen["until"] is None:
-            seen["until"] = own_series.times[-1] if own_series.times else seen["since"]
-        result["containerd"] = {**seen, "unreadable": events.rows(), "image_at_hand": settings["image_at_hand"]}
+        if (stale or not was_running) and lifetimes["until"] is None:
+            lifetimes["until"] = own_series.times[-1] if own_series.times else lifetimes["since"]
+        result["containerd"] = {
+            **lifetimes,
+            "unreadable": unreadable_events.rows(),
+            "image_at_hand": settings["image_at_hand"],
+        }
     return result
 
 
-def _capture_suspects(captured: captures.Captures, target: resource_sampling.Target, row: ProcessRow) -> None:
+def _capture_suspects(capturer: captures.Captures, target: resource_sampling.Target, row: ProcessRow) -> None:
     """Profile each resource that a process may have overused. Timing has ended, so this skews no measurement."""
-    rose, pid, cpu = row.get("rises", {}), row["pid"], row["cpu_share"]
+    rises, pid, cpu = row.get("rises", {}), row["pid"], row["cpu_share"]
     busy = target.kind != "other" and cpu is not None and (cpu["value"] or 0) > BUSY_PERCENT
-    if not ((rose or busy) and pid and target.profiles_url) or row["ended"]:
+    if not ((rises or busy) and pid and target.profiles_url) or row["ended"]:
         return
     if not resource_sampling.serves_metrics_page(target, pid):
         return
     if busy:
-        captured.take(target.name, target.profiles_url, captures.COST, "cpu", COST_PROFILE_SECONDS)
-    if "goroutines" in rose:
-        captured.take(target.name, target.profiles_url, captures.LEAKS, "goroutine")
-    if "memory" in rose:
-        captured.take(target.name, target.profiles_url, captures.MEMORY, "heap")
+        capturer.take(target.name, target.profiles_url, captures.COST, "cpu", COST_PROFILE_SECONDS)
+    if "goroutines" in rises:
+        capturer.take(target.name, target.profiles_url, captures.LEAKS, "goroutine")
+    if "memory" in rises:
+        capturer.take(target.name, target.profiles_url, captures.MEMORY, "heap")
 
 
 def images_present(images: Sequence[str], sockets: Sequence[str] = ()) -> bool | None:

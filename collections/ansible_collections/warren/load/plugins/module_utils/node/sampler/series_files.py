@@ -45,13 +45,13 @@ def _ignore(_record: str) -> None:
 def read_parse_failures(path: str) -> Tally:
     """Read unreadable.csv, which lists the records that the sampler could not parse, and return their counts."""
     tally = Tally()
-    damaged = tally.callback_for(resource_sampling.UNREADABLE_FILE)
-    for line in data_lines(path, damaged):
+    on_unreadable = tally.callback_for(resource_sampling.UNREADABLE_FILE)
+    for line in data_lines(path, on_unreadable):
         try:
             source, name, count, example = map(unescape_formula, next(csv.reader([line]), []))
             tally.add(source, example, name, int(count))
         except (ValueError, csv.Error):
-            damaged(line)
+            on_unreadable(line)
     return tally
 
 
@@ -59,22 +59,22 @@ def read_series(path: str, on_unreadable: Callable[[str], None] = _ignore) -> di
     """Read resources.csv into a Series for each process name. ``on_unreadable`` is called with each corrupt line."""
     series_by_name: dict[str, Series] = {}
     for line in data_lines(path, on_unreadable):
-        words = line.rstrip("\n").split(",")
+        cells = line.rstrip("\n").split(",")
         # A full disk can truncate a line, and the next line is then joined to it.
-        if len(words) < 9 or JOINED_LINES.search(",".join(words[1:-7])):
+        if len(cells) < 9 or JOINED_LINES.search(",".join(cells[1:-7])):
             on_unreadable(line)
             continue
         # The process name comes from the inventory, and is the only field that may contain commas.
-        name = parse_cell(",".join(words[1:-7]))
-        pid, start_time, rss, private, cpu, files, threads = words[-7:]
+        name = parse_cell(",".join(cells[1:-7]))
+        pid, start_time, rss, private, cpu, files, threads = cells[-7:]
         series = series_by_name.setdefault(name, Series())
         try:
-            if not any(words[-7:]):
+            if not any(cells[-7:]):
                 series.absent = True
                 series.began_absent = series.began_absent or not series.times
                 continue
-            values = (_finite(words[0]), (int(pid), start_time), int(rss), int(private or rss))
-            rest = (_finite(cpu) if cpu else None, int(files) if files else None, int(threads) if threads else None)
+            values = (_finite(cells[0]), (int(pid), start_time), int(rss), int(private or rss))
+            optional = (_finite(cpu) if cpu else None, int(files) if files else None, int(threads) if threads else None)
         except ValueError:
             on_unreadable(line)
             continue
@@ -83,9 +83,9 @@ def read_series(path: str, on_unreadable: Callable[[str], None] = _ignore) -> di
         series.identities.append(values[1])
         series.rss.append(values[2])
         series.private.append(values[3])
-        series.cpu.append(rest[0])
-        series.open_files.append(rest[1])
-        series.threads.append(rest[2])
+        series.cpu.append(optional[0])
+        series.open_files.append(optional[1])
+        series.threads.append(optional[2])
     return series_by_name
 
 
@@ -94,9 +94,9 @@ def read_metrics(path: str, on_unreadable: Callable[[str], None] = _ignore) -> d
     metrics: dict[str, dict[str, dict[str, float]]] = {}
     for _time, name, metric, value in _metric_lines(path, on_unreadable):
         if value is not None:
-            known = metrics.setdefault(name, {}).setdefault(metric, {"start": value, "end": value, "max": value})
-            known["end"] = value
-            known["max"] = max(known["max"], value)
+            summary = metrics.setdefault(name, {}).setdefault(metric, {"start": value, "end": value, "max": value})
+            summary["end"] = value
+            summary["max"] = max(summary["max"], value)
     return metrics
 
 
@@ -106,30 +106,30 @@ def read_metric(path: str, metric: str) -> dict[str, dict[float, float | None]]:
     Most metrics are recorded only when they change. A value of None marks when the metric became unavailable.
     """
     values: dict[str, dict[float, float | None]] = {}
-    for when, name, line_metric, value in _metric_lines(path, _ignore, metric):
+    for timestamp, name, line_metric, value in _metric_lines(path, _ignore, metric):
         if line_metric == metric:
-            values.setdefault(name, {})[when] = value
+            values.setdefault(name, {})[timestamp] = value
     return values
 
 
 def _metric_lines(
-    path: str, unreadable: Callable[[str], None], containing: str = ""
+    path: str, on_unreadable: Callable[[str], None], containing: str = ""
 ) -> Iterator[tuple[float, str, str, float | None]]:
     """Yield ``(Unix time, process, metric, value)`` for each line of metrics.csv."""
-    for line in data_lines(path, unreadable):
+    for line in data_lines(path, on_unreadable):
         if containing.partition("{")[0] not in line:
             continue
         try:
             # Parse each line separately, so that an unclosed quote cannot swallow the following lines.
-            when, name, metric, value = map(unescape_formula, next(csv.reader([line]), []))
+            timestamp, name, metric, value = map(unescape_formula, next(csv.reader([line]), []))
             yield (
-                _finite(when),
+                _finite(timestamp),
                 name,
                 metric,
                 None if (metric, value) == (resource_sampling.GOROUTINES, "") else _finite(value),
             )
         except (ValueError, csv.Error):
-            unreadable(line)
+            on_unreadable(line)
 
 
 def _finite(text: str) -> float:

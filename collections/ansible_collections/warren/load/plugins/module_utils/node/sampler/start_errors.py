@@ -53,12 +53,14 @@ class StartErrors:
         line = raw.decode("utf-8", "replace").strip()
         message, error, component = _parse(line)
         text = ": ".join(filter(None, (message, error)))
-        words, ids = text.lower(), failure_reasons.ID.findall(line)
-        action, _colon, cause = words.removeprefix("warning: ").removeprefix("error: ").partition(": ")
-        if not _CONTAINERD.search(words) and _OTHER_WORK.search(f"{component} {action}"):
+        lowered, ids = text.lower(), failure_reasons.ID.findall(line)
+        action, _colon, cause = lowered.removeprefix("warning: ").removeprefix("error: ").partition(": ")
+        if not _CONTAINERD.search(lowered) and _OTHER_WORK.search(f"{component} {action}"):
             return
-        certain = bool(_CONTAINERD.search(words) or (_FAILED_STEP.search(words) and (ids or _SUBJECT.search(words))))
-        if not (certain or (ids and cause and (error or _TROUBLE.search(words)))):
+        certain = bool(
+            _CONTAINERD.search(lowered) or (_FAILED_STEP.search(lowered) and (ids or _SUBJECT.search(lowered)))
+        )
+        if not (certain or (ids and cause and (error or _TROUBLE.search(lowered)))):
             return
         reason = failure_reasons.generalise(_TASK.sub("", text))
         if reason in self._by_reason or len(self._by_reason) < (MAX_REASONS if certain else MAX_REASONS // 2):
@@ -73,17 +75,17 @@ class StartErrors:
 
 def _parse(line: str) -> tuple[str, str, str]:
     """Return the message, error and component of a line of JSON, of `key=value` fields, or of plain text."""
-    plain = ""
+    plain_text = ""
     if line.startswith("{"):
         try:
             fields = {key.lstrip("@"): value for key, value in json.loads(line).items() if isinstance(value, str)}
         except (ValueError, RecursionError):
-            fields, plain = {}, line
+            fields, plain_text = {}, line
     else:
         fields = {key: _unquote(value) for key, value in _FIELD.findall(line)}
         is_structured = fields.keys() & {"error", "err", "msg", "component"}
-        plain = _PREAMBLE.sub("", _FIELD.sub("", line) if is_structured else line).strip()
-    message = plain or fields.get("message") or fields.get("msg", "")
+        plain_text = _PREAMBLE.sub("", _FIELD.sub("", line) if is_structured else line).strip()
+    message = plain_text or fields.get("message") or fields.get("msg", "")
     return message, fields.get("error") or fields.get("err") or fields.get("reason", ""), fields.get("component", "")
 
 

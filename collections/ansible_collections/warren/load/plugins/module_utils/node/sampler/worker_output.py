@@ -31,20 +31,20 @@ def stderr_file(pid: int | None, log: str) -> str:
 
 
 def summarise(
-    name: str, pid: int | None, marks: dict[str, log_lines.LogPosition], counts: log_lines.Counts | None
+    name: str, pid: int | None, log_positions: dict[str, log_lines.LogPosition], counts: log_lines.Counts | None
 ) -> WorkerLog:
     """Summarise a worker's output. ``counts`` are those of its log, or None if that could not be read."""
-    stderr = marks.get(STDERR.format(name))
+    stderr = log_positions.get(STDERR.format(name))
     logs = (counts, log_lines.count_since(stderr) if stderr else None)
     reasons = [row for log in logs if log for row in log.start_errors.rows()]
-    output, place = _destination(pid, marks[name].path if name in marks else "")
+    output_kind, location = _destination(pid, log_positions[name].path if name in log_positions else "")
     return {
         "name": name,
         "node_id": (warren_nodes.command(pid).node_id if pid else "") or name,
         "pid": pid,
         "read": counts is not None,
-        "output": output,
-        "place": place,
+        "output": output_kind,
+        "place": location,
         "reasons": reasons,
     }
 
@@ -52,20 +52,22 @@ def summarise(
 def _destination(pid: int | None, log: str) -> tuple[str, str]:
     if log:
         return "journal" if log.startswith(journald.PREFIX) else "file", log.removeprefix(journald.PREFIX)
-    stdout, groups = _stream(pid, 1), process_table.read_text(f"{process_table.PROC}/{pid}/cgroup")
-    if (container := _DOCKER.search(groups)) and groups != process_table.read_text(f"{process_table.PROC}/self/cgroup"):
+    stdout, cgroups = _stream(pid, 1), process_table.read_text(f"{process_table.PROC}/{pid}/cgroup")
+    if (container := _DOCKER.search(cgroups)) and cgroups != process_table.read_text(
+        f"{process_table.PROC}/self/cgroup"
+    ):
         return "docker", container[1]
     if stdout.startswith(("/dev/pts/", "/dev/tty", "/dev/console")):
         return "terminal", stdout
     if stdout.startswith("pipe:") or stdout == os.devnull:
         return "discarded" if stdout == os.devnull else "pipe", ""
     # Unlike its open files, a process's unit is visible to every user.
-    unit = None if stdout.startswith("/") else _WARREN_UNIT.search(groups)
+    unit = None if stdout.startswith("/") else _WARREN_UNIT.search(cgroups)
     return ("journal", unit[1]) if unit else ("unknown", "")
 
 
-def _stream(pid: int | None, number: int) -> str:
+def _stream(pid: int | None, descriptor: int) -> str:
     try:
-        return os.readlink(f"{process_table.PROC}/{pid}/fd/{number}")
+        return os.readlink(f"{process_table.PROC}/{pid}/fd/{descriptor}")
     except OSError:
         return ""
