@@ -140,15 +140,15 @@ def shell_executable(action: ActionBase) -> Iterator[str]:
     """Yield the shell for a host's commands. Restore it afterwards, or Ansible would keep a command's override."""
     with _needed_to("run commands on hosts"):
         shell = action._connection._shell
-    before = getattr(shell, "executable", None)
+    original_executable = getattr(shell, "executable", None)
     try:
         executable = action._play_context.executable
     except CHANGED:
-        executable = before or constants.DEFAULT_EXECUTABLE
+        executable = original_executable or constants.DEFAULT_EXECUTABLE
     try:
         yield executable
     finally:
-        shell.executable = before
+        shell.executable = original_executable
 
 
 @contextlib.contextmanager
@@ -156,11 +156,11 @@ def unlogged_output(action: ActionBase) -> Iterator[None]:
     """Stop the connection from printing the output of commands, which ssh does with -vvv."""
     with _needed_to("keep a copied file out of the log"):
         options = action._connection._play_context
-        before, options.no_log = options.no_log, True
+        original_no_log, options.no_log = options.no_log, True
     try:
         yield
     finally:
-        options.no_log = before
+        options.no_log = original_no_log
 
 
 class UnpackedLocalModules(ActionBase):
@@ -170,20 +170,20 @@ class UnpackedLocalModules(ActionBase):
     still gets its own process, which Ansible starts as usual. Anywhere else, the module is packed.
     """
 
-    def _configure_module(self, *args: t.Any, **words: t.Any) -> t.Any:
+    def _configure_module(self, *args: t.Any, **kwargs: t.Any) -> t.Any:
         # A release of Ansible that passes other arguments, or has changed any part that we use, packs the module.
         with contextlib.suppress(*CHANGED, KeyError, ValueError):
-            if unpacked := self._unpacked_module(*args, **words):
+            if unpacked := self._unpacked_module(*args, **kwargs):
                 return unpacked
-        return super()._configure_module(*args, **words)
+        return super()._configure_module(*args, **kwargs)
 
     def _unpacked_module(
         self, module_name: str, module_args: dict[str, object], task_vars: dict[str, t.Any]
     ) -> tuple[object, str] | None:
         from ansible.executor.module_common import _BuiltModule
 
-        expected = ActionBase._configure_module.__annotations__["return"]
-        if expected != "tuple[_BuiltModule, str]" or not self._shares_installation(task_vars):
+        return_type = ActionBase._configure_module.__annotations__["return"]
+        if return_type != "tuple[_BuiltModule, str]" or not self._shares_installation(task_vars):
             return None
         path = module_loader.find_plugin(module_name, ".py", collection_list=self._task.collections) or ""
         if not (name := _import_name(path)):
@@ -255,19 +255,19 @@ def launch_script(import_name: str, module_args: dict[str, object]) -> bytes:
 
 
 class QuotedAsyncPython(ActionBase):
-    def _configure_module(self, *args: t.Any, **words: t.Any) -> t.Any:
+    def _configure_module(self, *args: t.Any, **kwargs: t.Any) -> t.Any:
         """Build the module. For an async task, launch Python through sh if the interpreter's path needs quoting.
 
         This works around ansible-core 2.19, which splits such a path into words.
         """
-        configured = super()._configure_module(*args, **words)
+        configured = super()._configure_module(*args, **kwargs)
         with contextlib.suppress(*CHANGED, ValueError):
-            built, path = configured
-            python = (built.shebang or "").removeprefix("#!")
+            module, path = configured
+            python = (module.shebang or "").removeprefix("#!")
             if self._task.async_val and shlex.quote(python) != python:
                 # This header is both a shell script that starts Python, and a Python string literal. pip does the same.
                 head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n".encode()
-                return dataclasses.replace(built, shebang="#!/bin/sh", b_module_data=head + built.b_module_data), path
+                return dataclasses.replace(module, shebang="#!/bin/sh", b_module_data=head + module.b_module_data), path
         return configured
 
 
@@ -304,16 +304,16 @@ def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variabl
 
 def inventory_variables(hostvars: Mapping[str, Variables], host: str) -> dict[str, object]:
     """Return a host's untemplated variables, without those from -e, set_fact and include_vars."""
-    raw, others = raw_host_vars(hostvars, host)[0], set[str]()
+    raw, excluded_names = raw_host_vars(hostvars, host)[0], set[str]()
     if not isinstance(hostvars, dict):
         with _needed_to("tell a playbook's arguments from the inventory's variables"):
             manager = t.cast("HostVars", hostvars)._variable_manager
-            others = {
+            excluded_names = {
                 *manager.extra_vars,
                 *manager._nonpersistent_fact_cache.get(host, ()),
                 *manager._vars_cache.get(host, ()),
             }
-    return {name: raw[name] for name in raw if name not in others}
+    return {name: raw[name] for name in raw if name not in excluded_names}
 
 
 def variables_beside(hostvars: Mapping[str, Variables], host: str, folder: str) -> Variables:
@@ -431,9 +431,9 @@ def parsed_inventories(hostvars: HostVars) -> set[str]:
 
 def inventory_entries(folder: str) -> list[str]:
     """Return the entries of an inventory folder that Ansible does not ignore."""
-    ignored = "|".join([r"^\.|^(?:host_vars|group_vars|vars_plugins)$", *constants.INVENTORY_IGNORE_PATTERNS])
+    pattern = "|".join([r"^\.|^(?:host_vars|group_vars|vars_plugins)$", *constants.INVENTORY_IGNORE_PATTERNS])
     endings = tuple(constants.INVENTORY_IGNORE_EXTS)
-    return [name for name in sorted(os.listdir(folder)) if not (name.endswith(endings) or re.search(ignored, name))]
+    return [name for name in sorted(os.listdir(folder)) if not (name.endswith(endings) or re.search(pattern, name))]
 
 
 def modules_in(path: str, task: Task, loader: DataLoader) -> list[str]:

@@ -22,11 +22,11 @@ BUGS = (LookupError, TypeError, ValueError, AttributeError, ArithmeticError, Nam
 def bug_message(error: BaseException) -> str:
     """Keep the traceback of ``error`` in a temporary file, and return a sentence that names both."""
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.startswith(COLLECTION)]
-    place = f" in {os.path.relpath(frames[-1].filename, COLLECTION)}, line {frames[-1].lineno}" if frames else ""
-    what = masked(untrusted.sanitise_line(f"{type(error).__name__}: {error}"))
+    location = f" in {os.path.relpath(frames[-1].filename, COLLECTION)}, line {frames[-1].lineno}" if frames else ""
+    error_text = masked(untrusted.sanitise_line(f"{type(error).__name__}: {error}"))
     path = _keep("".join(traceback.format_exception(error)))
     remedy = f"report it with the traceback in {path}" if path else "report it with this message"
-    return f"warren.load has a bug{place} ({what}): {remedy}."
+    return f"warren.load has a bug{location} ({error_text}): {remedy}."
 
 
 @functools.cache

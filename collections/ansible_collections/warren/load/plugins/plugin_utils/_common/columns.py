@@ -27,11 +27,11 @@ def width(text: str) -> int:
 
 def clean(text: object) -> str:
     """Return the text as one line without colors or control characters, so that it cannot move the cursor."""
-    bare = str(text)
-    if bare.isprintable():
-        return bare
-    bare = _ESCAPES.sub("", bare)
-    return "".join(" " if unicodedata.category(character) in ("Cc", "Zl", "Zp") else character for character in bare)
+    line = str(text)
+    if line.isprintable():
+        return line
+    line = _ESCAPES.sub("", line)
+    return "".join(" " if unicodedata.category(character) in ("Cc", "Zl", "Zp") else character for character in line)
 
 
 def clip(text: str, columns: int) -> str:
@@ -45,8 +45,8 @@ def clip(text: str, columns: int) -> str:
 def pad(text: str, columns: int, *, right: bool = False) -> str:
     """Truncate or pad the text to a width of exactly ``columns``. Right-align it if ``right`` is true."""
     text = clip(text, columns)
-    blank = " " * (columns - width(text))
-    return blank + text if right else text + blank
+    padding = " " * (columns - width(text))
+    return padding + text if right else text + padding
 
 
 def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> list[str]:
@@ -56,22 +56,22 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
     """
     below = " " * width(lead) if below is None else below
     lines: list[str] = []
-    line, used = lead, width(lead)
-    filled = False
+    line, used_columns = lead, width(lead)
+    has_word = False
     for word in _WORDS.findall(" ".join(clean(text).split())):
-        size = width(word)
-        if filled and used + 1 + size > columns:
+        piece_width = width(word)
+        if has_word and used_columns + 1 + piece_width > columns:
             lines.append(line)
-            line, used, filled = below, width(below), False
-        rest, size = (f" {word}", size + 1) if filled else (word, size)
-        while used < columns < used + size:  # a word stays whole if the prefix leaves no room
-            head, rest = _split(rest, columns - used)
+            line, used_columns, has_word = below, width(below), False
+        piece, piece_width = (f" {word}", piece_width + 1) if has_word else (word, piece_width)
+        while used_columns < columns < used_columns + piece_width:  # a word stays whole if the prefix leaves no room
+            head, piece = _split(piece, columns - used_columns)
             if (cut := head.rfind("/") + 1) > 1:  # break a path between its parts
-                head, rest = head[:cut], head[cut:] + rest
+                head, piece = head[:cut], head[cut:] + piece
             lines.append(line + head)
-            line, used, size = below, width(below), width(rest)
-        line, used, filled = line + rest, used + size, True
-    return [*lines, line] if filled or not lines else lines
+            line, used_columns, piece_width = below, width(below), width(piece)
+        line, used_columns, has_word = line + piece, used_columns + piece_width, True
+    return [*lines, line] if has_word or not lines else lines
 
 
 def with_command(text: str, command: str, lead: str, columns: int = WIDTH, style: str = "") -> list[Line]:
@@ -101,5 +101,5 @@ def _columns(character: str) -> int:
 def _split(text: str, columns: int) -> tuple[str, str]:
     """Split text into the longest prefix that fits, which is at least one character, and the rest."""
     widths = itertools.accumulate(map(_columns, text))
-    position = max(1, sum(1 for _used in itertools.takewhile(lambda used: used <= columns, widths)))
+    position = max(1, sum(1 for _used in itertools.takewhile(lambda used_columns: used_columns <= columns, widths)))
     return text[:position], text[position:]

@@ -57,8 +57,8 @@ def options_of(options: Mapping[str, object]) -> list[str]:
     """Return the arguments that give another playbook the same inventory, credentials and variables."""
     arguments = ["--become"] if options.get("become") else []
     for key, option in _OPTIONS.items():
-        given = options.get(key)
-        values = given if isinstance(given, (list, tuple)) else [given]
+        parsed_value = options.get(key)
+        values = parsed_value if isinstance(parsed_value, (list, tuple)) else [parsed_value]
         arguments += [f"{option}={value}" for value in values if value not in (None, "")]
     verbosity = options.get("verbosity")
     return arguments + ["--verbose"] * (verbosity if isinstance(verbosity, int) else 0)
@@ -76,11 +76,11 @@ def typed() -> Command:
     if inventory == constants.DEFAULT_HOST_LIST and "ANSIBLE_INVENTORY" not in os.environ:
         inventory = []
     variables: dict[str, object] = {}
-    for given in options.get("extra_vars") or ():
-        variables |= _variables(given)
+    for argument in options.get("extra_vars") or ():
+        variables |= _variables(argument)
     defaults = {key: getattr(constants, name, None) for key, name in _DEFAULTS.items()}
-    others = options.keys() - {"inventory", "extra_vars", "verbosity"}
-    chosen = {key: options[key] for key in others if options[key] != defaults.get(key)}
+    other_keys = options.keys() - {"inventory", "extra_vars", "verbosity"}
+    changed_options = {key: options[key] for key in other_keys if options[key] != defaults.get(key)}
     if list(options.get("tags") or ()) == ["all"]:  # the default
         del options["tags"]
     tags = [f"{option}{tag}" for key, option in TAG_OPTIONS.items() for tag in sorted(options.get(key) or ())]
@@ -88,7 +88,7 @@ def typed() -> Command:
         [display_path(Path(playbook)) for playbook in options.get("args") or ()],
         [display_path(Path(source)) for source in inventory],
         with_home(variables),
-        [*options_of(chosen), *prompts_of(chosen), *tags],
+        [*options_of(changed_options), *prompts_of(changed_options), *tags],
     )
 
 
@@ -105,9 +105,9 @@ def with_home(variables: Mapping[str, object]) -> dict[str, object]:
 def _expanded(path: str) -> str:
     if not path.startswith("~/"):
         return path
-    full = os.path.expanduser(path)
-    fixed, placeholder, _rest = full.partition("{")
-    return full if os.path.exists(os.path.dirname(fixed) if placeholder else full) else path
+    full_path = os.path.expanduser(path)
+    fixed_part, placeholder, _rest = full_path.partition("{")
+    return full_path if os.path.exists(os.path.dirname(fixed_part) if placeholder else full_path) else path
 
 
 class _TagHidingLoader(yaml.SafeLoader):
@@ -117,17 +117,17 @@ class _TagHidingLoader(yaml.SafeLoader):
 _TagHidingLoader.add_multi_constructor("!", lambda _loader, _tag, _node: REMOVED)
 
 
-def _variables(given: str) -> dict[str, object]:
+def _variables(argument: str) -> dict[str, object]:
     """Parse the argument of -e as Ansible does, but read no file and decrypt nothing."""
-    if given.endswith("/variables-of-the-parent.yml") and (names := load_extra_vars().get(FROM_PARENT)):
+    if argument.endswith("/variables-of-the-parent.yml") and (names := load_extra_vars().get(FROM_PARENT)):
         values = {name: load_extra_vars()[name] for name in [*names, FROM_PARENT]}
         return dict(json.loads(json.dumps(values, default=lambda _vaulted: REMOVED)))
-    if given.startswith("@"):
-        return {given: None}
-    if not given.startswith("{"):
-        return {str(name): str(value) for name, value in parse_kv(given).items()}
+    if argument.startswith("@"):
+        return {argument: None}
+    if not argument.startswith("{"):
+        return {str(name): str(value) for name, value in parse_kv(argument).items()}
     try:
-        return dict(json.loads(json.dumps(yaml.load(given, _TagHidingLoader), default=str)))
+        return dict(json.loads(json.dumps(yaml.load(argument, _TagHidingLoader), default=str)))
     except yaml.YAMLError:  # Ansible refuses it too
         return {}
 

@@ -16,19 +16,19 @@ MIN_RANGE = 4  # fewer consecutive hosts are named one by one
 NUMBERED = re.compile(r"(.*?)(\d+)")
 
 
-def folded(hosts: Iterable[str], most: int = MAX_ITEMS) -> str:
+def folded(hosts: Iterable[str], max_items: int = MAX_ITEMS) -> str:
     """Return the names in order, with ranges as in an inventory: ``manager-1, worker-[1:99]``."""
     items: list[str] = []
-    sizes: list[int] = []
+    host_counts: list[int] = []
     for _key, group in itertools.groupby(enumerate(sorted(map(_split, set(hosts)))), lambda pair: _run_key(*pair)):
         run = [host for _index, host in group]
         if len(run) >= MIN_RANGE:
             items.append(f"{run[0][0]}[{run[0][2]}:{run[-1][2]}]")
-            sizes.append(len(run))
+            host_counts.append(len(run))
         else:
             items += [prefix + digits for prefix, _number, digits in run]
-            sizes += [1] * len(run)
-    return truncate_list(items[:most] + [""] * sum(sizes[most:]), most)
+            host_counts += [1] * len(run)
+    return truncate_list(items[:max_items] + [""] * sum(host_counts[max_items:]), max_items)
 
 
 def _split(name: str) -> tuple[str, int, str]:

@@ -51,9 +51,9 @@ def collection_version() -> str:
 def make_private(file: Path) -> None:
     """Make a file private to its owner. Under sudo, also chown the file and its folder to the invoking user."""
     file.chmod(0o600)
-    caller = os.environ.get("SUDO_UID", "")
-    if caller.isdigit() and os.geteuid() == 0:
+    caller_uid = os.environ.get("SUDO_UID", "")
+    if caller_uid.isdigit() and os.geteuid() == 0:
         for path in (file, file.parent):
             # Changing the owner can fail, for example on NFS or for a uid that the container does not map.
             with contextlib.suppress(OSError):
-                os.chown(path, int(caller), -1, follow_symlinks=False)
+                os.chown(path, int(caller_uid), -1, follow_symlinks=False)

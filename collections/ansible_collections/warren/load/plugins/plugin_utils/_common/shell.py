@@ -64,10 +64,13 @@ class Command:
     def setting(self, **variables: object) -> Command:
         """Return this command with more variables, which override earlier ones."""
         # A setting's long name wins over its short one, wherever it stands.
-        given = {*self.variables, *names_in_files(self.variables)}
-        added = {long if (long := f"warren_load_{name}") in given else name: value for name, value in variables.items()}
-        kept = {name: value for name, value in self.variables.items() if name not in added}
-        return dataclasses.replace(self, variables=kept | added)
+        existing_names = {*self.variables, *names_in_files(self.variables)}
+        overrides = {
+            long_name if (long_name := f"warren_load_{name}") in existing_names else name: value
+            for name, value in variables.items()
+        }
+        unchanged = {name: value for name, value in self.variables.items() if name not in overrides}
+        return dataclasses.replace(self, variables=unchanged | overrides)
 
     def without_secrets(self) -> Command:
         """Leave out passwords, and replace any other value that holds a secret with REMOVED."""
@@ -82,9 +85,9 @@ class Command:
     def text(self, *, sudo: bool | None = None, user: str = "") -> str:
         """Return the line to paste. For ``sudo`` and ``user``, see `ansible`."""
         words = [word for source in self.inventory for word in ("-i", source)] + [*self.playbooks]
-        public = self.without_secrets()
-        words += public.options
-        for name, value in public.variables.items():
+        public_command = self.without_secrets()
+        words += public_command.options
+        for name, value in public_command.variables.items():
             placeholder = f"YOUR_{name.removeprefix('warren_load_').upper()}"
             words += ["-e", assignment(name, placeholder if value == REMOVED else value)]
         return ansible("playbook", *words, sudo=sudo, user=user, state_home=self.state_home)
@@ -108,8 +111,8 @@ def assignment(name: str, value: object) -> str:
     """Return the argument of -e that sets a variable."""
     if name.startswith("@"):
         return name
-    plain = isinstance(value, (str, int, float)) and _PLAIN_VALUE.fullmatch(str(value))
-    return f"{name}={value}" if plain else json.dumps({name: value}, ensure_ascii=not str(value).isprintable())
+    is_plain = isinstance(value, (str, int, float)) and _PLAIN_VALUE.fullmatch(str(value))
+    return f"{name}={value}" if is_plain else json.dumps({name: value}, ensure_ascii=not str(value).isprintable())
 
 
 def ansible(tool: str, *words: str, sudo: bool | None = None, user: str = "", state_home: str = "") -> str:
@@ -123,9 +126,9 @@ def ansible(tool: str, *words: str, sudo: bool | None = None, user: str = "", st
         name = executable(os.path.join(caller.programs, name))
     if (state_home := state_home or caller.state_home) and (prefix or caller.root) and not user:
         environment["XDG_STATE_HOME"] = state_home
-    collections = Path(COLLECTION).parents[2]
-    if prefix and not caller.sudo and collections.is_relative_to(os.path.expanduser("~/.ansible")):
-        environment.setdefault(_SEARCH_PATH, str(collections))  # the other account has another home
+    collections_dir = Path(COLLECTION).parents[2]
+    if prefix and not caller.sudo and collections_dir.is_relative_to(os.path.expanduser("~/.ansible")):
+        environment.setdefault(_SEARCH_PATH, str(collections_dir))  # the other account has another home
     return " ".join([*prefix, *(f"{key}={quote(value)}" for key, value in environment.items()), join(name, *words)])
 
 
@@ -142,8 +145,8 @@ def pip_install(*packages: str) -> str:
 
 def executable(path: str) -> str:
     """Return the shortest path that makes the shell run exactly this file."""
-    shown = display_path(Path(path))
-    return shown if os.sep in shown and "=" not in shown else path
+    short_path = display_path(Path(path))
+    return short_path if os.sep in short_path and "=" not in short_path else path
 
 
 def with_command(message: str, command: str) -> str:
@@ -156,8 +159,8 @@ def split_error(message: str) -> tuple[str, str]:
 
     Ansible passes on the error of a task or of a child playbook only as a string.
     """
-    text, separator, last = message.rpartition(":\n")
-    return (f"{text}.", last) if separator and _PLAYBOOK_CALL.fullmatch(last) else (message, "")
+    text, separator, last_line = message.rpartition(":\n")
+    return (f"{text}.", last_line) if separator and _PLAYBOOK_CALL.fullmatch(last_line) else (message, "")
 
 
 def shortened(message: str, length: int) -> str:
@@ -169,8 +172,8 @@ def shortened(message: str, length: int) -> str:
 
 def continued(command: str, columns: int) -> list[str]:
     """Break a command into lines that end with a backslash. A word or option is never split."""
-    first, *words = _WORD.findall(command)
-    lines = [first]
+    first_word, *words = _WORD.findall(command)
+    lines = [first_word]
     for word in words:
         if width(f"{lines[-1]} {word}") > columns:
             lines[-1:] = [f"{lines[-1]} \\", " "]
@@ -190,18 +193,18 @@ def quote(word: str) -> str:
 def shell() -> Shell:
     if inherited := os.environ.get(INHERITED):
         return Shell(**json.loads(inherited))
-    root = os.geteuid() == 0
-    sudo = root and os.environ.get("SUDO_USER", "root") != "root"
+    is_root = os.geteuid() == 0
+    sudo = is_root and os.environ.get("SUDO_USER", "root") != "root"
     sudo = sudo and not _INTERACTIVE.fullmatch(os.environ.get("SUDO_COMMAND", ""))
     # `make` adds .venv to PATH, and saves the original.
     playbook_program = shutil.which("ansible-playbook", path=os.environ.get("CALLERS_PATH"))
     folders = (
         os.path.dirname(os.path.abspath(path)) for path in (sys.argv[0], sys.executable, playbook_program) if path
     )
-    programs = next((folder for folder in folders if os.path.isfile(f"{folder}/ansible-playbook")), "")
-    on_path = not sudo and _same_file(playbook_program or "", f"{programs}/ansible-playbook")
+    programs_dir = next((folder for folder in folders if os.path.isfile(f"{folder}/ansible-playbook")), "")
+    on_path = not sudo and _same_file(playbook_program or "", f"{programs_dir}/ansible-playbook")
     state_home = os.environ.get("XDG_STATE_HOME", "") if sudo else ""
-    return Shell(root and not sudo, sudo, programs, on_path, _environment(), state_home)
+    return Shell(is_root and not sudo, sudo, programs_dir, on_path, _environment(), state_home)
 
 
 def _sudo(caller: Shell, sudo: bool | None, user: str = "") -> list[str]:
@@ -220,9 +223,9 @@ def _environment() -> dict[str, str]:
     return environment
 
 
-def _same_file(path: str, other: str) -> bool:
+def _same_file(path: str, other_path: str) -> bool:
     try:
-        return os.path.samefile(path, other)
+        return os.path.samefile(path, other_path)
     except OSError:
         return False
 

@@ -22,14 +22,14 @@ def display_path(folder: Path) -> str:
 
 def rate_text(arrivals: object, rate: float) -> str:
     """Describe a call schedule with the peak ``rate``, such as ``at 16.7/s (Poisson)`` or ``at 0 to 33.3/s (ramp)``."""
-    shown = number(rate)
+    peak = number(rate)
     return {
-        "constant": f"at {shown}/s (constant)",
-        "alternating": f"at {shown}/s (in turns with another cluster)",
-        "paired": f"at up to {shown}/s (in turns with another cluster)",
-        "ramp": f"at 0 to {shown}/s (ramp)",
-        "steps": f"at {number(rate / STEPS)} to {shown}/s ({STEPS} steps)",
-    }.get(str(arrivals), f"at {shown}/s (Poisson)")
+        "constant": f"at {peak}/s (constant)",
+        "alternating": f"at {peak}/s (in turns with another cluster)",
+        "paired": f"at up to {peak}/s (in turns with another cluster)",
+        "ramp": f"at 0 to {peak}/s (ramp)",
+        "steps": f"at {number(rate / STEPS)} to {peak}/s ({STEPS} steps)",
+    }.get(str(arrivals), f"at {peak}/s (Poisson)")
 
 
 _LIMITS = {
@@ -43,8 +43,8 @@ _LIMITS = {
 def highest_rate_text(throughput: t.Mapping[str, t.Any]) -> str:
     """Format the highest call rate, its range, and the bottleneck that limited it."""
     rate, limit = throughput["highest_rate"], throughput["limit"]
-    ends = "" if rate["low"] is None else f" ({rate['low']:.0f} to {rate['high']:.0f})"
-    return f"{rate['value']:.0f} calls/s{ends}, {_LIMITS[limit['of']]}: {limit['because']}"
+    range_text = "" if rate["low"] is None else f" ({rate['low']:.0f} to {rate['high']:.0f})"
+    return f"{rate['value']:.0f} calls/s{range_text}, {_LIMITS[limit['of']]}: {limit['because']}"
 
 
 # Deprecated aliases

@@ -33,23 +33,27 @@ class WriteCheck(Phase):
     def fold(self, run: FoldInput) -> Measurements:
         if not (faults := list(_at_risk(run))):
             return {}
-        last = next((step for step in reversed(run.steps) if step["phase"] == self.name), None)
-        check = write_check.combine(tree_at(run.records.get(last["key"]), "measurements") if last else None, faults)
-        if last and last["separate"]:
-            return {self.name: check, "steps": tree_at(run.measurements, "steps") | {last["key"]: check}}
+        last_step = next((step for step in reversed(run.steps) if step["phase"] == self.name), None)
+        check = write_check.combine(
+            tree_at(run.records.get(last_step["key"]), "measurements") if last_step else None, faults
+        )
+        if last_step and last_step["separate"]:
+            return {self.name: check, "steps": tree_at(run.measurements, "steps") | {last_step["key"]: check}}
         return {self.name: check}
 
 
 def _at_risk(run: FoldInput) -> Iterator[write_check.AtRisk]:
     """Yield each step that injected a fault into a manager."""
-    faults, probes = ([step["key"] for step in run.steps if step["phase"] == name] for name in ("faults", "probe"))
-    for fault, probe in zip(faults, probes, strict=False):
-        injection, polls = tree_at(run.records.get(fault), "measurements"), tree_at(run.records.get(probe))
+    fault_keys, probe_keys = (
+        [step["key"] for step in run.steps if step["phase"] == name] for name in ("faults", "probe")
+    )
+    for fault_key, probe_key in zip(fault_keys, probe_keys, strict=False):
+        injection, polls = tree_at(run.records.get(fault_key), "measurements"), tree_at(run.records.get(probe_key))
         if rows_at(injection, "rows") and (text_at(injection, "role") or run.seen.fault_target) != "worker":
-            injected = rows_at(tree_at(run.measurements, f"steps.{fault}") or run.measurements, "faults.faults")
-            times = t.cast("list[float]", polls.get("_acknowledged_at", []))
-            starts = [require(row, "start") for row in injected]
-            yield write_check.AtRisk(starts, times, tree_at(polls, "measurements.canaries"))
+            fault_rows = rows_at(tree_at(run.measurements, f"steps.{fault_key}") or run.measurements, "faults.faults")
+            acknowledged_times = t.cast("list[float]", polls.get("_acknowledged_at", []))
+            fault_starts = [require(row, "start") for row in fault_rows]
+            yield write_check.AtRisk(fault_starts, acknowledged_times, tree_at(polls, "measurements.canaries"))
 
 
 def write_entries(check: Measurements) -> Iterator[Entry]:
@@ -60,19 +64,19 @@ def write_entries(check: Measurements) -> Iterator[Entry]:
         return (count_at(check, name) or 0) + (count_at(canaries, name) or 0)
 
     if counts := t.cast("list[int]", check.get("last_second")):
-        fault = "each fault" if len(counts) > 1 else "the fault"
+        fault_text = "each fault" if len(counts) > 1 else "the fault"
         yield main_fact(
-            "Writes at Risk", f"{', '.join(map(str, counts))} acknowledged in the last second before {fault}"
+            "Writes at Risk", f"{', '.join(map(str, counts))} acknowledged in the last second before {fault_text}"
         )
     if files := tree_at(check, "files"):
-        shown = f"{files['shown']} of {files['ids']} acknowledged ids were in the manager's files at the cut"
-        yield main_fact("Power Cut", f"{shown}: " + (f"{check['lost']} lost" if files["tested"] else "not tested"))
+        found_text = f"{files['shown']} of {files['ids']} acknowledged ids were in the manager's files at the cut"
+        yield main_fact("Power Cut", f"{found_text}: " + (f"{check['lost']} lost" if files["tested"] else "not tested"))
     elif "lost" in check:
-        sent = ", ".join(f"{total(name)} {name}" for name in ("acknowledged", "refused", "ambiguous"))
+        sent_text = ", ".join(f"{total(name)} {name}" for name in ("acknowledged", "refused", "ambiguous"))
         unexpected = sum(count_at(check, name) or 0 for name in ("resurrected", "unasked"))
         outcome = f"{check['lost']} lost, {check['doubled']} duplicated, {unexpected} unexpected"
         if check.get("resent_doubled"):
             outcome += f", {check['resent_doubled']} duplicated by a retry"
-        yield main_fact("Creates", f"{sent}: {outcome}")
+        yield main_fact("Creates", f"{sent_text}: {outcome}")
     if "undeleted" in canaries:
         yield main_fact("Deletes", f"{canaries['deletes']} acknowledged: {canaries['undeleted']} lost")

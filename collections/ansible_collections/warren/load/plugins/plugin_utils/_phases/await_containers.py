@@ -51,49 +51,49 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
         return
     yield "Scheduler Burst"
     services, concurrency = count_at(measured, "create.services"), count_at(measured, "create.concurrency")
-    spent = value_at(measured, "create.duration")
+    create_seconds = value_at(measured, "create.duration")
     if services and concurrency:
-        took = f", took {number(spent)}s" if spent else ""
-        yield fact("Burst", f"{pluralize(services, 'create')}, {concurrency} at a time{took}")
+        duration_text = f", took {number(create_seconds)}s" if create_seconds else ""
+        yield fact("Burst", f"{pluralize(services, 'create')}, {concurrency} at a time{duration_text}")
     expected, unscheduled = read(measured, "await.expected"), read(measured, "await.unscheduled")
     ticks = int(require(scheduler, "ticks"))
-    if after := read(scheduler, "duration"):
+    if duration := read(scheduler, "duration"):
         scheduled = number(expected.value - unscheduled.value) if expected and unscheduled else "?"
-        text = f"{scheduled} of {expected} containers after {after}s"
+        text = f"{scheduled} of {expected} containers after {duration}s"
         yield main_fact("Scheduled", f"{text}, in {pluralize(ticks, 'scheduler tick')}")
     if rate := read(scheduler, "rate"):
         yield main_fact("Scheduling Rate", f"{rate} containers/min")
-    if placed := counts_at(measured, "await.placement"):
-        ready = count_at(measured, "await.nodes_ready")
-        of = f" (of {pluralize(ready, 'ready node')})" if ready else ""
-        yield fact("Placement", ("all on " if len(placed) == 1 else "") + _format_placement(placed) + of)
+    if placement := counts_at(measured, "await.placement"):
+        ready_nodes = count_at(measured, "await.nodes_ready")
+        ready_text = f" (of {pluralize(ready_nodes, 'ready node')})" if ready_nodes else ""
+        yield fact("Placement", ("all on " if len(placement) == 1 else "") + _format_placement(placement) + ready_text)
     rows = rows_at(scheduler, "rows")
     if not rows:
         return
     cells = tuple(
         (
-            str(place),
+            str(tick_number),
             f"{read(row, 't'):.1f}s",
             f"{read(row, 'duration')}s",
             *(str(row[name]) for name in ("services", "containers", "running")),
             _format_placement(counts_at(row, "nodes"), max_nodes=1),
         )
-        for place, row in enumerate(rows[:MAX_TICKS_SHOWN], 1)
+        for tick_number, row in enumerate(rows[:MAX_TICKS_SHOWN], 1)
     )
     yield Table(("Tick", "Began", "Took", "Services", "Containers", "Running", "On"), cells, (4, 8, 8, 9, 11, 8, 0))
     if ticks > MAX_TICKS_SHOWN:
         yield Note(f"  and {ticks - MAX_TICKS_SHOWN} more ticks, see results.json", "dim")
 
 
-def _format_placement(placed: dict[str, int], max_nodes: int = 3) -> str:
+def _format_placement(placement: dict[str, int], max_nodes: int = 3) -> str:
     """Format container counts by node, fullest first: ``worker-1 480, worker-2 20 and 3 more``.
 
     If there is only one node, return just its name.
     """
-    names = sorted(placed, key=lambda name: (-placed[name], name))
+    names = sorted(placement, key=lambda name: (-placement[name], name))
     if len(names) == 1:
         return clean(names[0])
-    return truncate_list([f"{clean(name)} {placed[name]}" for name in names], max_nodes)
+    return truncate_list([f"{clean(name)} {placement[name]}" for name in names], max_nodes)
 
 
 class Await(Phase):
@@ -157,10 +157,10 @@ class Await(Phase):
 
     def fold(self, run: FoldInput) -> Measurements:
         measured, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
-        burst = [step["phase"] for step in run.steps] == [Create.name, self.name]
+        is_burst = [step["phase"] for step in run.steps] == [Create.name, self.name]
         if not (measured and probes):
             return {}
-        return {self.name: probe_figures.with_overall_latency(measured, probes, with_burst=burst)}
+        return {self.name: probe_figures.with_overall_latency(measured, probes, with_burst=is_burst)}
 
 
 def _describe_burst(options: Options) -> Lines:

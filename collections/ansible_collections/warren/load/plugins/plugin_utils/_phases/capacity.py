@@ -93,13 +93,13 @@ def _section(document: Results) -> Iterator[Entry]:
     yield main_fact("Result", search["summary"])
     for text in texts_at(search, "evidence")[1:]:
         yield fact("Also at that size", text)
-    if ended := text_at(search, "ended"):
-        yield Fact("Search ended early", ended, "warning", brief=ended)
+    if end_reason := text_at(search, "ended"):
+        yield Fact("Search ended early", end_reason, "warning", brief=end_reason)
     if commits := _commits(search):
         yield main_fact("Raft commits", commits)
     growth = tree_at(search, "growth")
-    entry = main_fact if any(lookup(fit, "superlinear") for fit in growth.values()) else fact
-    yield entry("Faster than linear", _growth(growth))
+    make_fact = main_fact if any(lookup(fit, "superlinear") for fit in growth.values()) else fact
+    yield make_fact("Faster than linear", _growth(growth))
     if predicted := tree_at(search, "prediction"):
         kind = "extrapolated" if predicted["extrapolated"] else "interpolated"
         estimates = "; ".join(_estimate(name, predicted[name]) for name in PREDICTED if predicted[name])
@@ -159,9 +159,15 @@ class Capacity(Phase):
     )
 
     def arguments(self, options: Options) -> Arguments:
-        hollow = [options["python"], options["simulator"], "hollow-workers", "start", *options["_flags"]["hollow"]]
-        hollow += options["_flags"].get("client", [])
-        here = next(sampler for sampler in options["samplers"] if sampler["host"] == options["generator"])
+        hollow_command = [
+            options["python"],
+            options["simulator"],
+            "hollow-workers",
+            "start",
+            *options["_flags"]["hollow"],
+        ]
+        hollow_command += options["_flags"].get("client", [])
+        generator_sampler = next(sampler for sampler in options["samplers"] if sampler["host"] == options["generator"])
         return {
             "dimension": options["capacity_dimension"],
             "budget": options["capacity_budget"] or None,
@@ -181,15 +187,15 @@ class Capacity(Phase):
             "objectives": [row for row in options["objectives"] if SCENARIO in row.get("scenarios", [SCENARIO])],
             "clock_factor": timing.clock_factor(options),
             "hollow_workers": options["hollow_pid_file"],
-            "hollow_command": hollow + (["--ca-file", options["ca_file"]] if options["ca_file"] else []),
-            "processes": [process for process in here["processes"] if process["kind"] == "manager"],
+            "hollow_command": hollow_command + (["--ca-file", options["ca_file"]] if options["ca_file"] else []),
+            "processes": [process for process in generator_sampler["processes"] if process["kind"] == "manager"],
         }
 
     def deadline(self, options: Options) -> float:
         return options["capacity_budget"] + OVERRUN
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
-        start, most = settings["capacity_start"], settings["capacity_max"]
+        start, max_size = settings["capacity_start"], settings["capacity_max"]
         if settings["capacity_dimension"] == "replicas" and settings["kinds"]:
             raise SettingsError(
                 "warren_load_services_file sets the replicas: remove that setting, or choose another "
@@ -200,11 +206,13 @@ class Capacity(Phase):
                 "warren_load_services_file has a failing kind, whose records grow with time and not with the size of "
                 "the load: remove that kind, or run soak.yml."
             )
-        if start and most and start > most:
+        if start and max_size and start > max_size:
             raise SettingsError("warren_load_capacity_start is above warren_load_capacity_max: lower it.")
         if settings["capacity_budget"] < 2 * settings["latency_seconds"]:
-            least = clock(2 * settings["latency_seconds"])
-            raise SettingsError(f"warren_load_capacity_budget is too short to measure one size: give at least {least}.")
+            min_budget = clock(2 * settings["latency_seconds"])
+            raise SettingsError(
+                f"warren_load_capacity_budget is too short to measure one size: give at least {min_budget}."
+            )
 
     def add_demand(self, demand: Demand, options: Options) -> None:
         # The search chooses the later load sizes while it runs, so only the starting size can be counted.
@@ -216,27 +224,27 @@ class Capacity(Phase):
 
     def describe(self, options: Options) -> Lines:
         dimension = options["capacity_dimension"]
-        asked = options["capacity_max"] or MAX_SIZES[dimension]
-        fitting = size_that_fits(
+        asked_max = options["capacity_max"] or MAX_SIZES[dimension]
+        fitting_size = size_that_fits(
             _most_containers(options), dimension, options["kinds"], options["services"], options["replicas"]
         )
-        most = min(asked, fitting or asked)
-        default = FIRST_SIZES.get(dimension) or options["replicas" if dimension == "replicas" else "services"]
-        first = min(most, options["capacity_start"] or default)
-        sizes = f"from {first} up to {format_load_size(most, dimension)}{_fixed_load(options)}"
-        yield "Creates", f"{sizes}, until an objective fails"
+        max_size = min(asked_max, fitting_size or asked_max)
+        default_start = FIRST_SIZES.get(dimension) or options["replicas" if dimension == "replicas" else "services"]
+        first_size = min(max_size, options["capacity_start"] or default_start)
+        sizes_text = f"from {first_size} up to {format_load_size(max_size, dimension)}{_fixed_load(options)}"
+        yield "Creates", f"{sizes_text}, until an objective fails"
         yield (
             "Measures",
             f"latency, scheduler, heartbeats and memory for {number(options['latency_seconds'])} s at each size",
         )
-        if most < asked:
+        if max_size < asked_max:
             memory = options["memory"]
             yield (
                 NOTE,
-                f"Memory caps the search at {format_load_size(most, dimension)}: containers of "
+                f"Memory caps the search at {format_load_size(max_size, dimension)}: containers of "
                 f"{options['container_memory']:g} MB each may take {MEMORY_SHARE:.0%} of the {memory['available']} MB "
-                f"that are free on {holder(memory)}. To search up to {asked}, use -e warren_load_worker_kind=hollow "
-                "or workers with more memory."
+                f"that are free on {holder(memory)}. To search up to {asked_max}, use "
+                "-e warren_load_worker_kind=hollow or workers with more memory."
                 + ("" if "share" in memory or options.get("per_node") else f" {PLACEMENT.assumption}"),
             )
         fills_workers = options["real_workers"] and dimension in ("services", "replicas")
@@ -264,14 +272,14 @@ def _most_containers(options: Options) -> int | None:
 def _fixed_load(options: Options) -> str:
     """Return the words that follow the range of sizes in the plan. They describe what the search does not vary."""
     dimension, services = options["capacity_dimension"], options["services"]
-    work = workload(options["kinds"], "", options["replicas"])
-    modes = {kind.mode for kind in work.kinds}
+    service_mix = workload(options["kinds"], "", options["replicas"])
+    modes = {kind.mode for kind in service_mix.kinds}
     if GLOBAL not in modes:
-        base = {"services": f" of {options['replicas']} replicas", "replicas": f" of {services} services"}
-        return base.get(dimension, f" with {services} services x {options['replicas']}")
+        suffixes = {"services": f" of {options['replicas']} replicas", "replicas": f" of {services} services"}
+        return suffixes.get(dimension, f" with {services} services x {options['replicas']}")
     if dimension == "services":
         return f", {'each' if len(modes) == 1 else 'the global ones'} with a container on every node"
-    shares = list(zip(work.kinds, work.shares(services), strict=True))
+    shares = list(zip(service_mix.kinds, service_mix.shares(services), strict=True))
     per_node = sum(count for kind, count in shares if kind.mode == GLOBAL)
     replicas = sum(count * kind.replicas for kind, count in shares if kind.mode != GLOBAL)
     parts = (
@@ -290,11 +298,11 @@ def add_sampler_readings(
     if "sizes" not in (search := tree_at(measurements, "capacity")):
         return {}
     waits = manager_waits(resources, uncertainties).values()
-    hollow = process_waits(rows_at(resources, "others"), uncertainties).values()
+    hollow_waits = process_waits(rows_at(resources, "others"), uncertainties).values()
     sizes = []
     for row in rows_at(search, "sizes"):
         window = require(row, "started"), require(row, "ended")
-        seen = {
+        readings = {
             "memory": [
                 max(value for _at, value in points) / MEGABYTE for points in _readings_within(resources, "rss", window)
             ],
@@ -305,18 +313,18 @@ def add_sampler_readings(
             ],
             "cpu_wait": [min(100.0, 100 * share) for wait in waits if (share := wait.mean(window)) is not None],
         }
-        added = {name: round(max(values), 2) for name, values in seen.items() if values and row[name] is None}
-        added |= _commits_within(resources, window)
-        limit, memory = value_at(search, "memory_limit"), added.get("memory")
-        beyond = []
+        new_columns = {name: round(max(values), 2) for name, values in readings.items() if values and row[name] is None}
+        new_columns |= _commits_within(resources, window)
+        limit, memory = value_at(search, "memory_limit"), new_columns.get("memory")
+        new_failures = []
         if limit and memory and memory >= limit:
             text = f"Manager memory was {quantity(memory, 'MB')} (limit < {quantity(limit, 'MB')})"
-            beyond = [Failure(cause="memory", of=WARREN, evidence=text)]
-        starved = max((wait.mean(window) or 0.0 for wait in hollow), default=0.0)
-        failures = [_reattribute_failure(failure, starved) for failure in t.cast("list[Failure]", row["failures"])]
+            new_failures = [Failure(cause="memory", of=WARREN, evidence=text)]
+        wait_share = max((wait.mean(window) or 0.0 for wait in hollow_waits), default=0.0)
+        failures = [_reattribute_failure(failure, wait_share) for failure in t.cast("list[Failure]", row["failures"])]
         if not any(failure["cause"] == "heartbeats" and failure["of"] == WARREN for failure in failures):
-            beyond += _failed_heartbeats(resources, window)
-        sizes.append(row | added | {"failures": failures + beyond})
+            new_failures += _failed_heartbeats(resources, window)
+        sizes.append(row | new_columns | {"failures": failures + new_failures})
     changed: Measurements = {"capacity": add_conclusions(search | {"sizes": sizes})}
     if usage := tree_at(measurements, "resources"):
         note = {"unjudged": "the peak includes sizes that failed; the capacity search judges each size separately"}
@@ -328,22 +336,24 @@ def _failed_heartbeats(resources: Measurements, window: tuple[float, float]) -> 
     """Return a failure if the real workers logged enough errors for heartbeats that they sent in ``window``."""
     # A late heartbeat is logged when its deadline passes, so the first errors belong to the time before the window.
     sent_within = window[0] + min(HEARTBEAT, (window[1] - window[0]) / 2), window[1]
-    failed = {}
+    errors_by_worker = {}
     for worker in worker_rows(resources):
         start, end = sent_within
         totals = next(iter(counters.decode(text_at(worker, f"counters.{heartbeat_errors.METRIC}"))), [])
-        before, after = (max((total for at, total in totals if at <= moment), default=0) for moment in (start, end))
+        before, after = (
+            max((total for read_at, total in totals if read_at <= moment), default=0) for moment in (start, end)
+        )
         if after > before:
-            failed[text_at(worker, "name")] = int(after - before)
-    if (count := sum(failed.values())) < MIN_FAILED_CALLS:
+            errors_by_worker[text_at(worker, "name")] = int(after - before)
+    if (count := sum(errors_by_worker.values())) < MIN_FAILED_CALLS:
         return []
-    evidence = f"{truncate_list(list(failed), 2)} logged {pluralize(count, 'late or failed heartbeat')}"
+    evidence = f"{truncate_list(list(errors_by_worker), 2)} logged {pluralize(count, 'late or failed heartbeat')}"
     return [Failure(cause="heartbeats", of=WARREN, evidence=evidence)]
 
 
 def _commits_within(resources: Measurements, window: tuple[float, float]) -> dict[str, float]:
     """Return the number of Raft commits per second in ``window``, and their mean duration in ms, if they were seen."""
-    count, spent = (
+    rate, time_share = (
         sum(
             (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0])
             for points in _readings_within(resources, name, window)
@@ -351,17 +361,19 @@ def _commits_within(resources: Measurements, window: tuple[float, float]) -> dic
         )
         for name in ("commits", "commit_time")
     )
-    return {"commit_rate": round(count, 2), "commit_time": round(1e3 * spent / count, 2)} if count and spent else {}
+    return (
+        {"commit_rate": round(rate, 2), "commit_time": round(1e3 * time_share / rate, 2)} if rate and time_share else {}
+    )
 
 
-def _reattribute_failure(failure: Failure, starved: float) -> Failure:
+def _reattribute_failure(failure: Failure, wait_share: float) -> Failure:
     """Attribute a worker failure to the hollow (simulated) workers instead of Warren, if they were starved of CPU.
 
-    ``starved`` is the fraction of the time that the hollow workers waited for a CPU.
+    ``wait_share`` is the fraction of the time that the hollow workers waited for a CPU.
     """
-    if not is_starved(starved, unfinished=True) or failure["of"] != WARREN or failure["cause"] not in WORKER_CAUSES:
+    if not is_starved(wait_share, unfinished=True) or failure["of"] != WARREN or failure["cause"] not in WORKER_CAUSES:
         return failure
-    evidence = f"{failure['evidence']}, while hollow workers waited {min(1.0, starved):.0%} of the time for a CPU"
+    evidence = f"{failure['evidence']}, while hollow workers waited {min(1.0, wait_share):.0%} of the time for a CPU"
     return Failure(cause=failure["cause"], of=HOLLOW, evidence=evidence)
 
 
@@ -371,8 +383,8 @@ def _readings_within(
     """Yield each manager's (time, value) readings of the counter ``name`` between the two times in ``window``."""
     start, end = window
     for manager in rows_at(resources, "managers"):
-        for life in counters.decode(text_at(manager, f"counters.{name}")):
-            if points := [point for point in life if start <= point[0] <= end]:
+        for series in counters.decode(text_at(manager, f"counters.{name}")):
+            if points := [point for point in series if start <= point[0] <= end]:
                 yield points
 
 
@@ -380,8 +392,8 @@ def outcome_text(row: Measurements) -> str:
     """Return the table cell that says whether the cluster sustained a load size, e.g. "holds" or "fails: memory"."""
     if not row["failures"]:
         return "recovered" if row["recovery"] else "holds"
-    root = rank_failures(row)[0]
-    return f"{'not recovered' if row['recovery'] else 'fails'}: {LIMITED_BY.get(root['of'], root['cause'])}"
+    failure = rank_failures(row)[0]
+    return f"{'not recovered' if row['recovery'] else 'fails'}: {LIMITED_BY.get(failure['of'], failure['cause'])}"
 
 
 def exponent_text(exponent: object) -> str:
@@ -402,12 +414,12 @@ def _commits(search: Measurements) -> str:
 def _growth(growth: Measurements) -> str:
     if not growth:
         return f"unknown, because fewer than {MIN_SIZES} sizes held"
-    faster = [
+    clauses = [
         f"{NAMES[name]}, as {exponent_text(lookup(fit, 'exponent'))}"
         for name, fit in growth.items()
         if lookup(fit, "superlinear")
     ]
-    return "; ".join(faster) or "nothing that the data shows"
+    return "; ".join(clauses) or "nothing that the data shows"
 
 
 def _estimate(name: str, estimate: object) -> str:

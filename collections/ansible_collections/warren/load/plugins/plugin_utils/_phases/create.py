@@ -109,11 +109,11 @@ class Create(Phase):
             order = f"planned at {number(rate)}/s, {order if at_a_time == 1 else 'at most ' + order}"
         size, details = f"{options['services']} services x {options['replicas']}", ""
         if kinds := [_describe_kind(kind) for kind in options["kinds_shown"]]:
-            more = f" and {len(kinds) - MAX_KINDS_SHOWN} more kinds" if len(kinds) > MAX_KINDS_SHOWN else ""
+            overflow_text = f" and {len(kinds) - MAX_KINDS_SHOWN} more kinds" if len(kinds) > MAX_KINDS_SHOWN else ""
             counts = {"global": options.get("per_node"), "failing": options.get("failing")}
-            special = [f"{count} {name}" for name, count in counts.items() if count]
-            size = pluralize(options["services"], "service") + (f" ({', '.join(special)})" if special else "")
-            details = f": {', '.join(kinds[:MAX_KINDS_SHOWN])}{more}"
+            remarks = [f"{count} {name}" for name, count in counts.items() if count]
+            size = pluralize(options["services"], "service") + (f" ({', '.join(remarks)})" if remarks else "")
+            details = f": {', '.join(kinds[:MAX_KINDS_SHOWN])}{overflow_text}"
         # The kinds come last, because the short plan cuts a long line.
         yield "Creates", f"{size} = {options['containers']} containers, {order}{details}"
         if 0 < rate <= 1 and not options["fault"]:
@@ -139,12 +139,12 @@ class Create(Phase):
 
     def salvage(self, step: InterruptedStep) -> Measurements:
         counts = collections.Counter(str(event.get("event")) for event in step.events)
-        sent = [require(event, "t") for event in step.events if event.get("event") == "create"]
-        acknowledged = [require(event, "t") for event in step.events if event.get("event") in ("created", "found")]
+        sent_times = [require(event, "t") for event in step.events if event.get("event") == "create"]
+        reply_times = [require(event, "t") for event in step.events if event.get("event") in ("created", "found")]
         return {
             "services": step.options.get("services"),
             "replicas": step.options.get("replicas"),
             **{status: counts[status] for status in ("created", "found", "failed", "ambiguous")},
-            "first_sent": min(sent, default=None),
-            "last_acknowledged": max(acknowledged, default=None),
+            "first_sent": min(sent_times, default=None),
+            "last_acknowledged": max(reply_times, default=None),
         }

@@ -38,13 +38,13 @@ class Delete(Phase):
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         if load.awaited < len(load.batches):
             raise StepError(f"`{self.name}` needs running containers: add an `await` step before it.")
-        kept = [group for group in load.groups if not group.temporary]
-        if not 0 < len(kept) < len(load.groups):
+        lasting_groups = [group for group in load.groups if not group.temporary]
+        if not 0 < len(lasting_groups) < len(load.groups):
             raise StepError(
                 f"`{self.name}` needs services to delete and others to watch: give some kinds in the services file "
                 "`temporary: true`."
             )
-        load.groups = kept
+        load.groups = lasting_groups
 
     def estimate(self, options: Options) -> Span:
         seconds = WATCH_SECONDS / timing.speed_up(options)

@@ -46,20 +46,22 @@ def _section(document: Results) -> Iterator[Entry]:
     if not rows_at(measured, "faults.faults"):
         return
     yield "Faults"
-    first = value_at(measured, "create.first_sent")
+    load_start = value_at(measured, "create.first_sent")
     episodes = list(fault_episodes.each(measured))
-    for place, episode in enumerate(episodes, 1):
+    for fault_number, episode in enumerate(episodes, 1):
         for fault in rows_at(episode, "faults.faults"):
             start, end = require(fault, "start"), value_at(fault, "end")
-            when = f"{start - first:.1f}s after the first create" if first is not None else "under load"
+            start_text = f"{start - load_start:.1f}s after the first create" if load_start is not None else "under load"
             if end is not None:
-                lasted = f"for {end - start:.1f}s"
+                duration_text = f"for {end - start:.1f}s"
             else:
-                lasted = "for good" if fault["kind"] in FATAL or lookup(fault, "evidence.final") else "duration unknown"
-            name = f"Fault {place}" if len(episodes) > 1 else "Fault"
+                duration_text = (
+                    "for good" if fault["kind"] in FATAL or lookup(fault, "evidence.final") else "duration unknown"
+                )
+            name = f"Fault {fault_number}" if len(episodes) > 1 else "Fault"
             yield main_fact(
                 name,
-                f"{fault['kind']} of {fault['target']}, {when}, {lasted}",
+                f"{fault['kind']} of {fault['target']}, {start_text}, {duration_text}",
                 "" if end is None else f"; {fault['outcome']}",
             )
         for restart in fault_restarts.recorded(episode):
@@ -74,28 +76,28 @@ def _section(document: Results) -> Iterator[Entry]:
 
 def _latency_entries(episode: Measurements) -> Iterator[Entry]:
     """Yield the report's lines on the response times before, during and after a fault."""
-    around = tree_at(episode, "loss.latency")
+    latency = tree_at(episode, "loss.latency")
     periods = {
-        name: tree_at(around, name) for name in ("before", "during", "after") if value_at(around, f"{name}.calls")
+        name: tree_at(latency, name) for name in ("before", "during", "after") if value_at(latency, f"{name}.calls")
     }
     if not periods:
         return
     tail = "max" if any(tail_of(period["response_time"]) == "max" for period in periods.values()) else "p99"
-    for statistic, entry in (("p50", main_fact), (tail, fact)):
-        yield entry(
+    for statistic, make_fact in (("p50", main_fact), (tail, fact)):
+        yield make_fact(
             f"Latency {statistic}", ", ".join(f"{_time(period, statistic)} {name}" for name, period in periods.items())
         )
     counts = (
         f"{period['calls']} {name}" + (f" ({period['failed']} failed)" if period["failed"] else "")
         for name, period in periods.items()
     )
-    yield fact(f"Calls of {around['method']}", ", ".join(counts))
+    yield fact(f"Calls of {latency['method']}", ", ".join(counts))
 
 
 def _time(calls: Measurements, statistic: str) -> str:
     """Format a statistic of some calls' response times. Failed calls count as the slowest."""
-    time, allowed = read(calls, f"response_time.{statistic}"), {"p50": 0.5, "p99": 0.01}.get(statistic, 0.0)
-    return f"{time}ms" if time and require(calls, "failed") <= allowed * require(calls, "calls") else "no reply"
+    time, tail_share = read(calls, f"response_time.{statistic}"), {"p50": 0.5, "p99": 0.01}.get(statistic, 0.0)
+    return f"{time}ms" if time and require(calls, "failed") <= tail_share * require(calls, "calls") else "no reply"
 
 
 def _failover_entries(measured: Measurements) -> Iterator[Entry]:
@@ -104,8 +106,11 @@ def _failover_entries(measured: Measurements) -> Iterator[Entry]:
     if not failover:
         return
     if election := read(failover, "election"):
-        text, first = f"{failover['leader']}, {election:.2f}s after the fault began", read(failover, "first_write")
-        yield main_fact("New Leader", text, f"; its first write after {first:.2f}s" if first else "")
+        text, first_write = (
+            f"{failover['leader']}, {election:.2f}s after the fault began",
+            read(failover, "first_write"),
+        )
+        yield main_fact("New Leader", text, f"; its first write after {first_write:.2f}s" if first_write else "")
     since = "Start-up" if lookup(measured, "loss.restart") else "the Fault"
     name = f"Write Outage After {since}" if failover.get("imposed") else "Write Outage"
     yield fact(name, _outage_text(read(failover, "write_outage"), recovered=bool(failover["recovered"])))
@@ -132,15 +137,17 @@ def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
     text = f"{loss['down']} of {loss['workers']} went down"
     # While the only manager is unreachable, we cannot observe when it marks a worker down.
     if detection is not None and not lookup(measured, "failover.imposed"):
-        last = f" to {all_down:.1f}s" if all_down is not None and round(all_down, 1) > round(detection, 1) else ""
-        text += f" {detection:.1f}s{last} after the fault began"
-    returned = read(loss, "returned")
-    back = f", {returned}s after the fault ended" if returned and not returned.at_least else ""
-    yield main_fact("Workers", f"{text}; {loss['ready_end']} ready in the end{back}")
-    replacement, restored = value_at(loss, "replacement"), value_at(loss, "restored")
+        range_end = f" to {all_down:.1f}s" if all_down is not None and round(all_down, 1) > round(detection, 1) else ""
+        text += f" {detection:.1f}s{range_end} after the fault began"
+    return_time = read(loss, "returned")
+    return_text = f", {return_time}s after the fault ended" if return_time and not return_time.at_least else ""
+    yield main_fact("Workers", f"{text}; {loss['ready_end']} ready in the end{return_text}")
+    replacement, restore_time = value_at(loss, "replacement"), value_at(loss, "restored")
     text = f"{loss['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
-    text += f", all running again after {restored:.1f}s" if restored is not None else f", {loss['missing']} missing"
-    if replacement or restored:
+    text += (
+        f", all running again after {restore_time:.1f}s" if restore_time is not None else f", {loss['missing']} missing"
+    )
+    if replacement or restore_time:
         text += " (counted from the fault's start)"
     yield main_fact("Containers", text)
 
@@ -183,17 +190,17 @@ class Faults(FaultPhase):
             start = (
                 "the previous recovery" if step["fault"]["after"] else f"the start of {step['beside'] or 'the step'}"
             )
-        times = f"; {step['rounds']} times, each after a recovery" if step["rounds"] > 1 else ""
-        yield "Fault", fault_plans.describe_fault(options["fault"], start) + times
+        rounds_text = f"; {step['rounds']} times, each after a recovery" if step["rounds"] > 1 else ""
+        yield "Fault", fault_plans.describe_fault(options["fault"], start) + rounds_text
         if options["fault"].get("final"):
             yield "Measures", "whether the files that the cut leaves have each acknowledged id"
         elif not ("fault" in step and step["fault"]["after"]):
-            writes = f"; then {options['generator']} checks every acknowledged create"
-            writes = writes if "audit_writes" in options["phases"] else ""
+            check_text = f"; then {options['generator']} checks every acknowledged create"
+            check_text = check_text if "audit_writes" in options["phases"] else ""
             yield (
                 "Measures",
                 f"writes, reads and the known leader on every manager, {number(rate)} times a second (resolution "
-                f"{1000 / rate:.0f} ms); node and container states{writes}",
+                f"{1000 / rate:.0f} ms); node and container states{check_text}",
             )
         for sentence in fault_plans.explain_effects(options["fault"], options["fixed"]):
             yield NOTE, Remark(sentence)
@@ -208,8 +215,8 @@ class Faults(FaultPhase):
             run.steps, run.records, run.seen.hosts, run.seen.generator, run.seen.fault_target
         )
         resources = tree_at(run.measurements, "resources")
-        if ended := tree_at(resources, "ended"):
+        if exits := tree_at(resources, "ended"):
             processes = (row for kind in ("managers", "workers") for row in rows_at(resources, kind))
-            crashed = sum(any(fault_exits.own_exits(row, measured)) for row in processes)
-            measured["resources"] = resources | {"crashed": ended | {"value": crashed}}
+            crash_count = sum(any(fault_exits.own_exits(row, measured)) for row in processes)
+            measured["resources"] = resources | {"crashed": exits | {"value": crash_count}}
         return measured

@@ -52,25 +52,27 @@ def _section(document: Results) -> Iterator[Entry]:
     rounds = f"{leaked['rounds']} rounds" if require(leaked, "rounds") > 1 else "1 round"
     yield f"Left by Each of {leaked['churned']} Deleted Services, in {rounds}"
     services, records = read(leaked, "service_records"), read(leaked, "container_records")
-    running = leaked["still_running"]
+    still_running = leaked["still_running"]
     yield fact("Services", f"{services}" if services else "not measured")
     text = f"{records}" if records else "not measured"
-    yield fact("Container Records", text + (f"; {running} of them are still running" if running else ""))
+    yield fact("Container Records", text + (f"; {still_running} of them are still running" if still_running else ""))
     width = max((len(clean(text_at(row, "process"))) for row in rows_at(leaked, "held")), default=0)
 
     def process(row: Measurements) -> str:
         return pad(clean(text_at(row, "process")), width)
 
-    held = rows_at(leaked, "held")
-    growing_first = dict.fromkeys(text_at(row, "process") for row in sorted(held, key=lambda row: not row["grew"]))
-    shown, hidden = list(growing_first)[:MAX_PROCESSES], list(growing_first)[MAX_PROCESSES:]
-    if hidden:
-        yield fact("Not Shown", f"{len(hidden)} of {len(growing_first)} processes, see results.json")
-    for row in (row for row in held if text_at(row, "process") in shown):
+    resource_rows = rows_at(leaked, "held")
+    growing_first = dict.fromkeys(
+        text_at(row, "process") for row in sorted(resource_rows, key=lambda row: not row["grew"])
+    )
+    shown_processes, hidden_processes = list(growing_first)[:MAX_PROCESSES], list(growing_first)[MAX_PROCESSES:]
+    if hidden_processes:
+        yield fact("Not Shown", f"{len(hidden_processes)} of {len(growing_first)} processes, see results.json")
+    for row in (row for row in resource_rows if text_at(row, "process") in shown_processes):
         text = f"{read(row, 'per_service')} {row['unit']}{_format_interval(row)}"
-        lead = f"{process(row)}  {_HELD_NAMES[text_at(row, 'what')]:<24}"
+        label = f"{process(row)}  {_HELD_NAMES[text_at(row, 'what')]:<24}"
         change = f"{read(row, 'before')} → {read(row, 'after')}"
-        yield Fact(lead, f"{text}; {change}", "warning" if row["grew"] else "", aligned=True)
+        yield Fact(label, f"{text}; {change}", "warning" if row["grew"] else "", aligned=True)
     for row in rows_at(document["measurements"], "profiles.growth"):
         text = f"{read(row, 'per_service')} KB ({read(row, 'per_service.low')} to {read(row, 'per_service.high')})"
         yield Fact(process(row), f"heap of {clean(text_at(row, 'function'))}  {text}", "warning", aligned=True)
@@ -107,6 +109,6 @@ class Footprint(Phase):
     def fold(self, run: FoldInput) -> Measurements:
         footprints = [rows_at(footprint, "hosts") for footprint in run.of_phase(self.name) if "hosts" in footprint]
         # A side-by-side round times its deletes, but does not count what they leak.
-        settled = [footprint for footprint in run.of_phase(Settle.name) if "deleted" in footprint]
-        leaked = leaks(settled, footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
+        settle_rounds = [footprint for footprint in run.of_phase(Settle.name) if "deleted" in footprint]
+        leaked = leaks(settle_rounds, footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
         return {"leaks": leaked} if leaked else {}

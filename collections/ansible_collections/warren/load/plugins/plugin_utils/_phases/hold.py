@@ -43,14 +43,14 @@ def too_short_note(remedy: str, *, expected: bool = False) -> tuple[str, str]:
 
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's Soak section: how long the load was held, the services replaced, and resource growth."""
-    held = tree_at(document["measurements"], "hold")
-    if not held:
+    hold = tree_at(document["measurements"], "hold")
+    if not hold:
         return
     yield "Soak"
-    yield main_fact("Held", f"{read(held, 'duration')}s, checked {held['looks']} times")
-    if least := read(held, "running_least"):
-        yield fact("Fewest Containers Running", f"{least}% of {held['containers']}")
-    if churn := tree_at(held, "churn"):
+    yield main_fact("Held", f"{read(hold, 'duration')}s, checked {hold['looks']} times")
+    if lowest_percent := read(hold, "running_least"):
+        yield fact("Fewest Containers Running", f"{lowest_percent}% of {hold['containers']}")
+    if churn := tree_at(hold, "churn"):
         text = f"{churn['deleted']} deleted, {churn['created']} created in {churn['cycles']} cycles"
         yield main_fact("Services Replaced", text + (f", {churn['failed']} failed" if churn["failed"] else ""))
         yield fact("Records Left Behind", f"{churn['records_left']}; the run purged {churn['records_purged']}")
@@ -129,9 +129,9 @@ class Hold(Phase):
     def describe(self, options: Options) -> Lines:
         text = f"the load for {timing.time_text(options['hold'])}"
         if options["churn"]:
-            share = max(1, round(options["churn"] * options["services"] / 100))
+            per_cycle = max(1, round(options["churn"] * options["services"] / 100))
             total, interval = _replaced(options), timing.time_text(options["churn_interval"])
-            text += f", replacing {pluralize(share, 'service')} every {interval}, {total} in all"
+            text += f", replacing {pluralize(per_cycle, 'service')} every {interval}, {total} in all"
         yield "Holds", text
         if options["hold"] < MIN_STEADY_SECONDS:
             yield too_short_note("Hold the load for longer (warren_load_hold).", expected=True)

@@ -30,9 +30,9 @@ def _section(document: Results) -> Iterator[Entry]:
     if steps := kills(document["measurements"]):
         yield "Killed Containers"
     for key, step in steps.items():
-        killed, left = count_at(step, "killed") or 0, count_at(step, "unreplaced") or 0
-        when = f"{'after' if left else 'within'} {read(step, 'time')}s"
-        yield main_fact(key if len(steps) > 1 else "Replaced", f"{killed - left} of {killed} {when}")
+        killed, unreplaced = count_at(step, "killed") or 0, count_at(step, "unreplaced") or 0
+        time_text = f"{'after' if unreplaced else 'within'} {read(step, 'time')}s"
+        yield main_fact(key if len(steps) > 1 else "Replaced", f"{killed - unreplaced} of {killed} {time_text}")
 
 
 class KillContainers(Phase):
@@ -64,8 +64,8 @@ class KillContainers(Phase):
             )
 
     def estimate(self, options: Options) -> Span:
-        noticed, speed_up = STATUS_CHECK + HEARTBEAT, timing.speed_up(options)
-        return STATUS_CHECK / speed_up, (noticed + timing.MAX_START_SECONDS) / speed_up
+        seconds_to_notice, speed_up = STATUS_CHECK + HEARTBEAT, timing.speed_up(options)
+        return STATUS_CHECK / speed_up, (seconds_to_notice + timing.MAX_START_SECONDS) / speed_up
 
     def describe(self, options: Options) -> Lines:
         count = min(victims.COUNT, options["services"])

@@ -64,8 +64,8 @@ def _generators_section(document: Results) -> Iterator[Entry]:
     if not rows:
         return
     yield "Generators"
-    head = ("Generator", "Sent", _tail_statistic(rows), "Send lag p99", "Clock ahead", "Audit")
-    yield Table(head, tuple(_generator(row, _tail_statistic(rows)) for row in rows), (16, 16, 9, 13, 17, 0))
+    headings = ("Generator", "Sent", _tail_statistic(rows), "Send lag p99", "Clock ahead", "Audit")
+    yield Table(headings, tuple(_generator(row, _tail_statistic(rows)) for row in rows), (16, 16, 9, 13, 17, 0))
 
 
 def _generator(row: Measurements, tail: str) -> tuple[str, ...]:
@@ -74,8 +74,8 @@ def _generator(row: Measurements, tail: str) -> tuple[str, ...]:
     if (offset := read(row, "clock_offset")) and offset.low is not None and offset.high is not None:
         clock = f"{1e3 * offset.value:+.1f} ± {500 * (offset.high - offset.low):.1f} ms"
     audit = "lost" if row["lost"] else "fit to measure" if lookup(row, "audit.valid") else "not fit to measure"
-    shown = ("–" if time is None else quantity(time, "ms") for time in times)
-    return (text_at(row, "name"), f"{row['sent']} of {row['calls']}", *shown, clock, audit)
+    time_cells = ("–" if time is None else quantity(time, "ms") for time in times)
+    return (text_at(row, "name"), f"{row['sent']} of {row['calls']}", *time_cells, clock, audit)
 
 
 def _result_paths(statistic: str) -> tuple[str, ...]:
@@ -115,7 +115,7 @@ class Latency(timed_calls.Calls):
         Measure("api-latency-p99", "API latency p99", "ms", tail=True, rpc=_LIST, paths=_result_paths("p99"), row=20),
         Measure("cpu-per-call", "CPU per call", "ms", part_of="manager-cpu", paths=_CPU_PER_CALL, row=30),
         Measure("background-cpu", "Background CPU", "%", part_of="manager-cpu", paths=_BACKGROUND_CPU, row=35),
-        *(measure for at, method in enumerate(_OTHER_RPCS) for measure in _rpc_measures(method, 42 + 2 * at)),
+        *(measure for index, method in enumerate(_OTHER_RPCS) for measure in _rpc_measures(method, 42 + 2 * index)),
         Measure("slowest-call", "Slowest call", "ms", tail=True, paths=("latency.turns.slowest_call",), row=75),
         Measure(
             "allocated-per-call", "Allocated per call", "KB", primary=True, paths=("cost.allocated_per_call",), row=40
@@ -152,19 +152,21 @@ class Latency(timed_calls.Calls):
         return low + timed_calls.warm_up(options), high + timed_calls.warm_up(options)
 
     def samples(self, options: Options) -> int:
-        judged = not options["latency_concurrency"] and options["latency_arrivals"] not in RISING
-        return options["latency_calls"] if judged else 0
+        is_judged = not options["latency_concurrency"] and options["latency_arrivals"] not in RISING
+        return options["latency_calls"] if is_judged else 0
 
     def describe(self, options: Options) -> Lines:
-        closed, what = (
+        concurrency, calls_text = (
             options["latency_concurrency"],
             f"{options['latency_calls']} calls of {timed_calls.methods_text(options)}",
         )
         pace = (
-            f", {closed} at a time" if closed else f" {rate_text(options['latency_arrivals'], options['latency_rate'])}"
+            f", {concurrency} at a time"
+            if concurrency
+            else f" {rate_text(options['latency_arrivals'], options['latency_rate'])}"
         )
-        yield from self.describe_calls(options, what + pace)
-        if closed:
+        yield from self.describe_calls(options, calls_text + pace)
+        if concurrency:
             yield (
                 NOTE,
                 "Latency is measured in a closed loop (warren_load_latency_concurrency), which hides stalls: the "

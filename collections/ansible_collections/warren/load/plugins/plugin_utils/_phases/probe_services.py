@@ -23,13 +23,13 @@ def count(options: Options, *, spread: bool) -> int:
 
     ``spread`` is true if the probes are spread over the step's call schedule. Otherwise there is at most one probe.
     """
-    wanted = options["probe_services"]
-    if not options["step"]["probes"] or wanted == 0:
+    requested_count = options["probe_services"]
+    if not options["step"]["probes"] or requested_count == 0:
         return 0
     if not spread:
         return 1
     seconds = schedule_duration(options["latency_arrivals"], options["latency_rate"], options["latency_calls"])
-    return wanted or default_count(seconds, options["clock_factor"])
+    return requested_count or default_count(seconds, options["clock_factor"])
 
 
 def arguments(options: Options, *, spread: bool) -> Arguments:
@@ -39,5 +39,5 @@ def arguments(options: Options, *, spread: bool) -> Arguments:
 
 def describe(options: Options, *, spread: bool) -> Lines:
     if probes := count(options, spread=spread):
-        most = (probes if spread else 0) + (MAX_EXTRA_PROBES if probes < SUFFICIENT_PROBES else 0)
-        yield "Probes", f"up to {most} extra services of 1 replica, to time creates and the scheduler"
+        max_probes = (probes if spread else 0) + (MAX_EXTRA_PROBES if probes < SUFFICIENT_PROBES else 0)
+        yield "Probes", f"up to {max_probes} extra services of 1 replica, to time creates and the scheduler"

@@ -51,35 +51,37 @@ class RollingUpdate(Rollout):
             raise StepError(unsupported_message(UPDATE))
         image = settings.get("update_image") or ""
         # Hollow (simulated) workers pull no images, so any image name works in a sandbox that has no real workers.
-        hollow = bool(settings.get("sandbox")) and not settings.get("container_hosts")
-        if image and not hollow and (wrong := image_name_error(image, "update_image")):
-            raise StepError(wrong, "update_image")
-        served = bool(settings.get("ours") and settings.get("image_archive"))
-        return {"update_image": image, "retag": hollow, "own_registry": served}
+        only_hollow = bool(settings.get("sandbox")) and not settings.get("container_hosts")
+        if image and not only_hollow and (name_error := image_name_error(image, "update_image")):
+            raise StepError(name_error, "update_image")
+        own_registry = bool(settings.get("ours") and settings.get("image_archive"))
+        return {"update_image": image, "retag": only_hollow, "own_registry": own_registry}
 
     def estimate(self, options: Options) -> Span:
         """Estimate the update's duration. At best Warren replaces all replicas at once, and at worst one at a time."""
-        in_turn = (rollout_options(options)["most_replicas"] - 1) * timing.MAX_START_SECONDS / timing.speed_up(options)
-        longest = timing.estimate_startup(options, options["containers"])[1] + in_turn + max_stop_seconds(options)
+        serial_time = (
+            (rollout_options(options)["most_replicas"] - 1) * timing.MAX_START_SECONDS / timing.speed_up(options)
+        )
+        longest = timing.estimate_startup(options, options["containers"])[1] + serial_time + max_stop_seconds(options)
         return 0.0, min(longest, self.deadline(options))
 
     def describe(self, options: Options) -> Lines:
         rollout = rollout_options(options)
         images = [] if rollout["retag"] else options["images"]
-        same = [image for image in images if not (_has_own_registry(options) and has_second_tag(image))]
-        default = f"a new tag ({SUFFIX}) of their image{' where possible' if same else ''}"
-        if same and same == images:
+        same_images = [image for image in images if not (_has_own_registry(options) and has_second_tag(image))]
+        default = f"a new tag ({SUFFIX}) of their image{' where possible' if same_images else ''}"
+        if same_images and same_images == images:
             default = "their current image"
         image = options["update_image"] or default
-        which = "all services but the bystanders" if rollout["bystanders"] else "all services"
+        scope = "all services but the bystanders" if rollout["bystanders"] else "all services"
         yield (
             "Updates",
-            f"{which} at once, {pluralize(options['containers'] - rollout['bystanders'], 'container')}, to {image}",
+            f"{scope} at once, {pluralize(options['containers'] - rollout['bystanders'], 'container')}, to {image}",
         )
-        if same and not options["update_image"]:
+        if same_images and not options["update_image"]:
             yield (
                 NOTE,
-                f"The rolling update redeploys {truncate_list(same, 2)} unchanged, since the workers may be unable to "
-                "pull another image. The run assumes that Warren still replaces the replicas. To change the image, set "
-                "warren_load_update_image.",
+                f"The rolling update redeploys {truncate_list(same_images, 2)} unchanged, since the workers may be "
+                "unable to pull another image. The run assumes that Warren still replaces the replicas. To change the "
+                "image, set warren_load_update_image.",
             )

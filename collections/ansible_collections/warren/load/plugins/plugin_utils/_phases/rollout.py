@@ -77,10 +77,10 @@ class Rollout(Phase, abc.ABC):
             raise StepError(f"`{self.name}` needs running containers: add an `await` step before it.")
         if all(group.bystander for group in load.groups):
             raise StepError("every service is a bystander: add a kind without `bystander` to the services file.")
-        before, load.changed_by = load.containers, self.name
+        containers_before, load.changed_by = load.containers, self.name
         step["settings"] |= self.change(load, settings) | {
             "containers": load.containers,
-            "containers_before": before,
+            "containers_before": containers_before,
             "containers_created": sum(group.services * group.initial_replicas for group in load.groups),
             "most_replicas": max(group.replicas for group in load.groups if not group.bystander),
             "bystanders": sum(group.services * group.replicas for group in load.groups if group.bystander),
@@ -92,8 +92,8 @@ class Rollout(Phase, abc.ABC):
     def deadline(self, options: Options) -> float:
         """Return the step's deadline in seconds: ``await_deadline``, scaled up if resizing has added containers."""
         rollout = rollout_options(options)
-        most = max(rollout["containers"], rollout["containers_before"])
-        return rollout["await_deadline"] * max(1.0, most / rollout["containers_created"])
+        peak_containers = max(rollout["containers"], rollout["containers_before"])
+        return rollout["await_deadline"] * max(1.0, peak_containers / rollout["containers_created"])
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
         return ((read(rollout, "started"), key) for key, rollout in rollouts.rollouts(measurements).items())

@@ -28,27 +28,28 @@ class Resize(Rollout):
         return super().arguments(options) | {"to": options["scale_to"]}
 
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
-        to = str(settings.get("scale_to", DOUBLE))
+        scale_to = str(settings.get("scale_to", DOUBLE))
         groups = [group for group in load.groups if group.resizable and not group.bystander]
         if not groups:
             raise StepError(
                 "global services have no replicas to scale: add a kind without `mode: global` to the services file."
             )
         try:
-            counts = [target_replicas(to, group.replicas, group.initial_replicas) for group in groups]
+            new_replicas = [target_replicas(scale_to, group.replicas, group.initial_replicas) for group in groups]
         except ValueError as error:
-            raise StepError(f"scale_to is {to!r}: {error}.", "scale_to") from None
-        if counts == [group.replicas for group in groups]:
+            raise StepError(f"scale_to is {scale_to!r}: {error}.", "scale_to") from None
+        if new_replicas == [group.replicas for group in groups]:
             raise StepError(
-                f"scale_to is {to}, which is already the replica count at this step: give another number.", "scale_to"
+                f"scale_to is {scale_to}, which is already the replica count at this step: give another number.",
+                "scale_to",
             )
-        if max(counts) > MAX_REPLICAS:
+        if max(new_replicas) > MAX_REPLICAS:
             raise StepError(f"this step gives a service more than {MAX_REPLICAS} replicas: repeat it less often.")
-        for group, count in zip(groups, counts, strict=True):
+        for group, count in zip(groups, new_replicas, strict=True):
             group.replicas = count
-        if to == "initial":
+        if scale_to == "initial":
             load.changed_by = ""
-        return {"scale_to": to}
+        return {"scale_to": scale_to}
 
     def add_demand(self, demand: Demand, options: Options) -> None:
         demand.containers = options["containers"]
@@ -65,7 +66,7 @@ class Resize(Rollout):
         change = (
             f"from {rollout_options(options)['containers_before']} to {pluralize(options['containers'], 'container')}"
         )
-        when = " in the first round" if options["step"]["rounds"] > 1 else ""
-        which = "replicated services" if options.get("per_node") else "services"
-        which += " but the bystanders" if rollout_options(options)["bystanders"] else ""
-        yield "Resizes", f"all {which} at once, {change}{when}"
+        round_text = " in the first round" if options["step"]["rounds"] > 1 else ""
+        services_text = "replicated services" if options.get("per_node") else "services"
+        services_text += " but the bystanders" if rollout_options(options)["bystanders"] else ""
+        yield "Resizes", f"all {services_text} at once, {change}{round_text}"

@@ -46,9 +46,11 @@ def _section(document: Results) -> Iterator[Entry]:
     yield "API Throughput"
     for loop in (tree_at(measured, "ab"), tree_at(measured, "parallel"), *rows_at(measured, "wider")):
         connections = pluralize(int(require(loop, "connections")), "connection")
-        together = "clients" in loop
-        how = f"{loop['clients']} clients x {loop['calls_each']}" if together else f"{loop['concurrency']} at a time"
-        yield fact(f"{loop['calls']} calls, {how}, {connections}", _format_rate(loop, "rate"))
+        has_clients = "clients" in loop
+        callers_text = (
+            f"{loop['clients']} clients x {loop['calls_each']}" if has_clients else f"{loop['concurrency']} at a time"
+        )
+        yield fact(f"{loop['calls']} calls, {callers_text}, {connections}", _format_rate(loop, "rate"))
         yield from percentiles("  Service Time", loop["service_time"], "p50 p95 p99 max")
     highest = value_at(measured, "highest_rate")
     yield main_fact("Highest Rate", highest_rate_text(measured) if highest else "none")
@@ -102,8 +104,8 @@ class Throughput(timed_calls.Calls):
         # The test is repeated once or twice with more clients. Each repetition lasts one scheduler tick.
         tick = SCHEDULER_TICK / timing.speed_up(options)
         # The step warms up twice, so latency_warm_up is added a second time.
-        planned = timed_calls.sending_seconds(options) + timed_calls.warm_up(options) + options["latency_warm_up"]
-        return low + tick + planned, high + 2 * tick + planned
+        open_loop = timed_calls.sending_seconds(options) + timed_calls.warm_up(options) + options["latency_warm_up"]
+        return low + tick + open_loop, high + 2 * tick + open_loop
 
     def describe(self, options: Options) -> Lines:
         return self.describe_calls(

@@ -65,21 +65,21 @@ class Calls(Phase):
     def rewrites_services(self, options: Options) -> bool:
         return any(word.partition(":")[0] == SCALE for word in options["latency_methods"])
 
-    def describe_calls(self, options: Options, what: str) -> Lines:
-        """Yield the lines that describe the step's API calls in the run's plan. ``what`` names the calls."""
-        generators, scheduled = options["generators"], self.is_shared(options)
+    def describe_calls(self, options: Options, calls_text: str) -> Lines:
+        """Yield the lines that describe the step's API calls in the run's plan. ``calls_text`` names the calls."""
+        generators, is_scheduled = options["generators"], self.is_shared(options)
         senders = options["generator"]
         if len(generators) > 1 and options["shared"]:
             senders = f"{len(generators)} generators: {some_hosts(generators)}"
-        yield "Measures", f"{what}, from {senders}"
-        before = (
+        yield "Measures", f"{calls_text}, from {senders}"
+        warm_ups = (
             (options["latency_calibration"], f"of calls to a dummy server, to calibrate {options['generator']}"),
             (options["latency_warm_up"], "to warm up"),
         )
-        yield "Warm-up", "; ".join(f"{number(seconds)} s {purpose}" for seconds, purpose in before if seconds)
-        if scheduled:
+        yield "Warm-up", "; ".join(f"{number(seconds)} s {purpose}" for seconds, purpose in warm_ups if seconds)
+        if is_scheduled:
             yield from _describe_window(options)
-        yield from probe_services.describe(options, spread=scheduled)
+        yield from probe_services.describe(options, spread=is_scheduled)
 
     def salvage(self, step: InterruptedStep) -> Measurements:
         path = step.samples / f"{step.key}-samples.csv"
@@ -92,14 +92,14 @@ class Calls(Phase):
             for row in csv.DictReader(io.StringIO(text[: text.rfind("\n") + 1], newline=""))
             if row.get("part", "planned") == "planned" and row.get("method")
         ]
-        calls = [
+        call_times = [
             tuple(float(row[name]) for name in ("origin_unix_s", "intended_s", "sent_s", "done_s")) for row in rows
         ]
-        failed = [row["error"] and not row["error"].startswith(WRONG_REPLY_PREFIX) for row in rows]
-        errors = collections.Counter(row["error"] for row in itertools.compress(rows, failed))
-        answered = [call for call, error in zip(calls, failed, strict=True) if not error]
+        failed_flags = [row["error"] and not row["error"].startswith(WRONG_REPLY_PREFIX) for row in rows]
+        errors = collections.Counter(row["error"] for row in itertools.compress(rows, failed_flags))
+        answered = [call for call, error in zip(call_times, failed_flags, strict=True) if not error]
         slowest = heapq.nlargest(
-            SLOWEST_CALLS_LISTED, zip(calls, rows, strict=True), key=lambda pair: pair[0][3] - pair[0][1]
+            SLOWEST_CALLS_LISTED, zip(call_times, rows, strict=True), key=lambda pair: pair[0][3] - pair[0][1]
         )
         return {
             "method": "+".join(dict.fromkeys(row["method"] for row in rows)),

@@ -53,8 +53,8 @@ def estimate_creation(options: RunOptions) -> Span:
     """Estimate the time to create the services."""
     services = options["services"]
     at_once = min(max(options["create_concurrency"], 1), 4)  # Raft commits concurrent creates together, up to a point
-    paced = (services - 1) / options["create_rate"] if options["create_rate"] else 0.0
-    return max(paced, services * CREATE[0] / at_once), max(paced, services * CREATE[1] / at_once)
+    paced_seconds = (services - 1) / options["create_rate"] if options["create_rate"] else 0.0
+    return max(paced_seconds, services * CREATE[0] / at_once), max(paced_seconds, services * CREATE[1] / at_once)
 
 
 def estimate_startup(options: RunOptions, containers: int, earlier: Span | None = None) -> Span:
@@ -71,25 +71,25 @@ def estimate_startup(options: RunOptions, containers: int, earlier: Span | None 
 
 def _scheduling_seconds(options: RunOptions, containers: int) -> float:
     """Return the high estimate of the seconds that the scheduler needs to place the containers."""
-    scans = 0.0 if options["costs"] == "ideal" else 4 * options["services"] * containers * SCAN
-    return containers * SCHEDULE + scans
+    scan_seconds = 0.0 if options["costs"] == "ideal" else 4 * options["services"] * containers * SCAN
+    return containers * SCHEDULE + scan_seconds
 
 
 def estimate_cleanup(options: RunOptions, containers: int) -> Span:
     """Estimate the time to delete the services and purge their containers."""
-    tick, deletes = RECONCILER_TICK / speed_up(options), options["services"] * CREATE[0]
+    tick, delete_seconds = RECONCILER_TICK / speed_up(options), options["services"] * CREATE[0]
     if options.get("discards_cluster"):
-        return deletes, options["services"] * CREATE[1] + tick
+        return delete_seconds, options["services"] * CREATE[1] + tick
     return estimate_from_history(options, "cleanup", 3 * tick) or (
-        deletes + 2 * tick + containers * PURGE[0],
-        deletes + 3 * tick + containers * PURGE[1],
+        delete_seconds + 2 * tick + containers * PURGE[0],
+        delete_seconds + 3 * tick + containers * PURGE[1],
     )
 
 
 def estimate_container_start(options: RunOptions) -> Span:
     """Estimate the time that a real worker takes to start one container."""
-    pulled = options["image_at_hand"]
-    return (COLD if pulled is False else WARM)[0], (WARM if pulled else COLD)[1]
+    is_pulled = options["image_at_hand"]
+    return (COLD if is_pulled is False else WARM)[0], (WARM if is_pulled else COLD)[1]
 
 
 def estimate_calls(calls: int) -> Span:
@@ -113,8 +113,10 @@ def estimate_from_history(options: RunOptions, phase: str, fixed: float) -> Span
 
 def span_text(span: Sequence[float]) -> str:
     """Format a range of seconds: ``5 s``, ``10 to 23 s``, ``2 to 5 min``."""
-    per, unit = (60, "min") if span[1] >= 180 else (1, "s")
-    shortest, longest = (number(round(end / per) if end >= per else round(end / per, 1)) for end in span)
+    unit_seconds, unit = (60, "min") if span[1] >= 180 else (1, "s")
+    shortest, longest = (
+        number(round(end / unit_seconds) if end >= unit_seconds else round(end / unit_seconds, 1)) for end in span
+    )
     return f"{longest} {unit}" if shortest == longest else f"{shortest} to {longest} {unit}"
 
 

@@ -27,7 +27,7 @@ class OwnHostAction(ActionBase):
 def run_forked(name: str, arguments: dict[str, t.Any], environment: dict[str, str]) -> dict[str, t.Any]:
     """Run an Ansible module in a subprocess, and return its exit code and output. ``name`` is its import path."""
     root = str(importlib.import_module(name).__file__).rpartition(name.replace(".", os.sep))[0]
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-m", name],
         input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}),
         env={**os.environ, "PYTHONPATH": os.pathsep.join([root, *sys.path]), **environment},
@@ -36,5 +36,5 @@ def run_forked(name: str, arguments: dict[str, t.Any], environment: dict[str, st
         errors="surrogateescape",
         check=False,
     )
-    lines = {"stdout_lines": done.stdout.splitlines(), "stderr_lines": done.stderr.splitlines()}
-    return {"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr, **lines}
+    lines = {"stdout_lines": process.stdout.splitlines(), "stderr_lines": process.stderr.splitlines()}
+    return {"rc": process.returncode, "stdout": process.stdout, "stderr": process.stderr, **lines}

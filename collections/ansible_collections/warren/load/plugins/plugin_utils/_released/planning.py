@@ -88,8 +88,8 @@ Options = Mapping[str, t.Any]
 def schedule_of(options: Options) -> Schedule:
     defaults = {"containers": 0, "generators": [], "hold_profile_interval": 0.0}
     renamed = {"name": options.get("cluster", ""), "kinds": "", "kinds_shown": options.get("kinds") or []}
-    given = {**defaults, **{name: value for name, value in options.items() if value is not None}, **renamed}
-    run = t.cast(RunOptions, placeholder_settings({"image_at_hand": None, **given}))
+    settings = {**defaults, **{name: value for name, value in options.items() if value is not None}, **renamed}
+    run = t.cast(RunOptions, placeholder_settings({"image_at_hand": None, **settings}))
     return Schedule(options.get("steps") or built_in_steps(options["scenario"], run), run)
 
 

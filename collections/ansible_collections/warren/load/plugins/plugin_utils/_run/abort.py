@@ -113,8 +113,8 @@ def record(run: Run) -> Result:
         return {}
     if cause["disk"] == "generator":
         return {"_full_disk": True}
-    bed = {"kind": FULL_DISK, "failure": cause["failure"], "remedy": cause["remedy"]}
-    return {"audit": {"test_bed": bed | {"nodes": [], "roles": ["generator"]}}}
+    bed_failure = {"kind": FULL_DISK, "failure": cause["failure"], "remedy": cause["remedy"]}
+    return {"audit": {"test_bed": bed_failure | {"nodes": [], "roles": ["generator"]}}}
 
 
 def generator_reported_full_disk(run: Run) -> None:

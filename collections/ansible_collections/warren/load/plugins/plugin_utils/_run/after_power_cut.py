@@ -38,20 +38,20 @@ def fatal_cut(run: Run) -> Fault | None:
 
 def check_files(run: Run, step: Step, cut: Fault) -> Result:
     """Return the record of the step `audit_writes`, and add the canaries' part to that of the cut's `probe` step."""
-    probe, damaged = run.schedule.step(cut["step"])["fault"]["keys"]["probe"], Tally()
+    probe_key, damage = run.schedule.step(cut["step"])["fault"]["keys"]["probe"], Tally()
     row = cut["rows"][0]
     since = math.inf if row["evidence"].get("miss") else row["began"] - write_check.WINDOW
     try:
-        events = list(intact(journal.read(Path(run.work_dir, "journal.jsonl"), damaged.callback_for("journal.jsonl"))))
-        checked = file_check.check(_node_dir(run, cut["target"]) / DISK, events, probe, since)
+        events = list(intact(journal.read(Path(run.work_dir, "journal.jsonl"), damage.callback_for("journal.jsonl"))))
+        outcome = file_check.check(_node_dir(run, cut["target"]) / DISK, events, probe_key, since)
     except OSError as error:
         raise StageError(f"The writes cannot be checked: {error.filename}: {error.strerror}.") from error
-    if damaged.rows() and not (checked.load.get("lost") or checked.canaries.get("lost")):
+    if damage.rows() and not (outcome.load.get("lost") or outcome.canaries.get("lost")):
         raise StageError("The writes cannot be checked, because the run's journal has unreadable records: run again.")
-    if "measurements" in (polls := run.state.records.get(probe, {})):
-        run.state.records[probe] = polls | {"measurements": polls["measurements"] | {"canaries": checked.canaries}}
+    if "measurements" in (polls := run.state.records.get(probe_key, {})):
+        run.state.records[probe_key] = polls | {"measurements": polls["measurements"] | {"canaries": outcome.canaries}}
     duration = round(time.monotonic() - run.state.began[step["key"]], 3)
-    return {"measurements": {"manager": cut["target"], "duration": duration, **checked.load}}
+    return {"measurements": {"manager": cut["target"], "duration": duration, **outcome.load}}
 
 
 def _node_dir(run: Run, manager: str) -> Path:

@@ -91,8 +91,8 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     started, finished = parse_timestamp(run.get("started")), parse_timestamp(run.get("finished"))
     for name, value in (("started", started), ("finished", finished)):
         run[name] = value.isoformat(timespec="seconds") if value else None
-    lasted = (finished - started).total_seconds() if started and finished else None
-    run["duration"] = None if lasted is None or lasted < 0 else round(lasted, 3)
+    duration = (finished - started).total_seconds() if started and finished else None
+    run["duration"] = None if duration is None or duration < 0 else round(duration, 3)
     services, replicas = run.get("services"), run.get("replicas")
     if isinstance(services, int) and isinstance(replicas, int):
         run.setdefault("containers", services * replicas)
@@ -100,33 +100,35 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     run["marks"] = list(options["marks"])
     run["phases"] = list(options["phases"])
     measurements = dict(options["measurements"])
-    judged = options["judgement"] or {}
+    judge_result = options["judgement"] or {}
     measurements["defects"] = known_defects = defects.observe(measurements, options["environment"], options["marks"])
-    if judgements := judged.get("judgements", []):
+    if judgements := judge_result.get("judgements", []):
         judgements = missing_verdicts.enforce(
             t.cast("list[missing_verdicts.Owed]", rows_at(options["plan"], "owed")), judgements, measurements
         )
-    listed, taken = defects.judge(known_defects, texts_at(run, "fixed")), {row["id"] for row in judgements}
-    for row in listed:
-        row["id"] = unused_id(row["id"], taken)
+    defect_rows, used_ids = defects.judge(known_defects, texts_at(run, "fixed")), {row["id"] for row in judgements}
+    for row in defect_rows:
+        row["id"] = unused_id(row["id"], used_ids)
     # An absent defect must not pass a run in which no objective passed.
-    proven = any(row["verdict"] == "pass" for row in judgements)
-    deciding = [*judgements, *(row for row in listed if proven or row["failing"])]
+    any_passed = any(row["verdict"] == "pass" for row in judgements)
+    deciding_rows = [*judgements, *(row for row in defect_rows if any_passed or row["failing"])]
     # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
-    invalid = {causes.family(entry) for entry in judgements if entry["verdict"] == "invalid"}
-    starved = cpu_shortage.shortages_by_phase(measurements)
-    broken = [
+    invalid_families = {causes.family(entry) for entry in judgements if entry["verdict"] == "invalid"}
+    starved_phases = cpu_shortage.shortages_by_phase(measurements)
+    failed_phases = [
         str(phase.get("name"))
         for phase in options["phases"]
         if phase.get("status") == "failed"
-        and not (phase.get("name") in starved and causes.phase_family(phase) in invalid)
+        and not (phase.get("name") in starved_phases and causes.phase_family(phase) in invalid_families)
     ]
-    leading = failed_starts.leading_objective(measurements)
-    unjudged = " ".join(str(judged.get("msg") or "").split())
-    unjudged = unjudged or ("" if broken else "the run ended before its objectives could be judged")
-    concluded, reason = conclude_with_reason(deciding, options["audit"], broken, unjudged, leading)
+    leading_objective = failed_starts.leading_objective(measurements)
+    judge_error = " ".join(str(judge_result.get("msg") or "").split())
+    judge_error = judge_error or ("" if failed_phases else "the run ended before its objectives could be judged")
+    conclusion, reason = conclude_with_reason(
+        deciding_rows, options["audit"], failed_phases, judge_error, leading_objective
+    )
     steps = anatomy(measurements, run, options["environment"])
-    raw = {
+    unmasked = {
         "schema": SCHEMA,
         "run": run,
         "environment": options["environment"],
@@ -137,20 +139,20 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         **_timeline(measurements, started, Clocks.of_environment(options["environment"])),
         **({"anatomy": steps} if steps else {}),
         "findings": [],
-        "judgement": {**concluded, "reason": reason, "objectives": [*judgements, *listed]},
+        "judgement": {**conclusion, "reason": reason, "objectives": [*judgements, *defect_rows]},
         "files": list(options.get("files") or []),
     }
-    secrets = _secrets_in(secrets, [raw, options["findings"]])
-    document = t.cast("Results", plain(raw, secrets=secrets))
+    secrets = _secrets_in(secrets, [unmasked, options["findings"]])
+    document = t.cast("Results", plain(unmasked, secrets=secrets))
     findings = [offered(finding, document["run"]).row() for finding in find(document)]
-    if lasted is not None and lasted < 0:
-        findings.insert(0, _clock_set_back(-lasted))
-    known = {finding["sentence"] for finding in findings}
+    if duration is not None and duration < 0:
+        findings.insert(0, _clock_set_back(-duration))
+    known_sentences = {finding["sentence"] for finding in findings}
     for text in options["findings"]:
         note, command = split_error(plain(str(text), secrets=secrets).strip())
         sentence = note.rstrip(".") + "."
-        if sentence not in known:
-            known.add(sentence)
+        if sentence not in known_sentences:
+            known_sentences.add(sentence)
             if command:
                 findings.append(
                     Finding("given", "note", sentence, advice="Run", command=command, offer=FROM_ERROR).row()
@@ -159,7 +161,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
                 findings.append({"id": "given", "severity": "note", "sentence": sentence, "because": ""})
     document["findings"] = findings
     if reason := verdict_reason(document, problems(document, list(map(Finding.from_row, findings)))):
-        document["judgement"].update({"reason": reason, "summary": f"{concluded['verdict']}: {reason}"})
+        document["judgement"].update({"reason": reason, "summary": f"{conclusion['verdict']}: {reason}"})
     return truncate_to_fit(document)
 
 
@@ -186,7 +188,7 @@ def _timeline(measurements: Measurements, started: datetime.datetime | None, clo
     if not (faults or polls):
         return {}
     if started:
-        zero = clocks.from_controller(started.timestamp())
+        run_start = clocks.from_controller(started.timestamp())
     else:
-        zero = require(polls, "started") if polls else require(faults[0], "start")
-    return {"timeline": timeline(zero, faults, measurements)}
+        run_start = require(polls, "started") if polls else require(faults[0], "start")
+    return {"timeline": timeline(run_start, faults, measurements)}

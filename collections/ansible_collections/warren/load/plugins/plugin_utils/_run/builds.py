@@ -35,23 +35,25 @@ def differences(process: Mapping[str, object], labels: Mapping[str, str], build:
     """Yield a clause if a manager or real worker runs another build. ``process`` is a row of module host_info."""
     if build is None:
         return
-    simulated = labels.get("binary") == ""
-    running = labels.get("sha256") or ("" if build.script else text_at(process, "program.sha256"))
-    if simulated or build == SIMULATOR:
-        if simulated and build != SIMULATOR:
+    is_simulated = labels.get("binary") == ""
+    running_sha256 = labels.get("sha256") or ("" if build.script else text_at(process, "program.sha256"))
+    if is_simulated or build == SIMULATOR:
+        if is_simulated and build != SIMULATOR:
             yield f"the simulator instead of build {build.sha256[:DIGITS]}"
         elif labels.get("binary"):
             yield "a Warren program instead of the simulator"
-    elif running and running != build.sha256:
-        yield f"build {running[:DIGITS]} instead of {build.sha256[:DIGITS]}"
+    elif running_sha256 and running_sha256 != build.sha256:
+        yield f"build {running_sha256[:DIGITS]} instead of {build.sha256[:DIGITS]}"
     elif build.script and lookup(process, "program.replaced"):
         yield f"an earlier build of {text_at(process, 'program.path').removesuffix(' (deleted)')}"
 
 
 def coverage(reports: Sequence[Mapping[str, object]], nodes: int) -> dict[str, object]:
     """Return which builds the cluster's ``nodes`` managers and real workers were seen to run, for the results."""
-    seen = [process for report in reports for process in rows_at(report, "processes") if process["kind"] != "other"]
-    digests = [digest[:DIGITS] for process in seen if (digest := text_at(process, "program.sha256"))]
+    processes = [
+        process for report in reports for process in rows_at(report, "processes") if process["kind"] != "other"
+    ]
+    digests = [digest[:DIGITS] for process in processes if (digest := text_at(process, "program.sha256"))]
     # ``nodes`` counts a hybrid manager twice.
-    hybrids = sum(process["kind"] == "manager" and bool(process.get("containerd")) for process in seen)
+    hybrids = sum(process["kind"] == "manager" and bool(process.get("containerd")) for process in processes)
     return {"builds": list(dict.fromkeys(digests)), "unchecked_nodes": max(0, nodes - hybrids - len(digests))}

@@ -92,9 +92,9 @@ def ask(stage: str, hosts: list[str], then: str = "run/start_step.yml") -> Reque
     return {"next": "run/ask_hosts.yml", "stage": stage, "hosts": hosts, "then": then}
 
 
-def job_of(result: Result, before: Job | None) -> Job:
+def job_of(result: Result, previous: Job | None) -> Job:
     """Return a background module's job id and latest profiling request, so that a later task can resume polling it."""
-    job = Job(job=result["job"], capture=result.get("capture") or (before["capture"] if before else None))
+    job = Job(job=result["job"], capture=result.get("capture") or (previous["capture"] if previous else None))
     if "_shown" in result:
         job["_shown"] = result["_shown"]
     return job
@@ -112,24 +112,24 @@ def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result
     line = f"{capture.get('reason')} {capture.get('seconds')}\n"
     # Send the request to the leader first, so that an unresponsive host cannot delay the most useful profile.
     leader = run.state.preflight.get("leader")
-    leading = {
+    leader_hosts = {
         profiler["host"]
         for profiler in run.settings["profilers"]
         for row in profiler["processes"]
         if row["name"] == leader
     }
-    hosts = sorted(_manager_hosts(run), key=lambda name: name not in leading)
+    hosts = sorted(_manager_hosts(run), key=lambda name: name not in leader_hosts)
     if CONTAINERS in str(capture.get("reason")).split("+"):
         hosts += [name for name in first_workers(run) if name in run.state.watched and name not in hosts]
-    valid = re.fullmatch(r"[a-z+]+ [\d.]+\n", line)
-    return {**ask("request_capture", hosts if valid else [], then), "line": line, "since": time.monotonic()}
+    is_valid = re.fullmatch(r"[a-z+]+ [\d.]+\n", line)
+    return {**ask("request_capture", hosts if is_valid else [], then), "line": line, "since": time.monotonic()}
 
 
 def request_capture(run: Run, host: Host, name: str) -> None:
     request = run.variables.get("load_step_started")
     for sampler in (sampler for sampler in run.settings["samplers"] if sampler["host"] == name):
-        if why := _deliver(host, f"{sampler['dir']}/{REQUESTS_FILE}", request["line"], float(request["since"])):
-            run.state.capture_errors.append(f"The profiles on {name} could not be captured: {why}.")
+        if reason := _deliver(host, f"{sampler['dir']}/{REQUESTS_FILE}", request["line"], float(request["since"])):
+            run.state.capture_errors.append(f"The profiles on {name} could not be captured: {reason}.")
 
 
 def _deliver(host: Host, path: str, line: str, since: float) -> str:
@@ -150,8 +150,10 @@ def steady_load_request(run: Run, step: Step) -> Result | None:
     if not run.settings["profile"] or run.errors or run.state.steady:
         return None
     steps = [main_step for main_step in run.schedule.steps if not main_step["beside"]]
-    changing = [place for place, main_step in enumerate(steps) if phase_of(main_step).changes_load]
-    if not changing or [following["key"] for following in steps[changing[-1] + 1 :][:1]] != [step["key"]]:
+    changing_indexes = [index for index, main_step in enumerate(steps) if phase_of(main_step).changes_load]
+    if not changing_indexes or [following["key"] for following in steps[changing_indexes[-1] + 1 :][:1]] != [
+        step["key"]
+    ]:
         return None
     run.state.steady = True
     return dict(ask("signal_steady_load", _manager_hosts(run)))

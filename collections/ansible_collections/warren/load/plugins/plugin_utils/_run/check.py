@@ -51,8 +51,8 @@ def check(run: Run, host: Host) -> None:
 
 def _check_forks(run: Run, scenario: PreparedScenario) -> None:
     lanes, forks = len({step["host"] for step in scenario["steps"]}), int(run.variables.get("ansible_forks"))
-    bystander = lanes > 1 and any(step["phase"] == TASKS for step in scenario["steps"])
-    if lanes + bystander > forks:
+    needs_bystander = lanes > 1 and any(step["phase"] == TASKS for step in scenario["steps"])
+    if lanes + needs_bystander > forks:
         raise ScenarioError(
             f"Scenario {scenario['name']} runs {lanes} steps at the same time, but Ansible has only {forks} forks: "
             f"run it with --forks {lanes + 1} or more."
@@ -72,17 +72,17 @@ def _check_task_files(scenario: Scenario, host: Host, *, side_by_side: bool) -> 
         if not modules:
             raise scenario.error(step.source, "tasks", f"{step.tasks} has no tasks: add some, or remove the step.")
         if side_by_side and (
-            names := [module for module in modules if module.rpartition(".")[2] in LINEAR_STRATEGY_MODULES]
+            refused_modules := [module for module in modules if module.rpartition(".")[2] in LINEAR_STRATEGY_MODULES]
         ):
-            problem = f"{step.tasks} uses {names[0]}, which Ansible refuses in a scenario with `beside`"
+            problem = f"{step.tasks} uses {refused_modules[0]}, which Ansible refuses in a scenario with `beside`"
             raise scenario.error(step.source, "tasks", f"{problem}: to pause, use wait_for with a timeout.")
 
 
 def _unused_warnings(run: Run, scenario: Scenario) -> list[str]:
     """Return warnings about the -e settings and the entries in the user's files that have no effect on this run."""
-    typed = cluster_lookup.extra_var_settings(*run.variables.context)
+    typed_names = cluster_lookup.extra_var_settings(*run.variables.context)
     warnings = list(
-        selection.unused_setting_warnings(scenario, typed, from_file=not run.variables.get("load_scenario"))
+        selection.unused_setting_warnings(scenario, typed_names, from_file=not run.variables.get("load_scenario"))
     )
     with contextlib.suppress(ObjectiveError):  # an invalid objectives file is reported later, with other problems
         changes = run.objective_changes or []
@@ -93,7 +93,7 @@ def _unused_warnings(run: Run, scenario: Scenario) -> list[str]:
         )
         if path := run.settings["services_file"]:
             text = services_file.read(path, run.variables.loader.get_text_file_contents)
-            warnings += services_file.unused_entry_warnings(text, path, run.sizes["services"], typed)
+            warnings += services_file.unused_entry_warnings(text, path, run.sizes["services"], typed_names)
     return warnings
 
 
@@ -170,8 +170,8 @@ def _check_claims(run: Run, host: Host) -> None:
     # Do not pin the server's certificate yet, because the run's plan must show it to the user first.
     trust = {"ca_file": None if run.settings["ours"] else connection["ca_file"], "pin_file": ""}
     cluster = host.call("cluster_info", {**connection, **trust, "watch_claims": True})
-    if in_use := cluster.get("in_use"):
-        raise StageError(advise(in_use, "cleanup", confirm="yes"))
+    if in_use_message := cluster.get("in_use"):
+        raise StageError(advise(in_use_message, "cleanup", confirm="yes"))
     run.state.members = listed_hosts.members_of(cluster)
     if "node_list" in cluster:
         run.state.registered = [node["name"] for node in cluster["node_list"]]

@@ -53,14 +53,14 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
                 require_success(result)
     finally:
         # If the cluster keeps running and the cleanup did not unlock it, unlock it now.
-        stays = (settings["keep"] or not settings["ours"]) and JOB not in state.jobs
-        if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
+        cluster_stays = (settings["keep"] or not settings["ours"]) and JOB not in state.jobs
+        if cluster_stays and "leader" in state.preflight and "measurements" not in state.cleanup:
             # A run that keeps its services skips the cleanup, so the unlock call also does the final checks.
-            checking = state.plan and settings["keep"]
-            deadline = _deadline(run) if checking else RELEASE_DEADLINE
-            arguments |= {} if checking else {"_read_back": None}
+            does_final_checks = state.plan and settings["keep"]
+            deadline = _deadline(run) if does_final_checks else RELEASE_DEADLINE
+            arguments |= {} if does_final_checks else {"_read_back": None}
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})
-            if checking and state.release.get("failed"):
+            if does_final_checks and state.release.get("failed"):
                 with run.phase("cleanup"):
                     require_success(state.release)
     return state.cleanup
@@ -69,15 +69,15 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
 def _deadline(run: Run) -> float:
     """Return the cleanup's time limit. It is short if the only manager is still under a fault."""
     managers = [manager["name"] for manager in run.settings["managers"]]
-    is_out = any([fault["target"]] == managers for fault in faults.still_active(run))
-    return min(RELEASE_DEADLINE, run.cleanup_deadline) if is_out else run.cleanup_deadline
+    is_manager_out = any([fault["target"]] == managers for fault in faults.still_active(run))
+    return min(RELEASE_DEADLINE, run.cleanup_deadline) if is_manager_out else run.cleanup_deadline
 
 
 def _stop_timeout(run: Run) -> float | None:
     """Return the seconds that a worker gets to stop a container, or None if that cannot be judged."""
     processes = (process for sampler in run.settings["samplers"] for process in sampler["processes"])
-    observed = run.settings["container_hosts"] or any("stats_file" in process for process in processes)
-    return stop_timeout(run.settings["clock_factor"]) if observed and not faults.still_active(run) else None
+    is_observable = run.settings["container_hosts"] or any("stats_file" in process for process in processes)
+    return stop_timeout(run.settings["clock_factor"]) if is_observable and not faults.still_active(run) else None
 
 
 def retired_containers(run: Run) -> Result:

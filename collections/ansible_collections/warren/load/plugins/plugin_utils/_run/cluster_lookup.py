@@ -154,7 +154,7 @@ def derive(
     host_vars = magic_variables(variables).get("hostvars") or {}  # undefined during a syntax check
     _forget_changed_hosts(len(magic_variables(variables)["groups"]["all"]))
     defaults, errors, cuts_power = _scenario_settings(variables, templar, loader)
-    around = Surroundings(
+    surroundings = Surroundings(
         cpus=os.cpu_count(),
         host=host,
         local=templar.template(variables.get("ansible_connection", "")) == "local"
@@ -182,19 +182,20 @@ def derive(
         templar, loader, variables, {name: default[0] for name, default in defaults.items()}, changes
     )
     public.errors += errors
-    settings = cluster_facts.derive(public, around)
-    for name, (value, place) in defaults.items():
-        wrong = f"warren_load_{name} is " if public.given(name) == value else None
+    settings = cluster_facts.derive(public, surroundings)
+    for name, (value, location) in defaults.items():
+        error_prefix = f"warren_load_{name} is " if public.given(name) == value else None
         settings["errors"] = [
-            f"{place}: {error}" if wrong and error.startswith(wrong) else error for error in settings["errors"]
+            f"{location}: {error}" if error_prefix and error.startswith(error_prefix) else error
+            for error in settings["errors"]
         ]
     return settings
 
 
 def extra_var_settings(variables: Variables, templar: Templar, loader: DataLoader) -> set[str]:
     """Return the names of the settings that the user gave with -e, without their prefix."""
-    typed = load_extra_vars(loader)
-    names = (SHORT_NAMES.get(name, name) for name in typed if name not in typed.get(FROM_PARENT, ()))
+    extra_vars = load_extra_vars(loader)
+    names = (SHORT_NAMES.get(name, name) for name in extra_vars if name not in extra_vars.get(FROM_PARENT, ()))
     return {name.removeprefix("warren_load_") for name in names if name.startswith("warren_load_")}
 
 
@@ -205,14 +206,14 @@ def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> scen
     """
     if name := templar.template(variables.get("load_scenario", scenario_files.DEFAULT)):
         return scenario_files.built_in(str(name))
-    given = public_variables(templar, loader, variables).get("scenario_file")
-    if not given:
+    name_or_path = public_variables(templar, loader, variables).get("scenario_file")
+    if not name_or_path:
         raise scenario_files.ScenarioError(
             "This playbook needs a scenario: name its file with -e scenario_file=mine.yml."
         )
-    if given in scenario_files.built_in_names():
-        return scenario_files.built_in(given)
-    path = os.path.normpath(os.path.join(caller_folder(), os.path.expanduser(given)))
+    if name_or_path in scenario_files.built_in_names():
+        return scenario_files.built_in(name_or_path)
+    path = os.path.normpath(os.path.join(caller_folder(), os.path.expanduser(name_or_path)))
     return scenario_files.load(path, loader.get_text_file_contents)
 
 
@@ -226,9 +227,9 @@ def _scenario_settings(
         loaded = scenario(variables, templar, loader)
     except scenario_files.ScenarioError as error:
         return {}, [str(error)], False
-    kinds = (
+    fault_kinds = (
         public_variables(templar, loader, variables, loaded.settings, fault.given).get("fault")
         for fault in fault_steps.faults_of(loaded)
     )
     defaults = {name: (value, loaded.place(loaded.settings, name)) for name, value in loaded.settings.items()}
-    return defaults, [], POWER_LOSS in kinds
+    return defaults, [], POWER_LOSS in fault_kinds

@@ -69,13 +69,13 @@ class Outcome:
 
         The file is ignored until the samplers have started, because until then it belongs to an earlier run.
         """
-        if collected := [stats for result in self.stopped_samplers for stats in result.get("hollow") or []]:
-            return fleet_stats.merge_stats(collected)
+        if sampled_stats := [stats for result in self.stopped_samplers for stats in result.get("hollow") or []]:
+            return fleet_stats.merge_stats(sampled_stats)
         path = Path(self.hollow_file)
-        ours = (
+        is_current = (
             self._run.generator_has_fleet and self._run.settings["local"] and self.started_samplers and path.is_file()
         )
-        return json.loads(path.read_text(encoding="utf-8")) if ours else {}
+        return json.loads(path.read_text(encoding="utf-8")) if is_current else {}
 
     @cached
     def step_records(self) -> dict[str, Result]:
@@ -104,11 +104,12 @@ class Outcome:
     @cached
     def span(self) -> list[float | None]:
         """The Unix times of the run's first service creation and first service deletion. Each is None if unknown."""
-        creating = (self.of_phase(name) for name, phase in PHASES.items() if phase.creates_services)
-        sent = min(
-            (measured["first_sent"] for measured in creating if measured.get("first_sent") is not None), default=None
+        create_measurements = (self.of_phase(name) for name, phase in PHASES.items() if phase.creates_services)
+        first_create = min(
+            (measured["first_sent"] for measured in create_measurements if measured.get("first_sent") is not None),
+            default=None,
         )
-        return [sent, self.of_phase("cleanup").get("first_delete")]
+        return [first_create, self.of_phase("cleanup").get("first_delete")]
 
     @cached
     def resources(self) -> Result:
@@ -121,20 +122,20 @@ class Outcome:
 
     def container_hosts(self) -> list[str]:
         """Return the watched hosts of containers. Behind an endpoint, add the real workers that they do not cover."""
-        run, watched = self._run, self._run.settings["container_hosts"]
-        ready = self._state.preflight.get("workers_ready", []) if run.listed and watched else []
-        real = (node for node in ready if count_workers(run.settings, [node]).real)
-        return [*watched, *(node for node in real if run.nodes.hosts.get(node) not in watched)]
+        run, watched_hosts = self._run, self._run.settings["container_hosts"]
+        ready = self._state.preflight.get("workers_ready", []) if run.listed and watched_hosts else []
+        real_nodes = (node for node in ready if count_workers(run.settings, [node]).real)
+        return [*watched_hosts, *(node for node in real_nodes if run.nodes.hosts.get(node) not in watched_hosts)]
 
     def required_workers(self) -> list[str]:
         """Return the workers that were ready at the start, except hollow fleets and excused unreachable hosts."""
         settings = self._run.settings
         ready = self._state.preflight.get("workers_ready", [])
         results = (*self.started_samplers, *self.stopped_samplers)
-        silent = {result["item"]["host"] for result in results if result.get("unreachable")}
-        unreachable = {name for name in ready if self._run.nodes.hosts.get(name, name) in silent}
+        unreachable_hosts = {result["item"]["host"] for result in results if result.get("unreachable")}
+        unreachable_workers = {name for name in ready if self._run.nodes.hosts.get(name, name) in unreachable_hosts}
         missing = set(self._run.worker_names).difference(ready)
-        excused = unreachable if len(unreachable | missing) <= settings["workers_to_spare"] else set()
+        excused = unreachable_workers if len(unreachable_workers | missing) <= settings["workers_to_spare"] else set()
         fleet = {name for name in ready if settings["hollow_workers"] and name.startswith(settings["hollow_prefix"])}
         return [name for name in ready if name not in excused | fleet.difference(self._run.worker_names)]
 
@@ -142,7 +143,7 @@ class Outcome:
     def folded(self) -> model.Outcome:
         """The steps' combined results: measurements, the generator's self-check, each phase's status, and problems."""
         run, state = self._run, self._state
-        seen = Observations(
+        observations = Observations(
             resources=self.resources,
             hollow=self.hollow_stats,
             profiles=state.profiles,
@@ -166,7 +167,7 @@ class Outcome:
             simulated="simulator" in run.marks,
             profiles_dir=str(run.profiles_dir),
         )
-        folded = fold.fold(run.scenario["steps"], self.records, run.failures, seen)
+        folded = fold.fold(run.scenario["steps"], self.records, run.failures, observations)
         folded["measurements"] |= node_starts.measurements(run)
         return folded
 

@@ -64,15 +64,17 @@ def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = Outcome(run), run.state
     measured = [(phase, outcome.of_phase(name)) for name, phase in PHASES.items()]
     # If the run keeps its services, report 0 as removed, which disables the leak check on the profiles.
-    removed = (
+    removed_services = (
         0 if run.settings["keep"] else sum(phase.services_created(measurements) for phase, measurements in measured)
     )
-    unstarted = [result for watched in state.watched.values() for result in watched["profilers"] if "pid" not in result]
+    failed_starts = [
+        result for watched in state.watched.values() for result in watched["profilers"] if "pid" not in result
+    ]
     return {
-        "results": unstarted
+        "results": failed_starts
         + [run.clocks.convert(result) for collected in state.collected.values() for result in collected["profilers"]],
         "folder": run.profiles_dir,
-        "services": outcome.measurements.get("leaks", {}).get("churned", removed),
+        "services": outcome.measurements.get("leaks", {}).get("churned", removed_services),
         **{
             name: value
             for phase, measurements in measured
@@ -84,11 +86,11 @@ def _profile_arguments(run: Run) -> dict[str, object]:
 
 def _report(run: Run, host: Host, outcome: Outcome) -> None:
     state, settings, preflight = run.state, run.settings, run.state.preflight
-    checked, earlier = state.checked, state.written
-    file_notes = earlier["file_notes"] if earlier else []
+    checked, earlier_write = state.checked, state.written
+    file_notes = earlier_write["file_notes"] if earlier_write else []
     arguments = {
         "results_dir": settings["results_dir"],
-        "work_dir": run.work_dir if state.plan and not earlier else None,  # fetch the files only once
+        "work_dir": run.work_dir if state.plan and not earlier_write else None,  # fetch the files only once
         "run": {
             "id": run.id,
             "cluster": settings["name"],
@@ -136,7 +138,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
         report = host.call("report", arguments)
         summary, file_notes = report.pop("_lines", []), [*file_notes, *report.pop("_file_notes", [])]
         state.report = report
-        printed = bool(earlier and earlier["printed"])
+        printed = bool(earlier_write and earlier_write["printed"])
         state.written = Written(failures=_failures(run), file_notes=file_notes, summary=summary, printed=printed)
         if "results_path" in state.report:
             state.identity = identity_of(run)
@@ -161,8 +163,8 @@ def finish(run: Run, host: Host) -> None:
     if run.check_mode:
         return
     run.state.to_clean_up = ""
-    given = run.variables.get("load_take_down_trouble")
-    for error in [given] if given else _take_down_errors(run):
+    reported_error = run.variables.get("load_take_down_trouble")
+    for error in [reported_error] if reported_error else _take_down_errors(run):
         run.fail("take-down", error)
     if "note" in run.variables.get("load_lock", {}):
         try:
@@ -188,8 +190,8 @@ def _take_down_errors(run: Run) -> list[str]:
     """Return why nodes could not be stopped, for the first few hosts."""
     errors = {host: run.variables.of_host(host, "take_down_trouble") for host in run.variables.group("all")}
     hosts = [host for host, error in errors.items() if error]
-    more = [f"It also failed on {truncate_list(hosts[MAX_HOST_ERRORS:], 3)}."] if hosts[MAX_HOST_ERRORS:] else []
-    return [*(_with_item_error(run, host, str(errors[host])) for host in hosts[:MAX_HOST_ERRORS]), *more]
+    overflow = [f"It also failed on {truncate_list(hosts[MAX_HOST_ERRORS:], 3)}."] if hosts[MAX_HOST_ERRORS:] else []
+    return [*(_with_item_error(run, host, str(errors[host])) for host in hosts[:MAX_HOST_ERRORS]), *overflow]
 
 
 def _with_item_error(run: Run, host: str, error: str) -> str:
@@ -202,21 +204,21 @@ def _with_item_error(run: Run, host: str, error: str) -> str:
 def verdict(run: Run) -> Verdict:
     report, judgement = run.state.report, run.state.judgement
     green, written = bool(report.get("green")), run.state.written
-    full_disk = abort.message(run) if abort.record(run) else ""
+    full_disk_message = abort.message(run) if abort.record(run) else ""
     # The results record only errors that belong to a phase.
-    recorded = written and written["failures"] == run.failures and all(error["phase"] for error in run.errors)
+    errors_recorded = written and written["failures"] == run.failures and all(error["phase"] for error in run.errors)
     return {
         "stats": {
-            "verdict": report.get("verdict", "invalid" if full_disk else "error"),
+            "verdict": report.get("verdict", "invalid" if full_disk_message else "error"),
             "green": green,
             "run_id": run.id,
             "results": report.get("results_path", ""),
         },
         "fails": bool(run.errors) if run.check_mode else not green,
-        "summarised": bool(written and written["printed"] and recorded),
+        "summarised": bool(written and written["printed"] and errors_recorded),
         "reason": run.first_error
         or report.get("summary")
-        or full_disk
+        or full_disk_message
         or judgement.get("msg")
         or "The run ended without a verdict.",
     }

@@ -40,8 +40,8 @@ def _candidates(run: Run) -> dict[str, FaultTarget]:
 
 
 def _support_key(run: Run, step: Step, target: FaultTarget) -> str:
-    first = next(other for other in run.scenario["steps"] if phase_of(other).injects_fault)
-    return target["name"] if step["id"] == first["id"] else f"{target['name']} {step['id']}"
+    first_fault_step = next(other for other in run.scenario["steps"] if phase_of(other).injects_fault)
+    return target["name"] if step["id"] == first_fault_step["id"] else f"{target['name']} {step['id']}"
 
 
 def query_targets(run: Run, host: Host) -> None:
@@ -102,67 +102,69 @@ def _markers(run: Run, step: Step) -> str:
 
 def choose_target(run: Run, host: Host, step: Step) -> None:
     """Wait until the next fault is due, and choose its target."""
-    plan, first = run.fault_of(step), all(fault["step"] != step["key"] for fault in run.state.faults.values())
-    abort.sleep(run, host, 0.0 if first else _seconds_left(run, plan) - MIN_SETUP_SECONDS)
+    plan, is_first = run.fault_of(step), all(fault["step"] != step["key"] for fault in run.state.faults.values())
+    abort.sleep(run, host, 0.0 if is_first else _seconds_left(run, plan) - MIN_SETUP_SECONDS)
     arguments = {
         **run.settings["connection"],
         "role": plan["role"],
         "kind": plan["kind"],
         # The first request asks for one target per planned fault, so that the run fails early if there are too few.
-        "count": plan["count"] if first else 1,
+        "count": plan["count"] if is_first else 1,
         "hit": _spared(run, step, plan),
         "anyway": plan["anyway"],
-        "beside": _markers(run, step) if first else None,
+        "beside": _markers(run, step) if is_first else None,
         "after": plan["after"],
         "_fixed": run.settings["fixed"],
     }
     with run.phase(step["id"]):
-        chosen = host.call("fault_target", arguments)
+        choice = host.call("fault_target", arguments)
         abort.require_running(run)
-        name = require_success(chosen)["targets"][0]
-        where = next((target["host"] for target in plan["candidates"] if target["name"] == name), None)
-        if where is None:
+        name = require_success(choice)["targets"][0]
+        target_host = next((target["host"] for target in plan["candidates"] if target["name"] == name), None)
+        if target_host is None:
             raise StageError(f"The fault cannot hit {name}, whose process these playbooks did not start on its own.")
         if plan["kind"] in RESTARTING and run.settings["simulated"]:
-            _require_first_leader(run, chosen["leader"])
+            _require_first_leader(run, choice["leader"])
     run.state.faults.append(
-        Fault(step=step["key"], target=name, host=where, notes=chosen["notes"], since=0.0, rows=[], announced=False)
+        Fault(
+            step=step["key"], target=name, host=target_host, notes=choice["notes"], since=0.0, rows=[], announced=False
+        )
     )
     abort.write_marker(run, host, f"{_markers(run, step)}/{HITTING}{name}")
 
 
 def _require_first_leader(run: Run, leader: str) -> None:
     """Require the first manager to lead: a restarted simulated manager rejoins with its address and token."""
-    first = run.settings["managers"][0]["name"]
-    if leader != first:
+    founder = run.settings["managers"][0]["name"]
+    if leader != founder:
         raise StageError(
-            f"The simulator can restart a follower only while {first} leads, but {leader} does: use a new cluster, and "
-            "put the restart before any fault on the leader."
+            f"The simulator can restart a follower only while {founder} leads, but {leader} does: use a new cluster, "
+            "and put the restart before any fault on the leader."
         )
 
 
 def _spared(run: Run, step: Step, plan: FaultPlan) -> list[str]:
     """Return the nodes that this step must not hit. Earlier steps' targets are spared while others are left."""
     names = [target["name"] for target in plan["candidates"]]
-    earlier = list(dict.fromkeys(row["target"] for row in injected_faults(run) if row["target"] in names))
-    others = len(names) - len(earlier) - (plan["role"] == "follower")
-    if others > 0 and plan["kind"] not in FATAL:
-        return earlier
+    earlier_targets = list(dict.fromkeys(row["target"] for row in injected_faults(run) if row["target"] in names))
+    unhit_count = len(names) - len(earlier_targets) - (plan["role"] == "follower")
+    if unhit_count > 0 and plan["kind"] not in FATAL:
+        return earlier_targets
     return list(dict.fromkeys([*killed(run), *(row["target"] for row in injected_faults(run, step))]))
 
 
 def inject(run: Run, host: Host, step: Step) -> None:
     plan = run.fault_of(step)
     target = _target(run, plan)
-    queried = run.state.fault_support.get(target["host"], {}).get(_support_key(run, step, target), {})
-    restarted = any(row["kind"] in RESTARTING and row["target"] == target["name"] for row in injected_faults(run))
-    pid = 0 if restarted else queried.get("pid") or 0
+    support = run.state.fault_support.get(target["host"], {}).get(_support_key(run, step, target), {})
+    was_restarted = any(row["kind"] in RESTARTING and row["target"] == target["name"] for row in injected_faults(run))
+    pid = 0 if was_restarted else support.get("pid") or 0
     arguments = {**target["ask"], **_which(run, target), "pid": pid, "seconds": plan["seconds"]}
     result = host.call("fault", arguments)
     if result.get("failed"):  # the fault may have taken effect anyway
-        undone = _undo(run, host, target)
-        if undone.get("failed") and undone.get("msg") != result.get("msg"):
-            result = result | {"msg": f"{result.get('msg')} {undone.get('msg')}"}
+        undo_result = _undo(run, host, target)
+        if undo_result.get("failed") and undo_result.get("msg") != result.get("msg"):
+            result = result | {"msg": f"{result.get('msg')} {undo_result.get('msg')}"}
     require_success(result)
     key, fault = _current(run)
     fault["since"], fault["rows"] = time.monotonic(), _located(result["faults"], target)
@@ -187,13 +189,13 @@ def hold_fault(run: Run, host: Host, step: Step) -> None:
     """
     plan, interval = run.fault_of(step), float(run.variables.get("load_fault_renewal"))
     target, step_failed = _target(run, plan), not _current(run)[1]["announced"]
-    renewed = _current(run)[1]["since"]  # the injection started the lease
+    renewed_at = _current(run)[1]["since"]  # the injection started the lease
     while not step_failed and plan["kind"] not in FATAL:
-        host.sleep(min(renewed + interval - time.monotonic(), _seconds_left(run, plan)))
+        host.sleep(min(renewed_at + interval - time.monotonic(), _seconds_left(run, plan)))
         if _seconds_left(run, plan) <= 0 or abort.is_aborted(run):
             break
         host.call("fault", {"state": "renewed", "dir": target["dir"], "run_id": run.id})
-        renewed = time.monotonic()
+        renewed_at = time.monotonic()
     require_success(_undo(run, host, target))
 
 
@@ -202,17 +204,17 @@ def _undo(run: Run, host: Host, target: FaultTarget) -> Result:
 
     Return the result of the undo call if that failed. Otherwise return the result of the follow-up status query.
     """
-    which = _which(run, target)
-    undone = host.call("fault", {"state": "undone", **which})
-    queried = host.call("fault", {"state": "queried", "dir": target["dir"]})
-    ours = [row for row in queried.get("faults", []) if (row["run_id"], row["id"]) == (run.id, which["id"])]
+    identity = _which(run, target)
+    undo_result = host.call("fault", {"state": "undone", **identity})
+    query_result = host.call("fault", {"state": "queried", "dir": target["dir"]})
+    own_rows = [row for row in query_result.get("faults", []) if (row["run_id"], row["id"]) == (run.id, identity["id"])]
     key, fault = _current(run)
-    if began := [row for row in ours if row["began"]]:
-        fault["rows"] = _located(began, target)
-    if undone.get("failed"):
-        fault["rows"] = [row | {"error": undone.get("msg")} for row in fault["rows"]]
+    if begun_rows := [row for row in own_rows if row["began"]]:
+        fault["rows"] = _located(begun_rows, target)
+    if undo_result.get("failed"):
+        fault["rows"] = [row | {"error": undo_result.get("msg")} for row in fault["rows"]]
     run.state.faults[key] = fault
-    return undone if undone.get("failed") else queried
+    return undo_result if undo_result.get("failed") else query_result
 
 
 def still_active(run: Run) -> list[Result]:
@@ -221,8 +223,8 @@ def still_active(run: Run) -> list[Result]:
 
 
 def _which(run: Run, target: FaultTarget) -> dict[str, str]:
-    again = sum(fault["target"] == target["name"] for fault in run.state.faults.values())
-    fault_id = f"{target['ask']['kind']}-{target['name']}" + (f"-{again}" if again > 1 else "")
+    hit_count = sum(fault["target"] == target["name"] for fault in run.state.faults.values())
+    fault_id = f"{target['ask']['kind']}-{target['name']}" + (f"-{hit_count}" if hit_count > 1 else "")
     return {"dir": target["dir"], "id": fault_id, "run_id": run.id}
 
 
@@ -235,12 +237,12 @@ def finish(run: Run, host: Host, step: Step) -> None:
     injected = injected_faults(run, step)
     run.state.records[step["key"]] = {"measurements": {"rows": injected, "role": run.fault_of(step)["role"]}}
     lost = [row["target"] for row in injected if stays_down(row)]
-    over = {"lost": lost, "silent": any(row["kind"] in UNRESPONSIVE_KINDS for row in injected)}
+    summary = {"lost": lost, "silent": any(row["kind"] in UNRESPONSIVE_KINDS for row in injected)}
     if still_active(run):
         abort.touch_marker(run, host, f"{run.work_dir}/{FAULT_STAYS}")
     if step["fault"]["steady"]:  # the folder is missing if the recovery step did not start
         host.append(f"{_markers(run, step)}/{FAULT_OVER}", "")
-    abort.write_marker(run, host, f"{_markers(run, step)}/{FAULT_OVER}", json.dumps(over))
+    abort.write_marker(run, host, f"{_markers(run, step)}/{FAULT_OVER}", json.dumps(summary))
 
 
 def killed(run: Run) -> list[str]:
@@ -256,12 +258,12 @@ def decide_on_restore(run: Run, _host: Host) -> None:
 
     They are restored only if these playbooks started the cluster and it keeps running after the run.
     """
-    started = (
+    start_results = (
         run.variables.of_host(name, variable)
         for name in run.settings["manager_hosts"]
         for variable in ("manager_founded", "manager_joined")
     )
-    stays = bool(run.settings["kept_nodes"]) or any(
-        result["labels"].get("run") != "yes" for result in started if result and "labels" in result
+    cluster_stays = bool(run.settings["kept_nodes"]) or any(
+        result["labels"].get("run") != "yes" for result in start_results if result and "labels" in result
     )
-    run.state.restores = was_attempted(run) and run.settings["ours"] and stays
+    run.state.restores = was_attempted(run) and run.settings["ours"] and cluster_stays

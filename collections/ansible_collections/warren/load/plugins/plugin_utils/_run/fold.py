@@ -87,12 +87,12 @@ def fold(
     measurements: Measurements = {
         name: result["measurements"] for name, result in results.items() if "measurements" in result
     }
-    separate = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
-    folding = FoldInput(steps, records, observations, measurements)
+    separate_records = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
+    fold_input = FoldInput(steps, records, observations, measurements)
     if observations.resources:
         measurements["resources"] = observations.resources
     for phase in PHASES.values():
-        measurements |= phase.fold(folding)
+        measurements |= phase.fold(fold_input)
     measurements |= start_crashes.counted(measurements, observations.start_crashes)
     if observations.resources:
         measurements["resources"] = peaks.annotate_peaks(tree_at(measurements, "resources"), measurements)
@@ -109,11 +109,11 @@ def fold(
         Path(observations.profiles_dir),
     )
     # Faults and searches lose workers on purpose.
-    required = () if observations.fault_target or "capacity" in results else observations.required_workers
-    workers = invariants.lost_workers(records.values(), required)
+    required_workers = () if observations.fault_target or "capacity" in results else observations.required_workers
+    workers = invariants.lost_workers(records.values(), required_workers)
     sections = {
         "workers": workers,
-        "cost": _cost(folding) | observations.cost,
+        "cost": _cost(fold_input) | observations.cost,
         "hollow": {name: value for name, value in observations.hollow.items() if name != "rpcs"},
         "rpcs": rpcs.rpc_totals(
             records.values(), observations.hollow, faults=bool(observations.fault_target), strict=not disturbed
@@ -134,18 +134,18 @@ def fold(
         "retired": stops.retired_metrics(
             observations.retired, observations.samplers, observations.resources, observations.uncertainties
         ),
-        "steps": {key: result["measurements"] for key, result in separate.items() if "measurements" in result}
+        "steps": {key: result["measurements"] for key, result in separate_records.items() if "measurements" in result}
         | tree_at(measurements, "steps"),
     }
     measurements |= {name: value for name, value in sections.items() if value}
     measurements = side_effects.with_side_effects(measurements, records.values())
     measurements = kill_steps.with_exit_codes(measurements, observations.samplers)
     real_workers = observations.has_both_kinds or not (observations.has_hollow_workers or observations.simulated)
-    if starts := failed_starts.failed_start_metrics(
+    if start_failures := failed_starts.failed_start_metrics(
         observations.samplers, observations.containers, measurements, real_workers=real_workers
     ):
-        measurements["failed_starts"] = starts
-    if signs := _defect_signs(folding):
+        measurements["failed_starts"] = start_failures
+    if signs := _defect_signs(fold_input):
         measurements["defect_signs"] = signs
     # Faults and searches overload the cluster on purpose, and the simulator's cost says nothing about Warren.
     if not (observations.simulated or observations.fault_target or "capacity" in results) and (
@@ -153,7 +153,7 @@ def fold(
     ):
         measurements["cost"] = tree_at(measurements, "cost") | {"waste": wasted}
     problems = [text for result in results.values() for text in result.get("problems") or []]
-    reported = {
+    reported_problems = {
         text
         for phase_records in _reported(steps, records).values()
         for record in phase_records
@@ -165,7 +165,7 @@ def fold(
         "test_bed": bed_failures.reported_failure(records.values())
         or bed_failures.find_failure(measurements, records.values(), observations.generator)
         or next(fault_proof.failures(measurements), {}),
-        "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
+        "steps": {key: result["audit"] for key, result in separate_records.items() if result.get("audit")},
     }
     waits = cpu_waits.manager_waits(observations.resources, observations.uncertainties)
     measurements = cpu_waits.with_starved_fractions(measurements, waits, busy=bool(audits["managers"]))
@@ -177,9 +177,9 @@ def fold(
         "problems": problems
         + [
             f"Step {key}: {text}"
-            for key, result in separate.items()
+            for key, result in separate_records.items()
             for text in result.get("problems") or []
-            if text not in reported
+            if text not in reported_problems
         ],
     }
 
@@ -208,22 +208,22 @@ def _reported(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> di
     return results | {"cleanup": [records.get("cleanup", {})]}
 
 
-def _containers(seen: Observations, measurements: Measurements) -> Measurements:
+def _containers(observations: Observations, measurements: Measurements) -> Measurements:
     containers = container_lives.from_converted(
-        seen.samplers,
-        seen.containers,
+        observations.samplers,
+        observations.containers,
         measurements,
-        seen.removed,
-        seen.has_hollow_workers,
-        seen.uncertainties,
-        seen.generator,
-        seen.workers,
-        mixed=seen.has_both_kinds,
+        observations.removed,
+        observations.has_hollow_workers,
+        observations.uncertainties,
+        observations.generator,
+        observations.workers,
+        mixed=observations.has_both_kinds,
     )
-    if seen.reported and ("hosts" in containers or seen.hollow):
-        speed_up = value_at(seen.hollow, "clock_factor") or 1.0
-        reported = t.cast("Reported", seen.reported)
-        containers |= unnoticed.notice_metrics(seen.samplers, reported, seen.uncertainties, speed_up)
+    if observations.reported and ("hosts" in containers or observations.hollow):
+        speed_up = value_at(observations.hollow, "clock_factor") or 1.0
+        reported = t.cast("Reported", observations.reported)
+        containers |= unnoticed.notice_metrics(observations.samplers, reported, observations.uncertainties, speed_up)
     return containers
 
 
@@ -236,7 +236,7 @@ def _defect_signs(run: FoldInput) -> Measurements:
 
 
 def _cost(run: FoldInput) -> Measurements:
-    seen = run.seen
+    observations = run.seen
     calls = [
         timed
         for name, phase in PHASES.items()
@@ -244,11 +244,14 @@ def _cost(run: FoldInput) -> Measurements:
         if (timed := phase.timed_calls(measured))
     ]
     # Also count the managers that preflight found, because the inventory may list only one API address.
-    expected = max(seen.managers, len(run.records.get("preflight", {}).get("managers") or []))
+    manager_count = max(observations.managers, len(run.records.get("preflight", {}).get("managers") or []))
     per_call = cost.cost_per_call(
-        calls, rows_at(seen.resources, "managers"), expected, seen.uncertainties | {seen.generator: 0.0}
+        calls,
+        rows_at(observations.resources, "managers"),
+        manager_count,
+        observations.uncertainties | {observations.generator: 0.0},
     )
-    totals = waste.costs(seen.resources)
+    totals = waste.costs(observations.resources)
     return (per_call or _NO_TIMED_CALLS) | totals if totals else per_call
 
 
@@ -265,13 +268,16 @@ def _status_rows(
     results["cleanup"] = [records.get("cleanup", {})]
     results["resources"] = [{"measurements": {}}] if "resources" in measurements else []
     # Once preflight has run, the cluster was locked and started: any error of those stages came later.
-    began = bool(records.get("preflight"))
-    others = [name for name in broken if name not in results or (began and name == "lock")]
-    names = [name for name in results if name not in others]
-    failed = iter(broken)
-    names = [next(failed) if name in broken else name for name in (names + others if began else others + names)]
-    stages = (name for name in STAGES_BEFORE_STEPS if not (began and name in others))
-    passed = set(itertools.takewhile(lambda name: name not in broken, stages))
+    preflight_ran = bool(records.get("preflight"))
+    extra_names = [name for name in broken if name not in results or (preflight_ran and name == "lock")]
+    names = [name for name in results if name not in extra_names]
+    failure_order = iter(broken)
+    names = [
+        next(failure_order) if name in broken else name
+        for name in (names + extra_names if preflight_ran else extra_names + names)
+    ]
+    stages = (name for name in STAGES_BEFORE_STEPS if not (preflight_ran and name in extra_names))
+    passed_stages = set(itertools.takewhile(lambda name: name not in broken, stages))
     rows = []
     for name in names:
         rounds = [record for record in results.get(name, []) if "measurements" in record]
@@ -281,7 +287,7 @@ def _status_rows(
         error = broken.get(name, result.get("stopped") or "")
         row: PhaseRow = {
             "name": name,
-            "status": "failed" if error else "ok" if rounds or name in passed else "skipped",
+            "status": "failed" if error else "ok" if rounds or name in passed_stages else "skipped",
             "duration": value_at(result, "measurements.duration"),
             "error": error,
         }

@@ -33,8 +33,8 @@ def share(run: Run, host: Host) -> None:
 def refusal_reason(run: Run) -> str:
     """Return why the calls cannot be split among the load generators, or "" if they can."""
     for name in run.generators[1:]:
-        if why := run.state.generators[name].rstrip("."):
-            return f"Generator {name} is not ready: {why}. Repair it, or leave it out with --limit '!{name}'."
+        if reason := run.state.generators[name].rstrip("."):
+            return f"Generator {name} is not ready: {reason}. Repair it, or leave it out with --limit '!{name}'."
     lanes = len(run.generators) + len(run.schedule.companions) + run.has_user_tasks
     if len(run.generators) > 1 and lanes > (forks := run.variables.get("ansible_forks")):
         return f"{len(run.generators)} generators need {lanes} Ansible forks, not {forks}: add --forks {lanes}."

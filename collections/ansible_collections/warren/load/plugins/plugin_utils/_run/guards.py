@@ -23,10 +23,12 @@ MIN_INOTIFY_ADVICE = 8192
 def warnings(run: Run) -> list[str]:
     """Return a warning for each guard that cannot be applied, and for limits that the load would use up."""
     forecast = memory_fit.forecast(run)
-    placed = {node: forecast.containers_on([node]) for node in forecast.workers}
-    real = {node: count for node, count in placed.items() if count and count_workers(run.settings, [node]).real}
+    counts = {node: forecast.containers_on([node]) for node in forecast.workers}
+    on_real_workers = {
+        node: count for node, count in counts.items() if count and count_workers(run.settings, [node]).real
+    }
     return [
-        *_unchecked_workers(run, real),
+        *_unchecked_workers(run, on_real_workers),
         *_unchecked_managers(run),
         *_unwatched(run),
         *_inotify(run, forecast),
@@ -34,37 +36,39 @@ def warnings(run: Run) -> list[str]:
     ]
 
 
-def _unchecked_workers(run: Run, placed: dict[str, int]) -> Iterator[str]:
+def _unchecked_workers(run: Run, counts: dict[str, int]) -> Iterator[str]:
     hosts = memory_fit.hosts_of_workers(run)
-    if placed and not run.settings["container_memory"]:
+    if counts and not run.settings["container_memory"]:
         yield "The workers' memory is not checked, because warren_load_container_memory is 0."
-    elif unknown := [node for node in placed if node in hosts and hosts[node].get("memory_available") is None]:
+    elif unchecked := [node for node in counts if node in hosts and hosts[node].get("memory_available") is None]:
         yield (
-            f"The memory of {truncate_list(unknown, 3)} is not checked, because the host does not tell how much is "
+            f"The memory of {truncate_list(unchecked, 3)} is not checked, because the host does not tell how much is "
             "free."
         )
-    if unknown := [node for node in placed if node not in hosts]:
-        most = pluralize(max(placed[node] for node in unknown), "container")
+    if unchecked := [node for node in counts if node not in hosts]:
+        load_text = pluralize(max(counts[node] for node in unchecked), "container")
         yield (
-            f"Memory and inotify limits are not checked for {truncate_list(unknown, 3)}, which may get {most}: no "
-            "listed host was seen to run that node. List its host in the group workers, with a login that can become "
-            "root."
+            f"Memory and inotify limits are not checked for {truncate_list(unchecked, 3)}, which may get {load_text}: "
+            "no listed host was seen to run that node. List its host in the group workers, with a login that can "
+            "become root."
         )
 
 
 def _unchecked_managers(run: Run) -> Iterator[str]:
     if run.settings["simulated"] or (run.check_mode and run.settings["ours"]):
         return
-    seen = {process["name"]: process for report in run.tested["reports"] for process in report.get("processes", ())}
+    processes = {
+        process["name"]: process for report in run.tested["reports"] for process in report.get("processes", ())
+    }
     labels = {"disk_free": "free disk space", "open_files_limit": "limit on open files"}
-    unknown = collections.defaultdict(list)
+    names_by_checks = collections.defaultdict(list)
     sampled = (row for sampler in run.settings["samplers"] for row in sampler["processes"] if row["kind"] == "manager")
     for name in [row["name"] for row in sampled] if run.listed else [row["name"] for row in run.settings["managers"]]:
-        if missing := [label for key, label in labels.items() if seen.get(name, {}).get(key) is None]:
-            unknown[" and the ".join(missing)].append(name)
-    for what, names in unknown.items():
+        if missing := [label for key, label in labels.items() if processes.get(name, {}).get(key) is None]:
+            names_by_checks[" and the ".join(missing)].append(name)
+    for checks_text, names in names_by_checks.items():
         needs = "root on its host" if run.listed else "its host in the group managers, and root there"
-        yield f"The run cannot check the {what} of {truncate_list(names, 3)}: that needs {needs}."
+        yield f"The run cannot check the {checks_text} of {truncate_list(names, 3)}: that needs {needs}."
 
 
 def _unwatched(run: Run) -> Iterator[str]:
@@ -82,21 +86,23 @@ def _unwatched(run: Run) -> Iterator[str]:
 
 def _inotify(run: Run, forecast: Forecast) -> Iterator[str]:
     """Warn if the shims would leave root no inotify instance. containerd only logs that, but other programs fail."""
-    hosts, short = memory_fit.hosts_of_workers(run), {}
+    hosts, shortages = memory_fit.hosts_of_workers(run), {}
     for nodes in forecast.by_machine(hosts):
         facts = hosts[nodes[0]]
         if inotify := facts.get("inotify"):
             containers = inotify["shims"] + forecast.containers_on(nodes)
             if containers + INOTIFY_RESERVE > inotify["limit"]:
-                short["this machine" if run.settings["_embedded"] else facts["name"]] = containers, inotify["limit"]
-    if short:
-        containers, limit = max(short.values())
-        words = "sysctl", "-w", f"fs.inotify.max_user_instances={max(MIN_INOTIFY_ADVICE, 2 * containers)}"
-        command = shell.program(*words, sudo=True) if run.settings["_embedded"] else shell.join("sudo", *words)
+                shortages["this machine" if run.settings["_embedded"] else facts["name"]] = containers, inotify["limit"]
+    if shortages:
+        containers, limit = max(shortages.values())
+        sysctl_call = "sysctl", "-w", f"fs.inotify.max_user_instances={max(MIN_INOTIFY_ADVICE, 2 * containers)}"
+        command = (
+            shell.program(*sysctl_call, sudo=True) if run.settings["_embedded"] else shell.join("sudo", *sysctl_call)
+        )
         yield (
-            f"On {truncate_list(list(short), 3)}, {pluralize(containers, 'container')} would each take one of root's "
-            f"{limit} inotify instances, and other programs could then fail with 'too many open files'. First run "
-            f"there:\n{command}"
+            f"On {truncate_list(list(shortages), 3)}, {pluralize(containers, 'container')} would each take one of "
+            f"root's {limit} inotify instances, and other programs could then fail with 'too many open files'. First "
+            f"run there:\n{command}"
         )
 
 

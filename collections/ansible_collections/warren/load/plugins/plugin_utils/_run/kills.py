@@ -30,20 +30,22 @@ class Place(t.NamedTuple):
 def places(run: Run) -> dict[str, Place]:
     """Return the workers on which the run can kill a container, by node id."""
     settings = run.settings
-    real = () if settings["endpoint"] else run.nodes.hosts.items()
-    real_places = {node: Place(host) for node, host in real if host in settings["container_hosts"]}
-    hollow = {
+    real_hosts = () if settings["endpoint"] else run.nodes.hosts.items()
+    real_places = {node: Place(host) for node, host in real_hosts if host in settings["container_hosts"]}
+    hollow_places = {
         process["name"]: Place(sampler["host"], process["stats_file"])
         for sampler in settings["samplers"]
         for process in sampler["processes"]
         if "stats_file" in process
     }
-    processes = {name: name for name in settings["workers_apart"]}
-    processes |= {host: host if host in hollow else f"{host}-worker" for host in settings["hollow_hosts"]}
+    process_by_node = {name: name for name in settings["workers_apart"]}
+    process_by_node |= {host: host if host in hollow_places else f"{host}-worker" for host in settings["hollow_hosts"]}
     for fleet in settings["fleets"].values():
         numbers = range(fleet["first"], fleet["first"] + fleet["count"])
-        processes |= {f"{settings['hollow_prefix']}{number}": fleet["name"] for number in numbers}
-    return real_places | {node: hollow[process] for node, process in processes.items() if process in hollow}
+        process_by_node |= {f"{settings['hollow_prefix']}{number}": fleet["name"] for number in numbers}
+    return real_places | {
+        node: hollow_places[process] for node, process in process_by_node.items() if process in hollow_places
+    }
 
 
 def choose(run: Run, host: Host, step: Step) -> Result:
@@ -51,50 +53,52 @@ def choose(run: Run, host: Host, step: Step) -> Result:
 
     A step that ended early, such as a stuck update, may have left none to kill. That step is then the only failure.
     """
-    where = places(run)
-    arguments = {**run.settings["connection"], "run_id": run.id, "run_dir": run.work_dir, "nodes": list(where)}
-    chosen = host.call("_victims", arguments)
-    if chosen.get("victims") == [] and any(record.get("stopped") for record in run.state.records.values()):
+    place_of = places(run)
+    arguments = {**run.settings["connection"], "run_id": run.id, "run_dir": run.work_dir, "nodes": list(place_of)}
+    choice = host.call("_victims", arguments)
+    if choice.get("victims") == [] and any(record.get("stopped") for record in run.state.records.values()):
         return {"hosts": []}
     with run.phase(step["id"]):
-        if not require_success(chosen)["victims"]:
+        if not require_success(choice)["victims"]:
             raise StageError(
                 "No service has all its replicas running, with one on a worker whose host the run can reach: list the "
                 "workers in the inventory, and log in as root."
             )
-    run.state.kills[step["key"]] = {"victims": chosen["victims"], "since": chosen["since"], "errors": []}
+    run.state.kills[step["key"]] = {"victims": choice["victims"], "since": choice["since"], "errors": []}
     # SIGTERM comes first. Its grace period would otherwise count as the others' time to replace.
-    victims = sorted(chosen["victims"], key=lambda victim: victim["signal"] != SIGTERM)
-    return {"hosts": list(dict.fromkeys(where[victim["node"]].host for victim in victims))}
+    victims = sorted(choice["victims"], key=lambda victim: victim["signal"] != SIGTERM)
+    return {"hosts": list(dict.fromkeys(place_of[victim["node"]].host for victim in victims))}
 
 
 def kill(run: Run, host: Host, name: str) -> None:
     """End the chosen containers on host ``name``, and note when each ended. One that ignores SIGTERM is killed."""
-    key, where = run.variables.get("load_step")["key"], places(run)
+    key, place_of = run.variables.get("load_step")["key"], places(run)
     state = run.state.kills[key]
     for signal in (SIGTERM, SIGKILL):
         victims = [
             victim
             for victim in state["victims"]
-            if where[victim["node"]].host == name and "at" not in victim and signal in (victim["signal"], SIGKILL)
+            if place_of[victim["node"]].host == name and "at" not in victim and signal in (victim["signal"], SIGKILL)
         ]
-        for place in {where[victim["node"]] for victim in victims}:
-            by_id = {victim["id"]: victim for victim in victims if where[victim["node"]] == place}
+        for place in {place_of[victim["node"]] for victim in victims}:
+            by_id = {victim["id"]: victim for victim in victims if place_of[victim["node"]] == place}
             arguments = {"ids": list(by_id), "stats_file": place.stats_file, "sockets": sockets_on(run, name)}
             result = host.call("_kill_containers", arguments | {"gracefully": signal == SIGTERM})
             if result.get("failed"):
                 state["errors"].append(f"{name}: {str(result.get('msg')).rstrip('.')}")
-            for container, at in tree_at(run.clocks.convert(result | {"item": {"host": name}}), "_killed").items():
-                by_id[container] |= {"at": at, "signal": signal}
+            for container, killed_at in tree_at(
+                run.clocks.convert(result | {"item": {"host": name}}), "_killed"
+            ).items():
+                by_id[container] |= {"at": killed_at, "signal": signal}
     run.state.kills[key] = state
 
 
 def await_replacements(run: Run, host: Host, step: Step) -> Result:
     state = run.state.kills[step["key"]]
     with run.phase(step["id"]):
-        if alive := [f"{victim['id']} on {victim['node']}" for victim in state["victims"] if "at" not in victim]:
-            why = next(iter(state["errors"]), "it did not run there, or did not end")
-            raise StageError(f"The container {truncate_list(alive, 1)} could not be killed ({why}).")
+        if survivors := [f"{victim['id']} on {victim['node']}" for victim in state["victims"] if "at" not in victim]:
+            reason = next(iter(state["errors"]), "it did not run there, or did not end")
+            raise StageError(f"The container {truncate_list(survivors, 1)} could not be killed ({reason}).")
         arguments = {**steps.arguments(run, step), "killed": state["victims"], "since": state["since"]}
         result = host.run_phase(phase_of(step).module, arguments, step["id"], lambda _status: None)
         return steps.keep_result(run, step, result)

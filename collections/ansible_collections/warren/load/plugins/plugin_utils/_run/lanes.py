@@ -70,13 +70,13 @@ class Lanes:
 
     def wait(self, event: str, lane: str) -> bool:
         """Wait for another host to signal an event. Return False if that host finishes its steps or times out first."""
-        unstarted = time.monotonic() + GRACE
+        start_deadline = time.monotonic() + GRACE
         while True:
             file = self._folder / f"{lane}.lane"
-            limit = file.stat().st_mtime if file.exists() else unstarted
+            deadline = file.stat().st_mtime if file.exists() else start_deadline
             if (self._folder / event).exists():
                 return True
-            if time.monotonic() > limit or self._is_aborted():
+            if time.monotonic() > deadline or self._is_aborted():
                 return False
             self.busy_for(0.0)
             self._pause(POLL)

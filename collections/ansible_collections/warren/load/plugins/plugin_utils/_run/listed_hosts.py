@@ -81,27 +81,28 @@ class ListedHosts:
 
     def _serves(self, manager: _Node, address: str) -> bool:
         """Return whether an address that other hosts can reach is the manager's own."""
-        membership, wanted = manager.facts["_membership"], addresses.parse(address)
-        listed = self._listed[manager.host]["processes"][0]["api_addresses"][0]
+        membership, parsed_address = manager.facts["_membership"], addresses.parse(address)
+        listed_address = self._listed[manager.host]["processes"][0]["api_addresses"][0]
         return (
             not is_host_only(address)
-            and wanted.port == addresses.parse(membership["api_address"]).port
+            and parsed_address.port == addresses.parse(membership["api_address"]).port
             and any(
-                on_one_host(address, other) for other in (listed, membership["api_address"], membership["raft_address"])
+                on_one_host(address, own_address)
+                for own_address in (listed_address, membership["api_address"], membership["raft_address"])
             )
         )
 
     def _manager_objection(self, node: _Node) -> str:
         """Return why a manager is not accepted as a member, or "". The strongest available evidence decides."""
         membership, name = node.facts["_membership"], node.facts["node_id"]
-        if membership["fingerprint"] and (presented := self._members.get("fingerprints", {}).get(name)):
-            return "" if presented == membership["fingerprint"] else _FOREIGN
+        if membership["fingerprint"] and (fingerprint := self._members.get("fingerprints", {}).get(name)):
+            return "" if fingerprint == membership["fingerprint"] else _FOREIGN
         if node.place == self._at_endpoint or self._serves(node, self._endpoint):
             return ""
         if not self._members:
             return _UNPROVEN
-        voter = addresses.parse(self._members["voters"].get(name, ""))
-        if not voter.same_as(addresses.parse(membership["raft_address"])):
+        voter_address = addresses.parse(self._members["voters"].get(name, ""))
+        if not voter_address.same_as(addresses.parse(membership["raft_address"])):
             return _FOREIGN
         # Any cluster may have a member with Warren's defaults.
         is_default = (name, membership["raft_address"]) == (_DEFAULT_MANAGER.node_id, _DEFAULT_MANAGER.raft_address)
@@ -109,26 +110,26 @@ class ListedHosts:
 
     def _worker_objection(self, node: _Node) -> str:
         """Return why a worker is not accepted, or "". Its id is not enough, because most clusters have a worker-1."""
-        dials = node.facts["_membership"]["api_address"]
+        dialed_address = node.facts["_membership"]["api_address"]
 
         def connects_to(manager: _Node) -> bool:
-            if not is_host_only(dials):
-                return self._serves(manager, dials)
+            if not is_host_only(dialed_address):
+                return self._serves(manager, dialed_address)
             port = addresses.parse(manager.facts["_membership"]["api_address"]).port
-            return manager.place[0] == node.place[0] and addresses.parse(dials).port == port
+            return manager.place[0] == node.place[0] and addresses.parse(dialed_address).port == port
 
         if self._members and node.facts["node_id"] not in self._members["nodes"]:
             return _FOREIGN
         if any(map(connects_to, self._managers)):
             return ""
-        for other, reason in self._rejected:
-            if other.facts["kind"] == "manager" and connects_to(other):
+        for rejected_node, reason in self._rejected:
+            if rejected_node.facts["kind"] == "manager" and connects_to(rejected_node):
                 return reason
-        to_endpoint = addresses.parse(dials).same_as(addresses.parse(self._endpoint))
-        if is_host_only(dials):
+        to_endpoint = addresses.parse(dialed_address).same_as(addresses.parse(self._endpoint))
+        if is_host_only(dialed_address):
             generator = self._inspected.get(self._settings["generator"], {}).get("host", {})
             return "" if to_endpoint and generator.get("process_space") == node.place[0] else _UNPROVEN
-        to_voter = any(on_one_host(dials, raft) for raft in self._members.get("voters", {}).values())
+        to_voter = any(on_one_host(dialed_address, raft) for raft in self._members.get("voters", {}).values())
         return "" if to_endpoint or to_voter else _UNPROVEN
 
     @property
@@ -151,12 +152,14 @@ class ListedHosts:
         generator, reports = self._settings["generator"], self.member_reports
         if "host" not in (report := self._inspected.get(generator, {})):
             return reports
-        kept = [
+        generator_processes = [
             process
             for process in report["processes"]
             if process["kind"] == "other" or (process["name"] == self._endpoint and not self._replaces_endpoint)
         ]
-        return reports | {generator: {**report, "processes": kept + reports.get(generator, {}).get("processes", [])}}
+        return reports | {
+            generator: {**report, "processes": generator_processes + reports.get(generator, {}).get("processes", [])}
+        }
 
     @property
     def samplers(self) -> list[Sampler]:
@@ -166,24 +169,26 @@ class ListedHosts:
             sampler["processes"] = [process for process in sampler["processes"] if process["name"] != self._endpoint]
         for host, report in self.member_reports.items():
             names = {process["name"] for process in report["processes"]}
-            listed = self._listed[host]
-            samplers.append({**listed, "processes": [row for row in listed["processes"] if row["name"] in names]})
+            listed_sampler = self._listed[host]
+            samplers.append(
+                {**listed_sampler, "processes": [row for row in listed_sampler["processes"] if row["name"] in names]}
+            )
         return samplers
 
     @property
     def notes(self) -> list[str]:
         """A sentence for each reason why listed hosts are not measured."""
-        hosts = collections.defaultdict(list)
+        hosts_by_reason = collections.defaultdict(list)
         for node, reason in self._rejected:
-            hosts[reason.format(node.facts["kind"])].append(node.facts["name"])
-        explained = self._member_hosts | {node.host for node, _reason in self._rejected}
-        reports = {host: self._inspected.get(host, {}) for host in self._listed if host not in explained}
-        failed = {host: report for host, report in reports.items() if "msg" in report and "host" not in report}
-        for trouble in by_reason(failed.items()):
-            hosts[trouble.reason] += trouble.hosts
-        for host in (host for host in reports if host not in failed):
-            hosts[_NO_NODE if "host" in reports[host] else "the play left it out"].append(host)
+            hosts_by_reason[reason.format(node.facts["kind"])].append(node.facts["name"])
+        explained_hosts = self._member_hosts | {node.host for node, _reason in self._rejected}
+        reports = {host: self._inspected.get(host, {}) for host in self._listed if host not in explained_hosts}
+        failed_reports = {host: report for host, report in reports.items() if "msg" in report and "host" not in report}
+        for trouble in by_reason(failed_reports.items()):
+            hosts_by_reason[trouble.reason] += trouble.hosts
+        for host in (host for host in reports if host not in failed_reports):
+            hosts_by_reason[_NO_NODE if "host" in reports[host] else "the play left it out"].append(host)
         return [
             f"{folded(names)} {'is' if len(names) == 1 else 'are'} listed, but not measured: {reason}."
-            for reason, names in hosts.items()
+            for reason, names in hosts_by_reason.items()
         ]

@@ -42,8 +42,8 @@ def load(run: Run) -> Requirements:
     if settings["resume"]:
         return Requirements(workers=workers, container_memory=settings["container_memory"])
     per_node = run.schedule.demand.per_node
-    counted = run.schedule.run["ready_workers"] or settings["nodes"]
-    containers = run.most_containers + per_node * (workers - counted)
+    counted_workers = run.schedule.run["ready_workers"] or settings["nodes"]
+    containers = run.most_containers + per_node * (workers - counted_workers)
     return Requirements(
         workers=workers,
         containers=containers,
@@ -59,9 +59,11 @@ def spread(run: Run) -> Spread | None:
         return None
     # Only the nodes that these playbooks started have labels.
     nodes = (process for report in run.state.surveyed.values() for process in report.get("processes", ()))
-    ours = run.settings["_embedded"] or (run.settings["ours"] and all(process.get("labels") for process in nodes))
-    ours = ours and "_load_is_base" not in run.variables  # both sides of a comparison get a load that fits the base
-    return Spread(trusted=ours, lost=run.fault["count"] if run.fault and run.fault["role"] == "worker" else 0)
+    is_trusted = run.settings["_embedded"] or (run.settings["ours"] and all(process.get("labels") for process in nodes))
+    is_trusted = (
+        is_trusted and "_load_is_base" not in run.variables
+    )  # both sides of a comparison get a load that fits the base
+    return Spread(trusted=is_trusted, lost=run.fault["count"] if run.fault and run.fault["role"] == "worker" else 0)
 
 
 def forecast(run: Run) -> Forecast:
@@ -79,9 +81,9 @@ def hosts_of_workers(run: Run) -> dict[str, HostFacts]:
     for name in set(to_start).difference(run.settings["hollow_hosts"], hosts):
         report = run.state.surveyed.get(name if name in run.state.hosts_to_survey else run.settings["generator"], {})
         if "host" in report:
-            hosts[name], free = report["host"], report["host"].get("memory_available")
-            if free is not None and not any(map(runs_containers, report["processes"])):
-                hosts[name]["memory_available"] = max(0, free - WORKER_MB)
+            hosts[name], free_mb = report["host"], report["host"].get("memory_available")
+            if free_mb is not None and not any(map(runs_containers, report["processes"])):
+                hosts[name]["memory_available"] = max(0, free_mb - WORKER_MB)
     return hosts
 
 
@@ -101,20 +103,20 @@ def refusal(run: Run) -> str:
         return ""
     problem += f" warren_load_container_memory sets their size.{forecast(run).assumption(hosts)}"
     if settings["provider"] == "lima":
-        size = f"-e services={math.ceil(fit['needed'] / container_mb / fit.get('share', 1))} -e replicas=1"
-        problem += f" hosts-up.yml with {size} tells how to resize its VM."
+        size_options = f"-e services={math.ceil(fit['needed'] / container_mb / fit.get('share', 1))} -e replicas=1"
+        problem += f" hosts-up.yml with {size_options} tells how to resize its VM."
     services = _services_that_fit(run, hosts, fit)
     if not settings["ours"]:
         return f"{problem} Run a smaller load" + (f":\n{with_settings(services=services)}" if services else ".")
-    hollow, replacing = {"warren_load_worker_kind": "hollow"}, ""
+    hollow_settings, sandbox_text = {"warren_load_worker_kind": "hollow"}, ""
     if settings["_network"]["running"]:
-        hollow |= run.program_to_repeat | {"wipe": "true"}
-        replacing = " in a new sandbox, which deletes the running one's services and data"
+        hollow_settings |= run.program_to_repeat | {"wipe": "true"}
+        sandbox_text = " in a new sandbox, which deletes the running one's services and data"
     if services:
-        options = " ".join(f"-e {shell.quote(shell.assignment(*setting))}" for setting in hollow.items())
-        other = f"use hollow workers{replacing} ({options}), or run a smaller load"
-        return f"{problem} On these hosts, {other}:\n{with_settings(services=services)}"
-    return f"{problem} On these hosts, use hollow workers{replacing}:\n{with_settings(**hollow)}"
+        options = " ".join(f"-e {shell.quote(shell.assignment(*setting))}" for setting in hollow_settings.items())
+        remedy = f"use hollow workers{sandbox_text} ({options}), or run a smaller load"
+        return f"{problem} On these hosts, {remedy}:\n{with_settings(services=services)}"
+    return f"{problem} On these hosts, use hollow workers{sandbox_text}:\n{with_settings(**hollow_settings)}"
 
 
 def _services_that_fit(run: Run, hosts: dict[str, HostFacts], fit: MemoryNeed) -> int:
@@ -125,24 +127,24 @@ def _services_that_fit(run: Run, hosts: dict[str, HostFacts], fit: MemoryNeed) -
     services, container_mb = run.settings["services"], run.settings["container_memory"]
     while shortage(fit, container_mb):
         fewer = max(1, math.floor(services * HEADROOM * fit["available"] / fit["needed"]))
-        if fewer == services or not (smaller := _with_services(run, fewer)):
+        if fewer == services or not (smaller_run := _with_services(run, fewer)):
             return 0
-        services, fit = fewer, forecast(smaller).tightest_fit(hosts, container_mb)
+        services, fit = fewer, forecast(smaller_run).tightest_fit(hosts, container_mb)
     return services
 
 
 def _with_services(run: Run, services: int) -> Run | None:
     """Return the run with -e services set to ``services``, or None if its settings or steps would be invalid."""
     raw, templar, loader = run.variables.context
-    changed = collections.ChainMap(
+    variables = collections.ChainMap(
         {"services": services, "warren_load_services": services}, t.cast(dict[str, t.Any], raw)
     )
-    other = Run(Variables(changed, templar, loader), run.state)
-    derived = cluster_lookup.derive(*other.variables.context)
+    resized_run = Run(Variables(variables, templar, loader), run.state)
+    derived = cluster_lookup.derive(*resized_run.variables.context)
     workload = {name: value for name, value in derived.items() if name in WorkloadSettings.__annotations__}
-    other.settings = t.cast(Settings, {**run.settings, **workload})
+    resized_run.settings = t.cast(Settings, {**run.settings, **workload})
     try:
-        other.scenario = other.read_scenario()
+        resized_run.scenario = resized_run.read_scenario()
     except ScenarioError:
         return None
-    return None if set(derived["errors"]) - set(run.settings["errors"]) else other
+    return None if set(derived["errors"]) - set(run.settings["errors"]) else resized_run

@@ -65,45 +65,47 @@ def build(
     return node_map
 
 
-def _each_process_once(listed: Sequence[Sampler], reports: Mapping[str, HostReport]) -> dict[str, HostReport]:
+def _each_process_once(listed_samplers: Sequence[Sampler], reports: Mapping[str, HostReport]) -> dict[str, HostReport]:
     """Assign each process to one host that sees it: one that expects it, or else one that can use containerd."""
-    expected = {process["name"] for sampler in listed for process in sampler["processes"]}
+    expected_names = {process["name"] for sampler in listed_samplers for process in sampler["processes"]}
     deduplicated: dict[str, HostReport] = {
         host: {**report, "processes": []} for host, report in reports.items() if "host" in report
     }
 
     def rank(host: str, process: ProcessFacts) -> tuple[bool, bool]:
         report = deduplicated[host]
-        return process["name"] in expected, "_runtimes" in report and report["_runtimes"]["usable"]
+        return process["name"] in expected_names, "_runtimes" in report and report["_runtimes"]["usable"]
 
     sightings = sorted(
         ((host, process) for host in deduplicated for process in reports[host]["processes"]),
         key=lambda pair: rank(*pair),
     )
-    best = {
+    best_sightings = {
         (deduplicated[host]["host"].get("process_space", host), process["pid"]): (host, process)
         for host, process in sightings
     }
-    for host, process in best.values():
+    for host, process in best_sightings.values():
         deduplicated[host]["processes"].append(process)
     return deduplicated
 
 
 def _move_managers(machines: list[tuple[Sampler, list[HostReport]]]) -> None:
     """Watch each manager on the machine where it was found, which may not be the host that is listed for it."""
-    listed = [
+    listed_managers = [
         (sampler, process)
         for sampler, _reports in machines
         for process in sampler["processes"]
         if process["kind"] == "manager"
     ]
     for sampler, reports in machines:
-        for seen in (process for report in reports for process in report["processes"] if process["kind"] == "manager"):
-            for other, manager in listed:
-                if manager.get("api_addresses") == [seen["name"]] and manager in other["processes"]:
-                    other["processes"].remove(manager)
+        for found_manager in (
+            process for report in reports for process in report["processes"] if process["kind"] == "manager"
+        ):
+            for listed_sampler, manager in listed_managers:
+                if manager.get("api_addresses") == [found_manager["name"]] and manager in listed_sampler["processes"]:
+                    listed_sampler["processes"].remove(manager)
                     sampler["processes"].append(manager)
-                    seen["name"] = manager["name"]
+                    found_manager["name"] = manager["name"]
 
 
 def _strangers(nodes: list[ProcessFacts], registered: Collection[str] | None) -> list[ProcessFacts]:
@@ -115,23 +117,23 @@ def _strangers(nodes: list[ProcessFacts], registered: Collection[str] | None) ->
 
 
 def _machines(
-    listed: Sequence[Sampler], reports: Mapping[str, HostReport], generator: str
+    listed_samplers: Sequence[Sampler], reports: Mapping[str, HostReport], generator: str
 ) -> list[tuple[Sampler, list[HostReport]]]:
     """Return one sampler for each machine, with the reports of all hosts that turned out to be that machine."""
     machines: dict[str, tuple[Sampler, list[HostReport]]] = {}
-    by_process: dict[str, str] = {}
-    for sampler in listed:
-        space = _space(sampler["host"], reports)
-        merged, _reports = machines.setdefault(space, ({**sampler, "processes": []}, []))
+    key_by_process: dict[str, str] = {}
+    for sampler in listed_samplers:
+        key = _space(sampler["host"], reports)
+        merged, _reports = machines.setdefault(key, ({**sampler, "processes": []}, []))
         merged["processes"] += sampler["processes"]
         if sampler["host"] == generator:  # its sampler also watches the load engine
             merged["host"] = generator
-        by_process |= {process["name"]: space for process in sampler["processes"]}
+        key_by_process |= {process["name"]: key for process in sampler["processes"]}
     for host, report in reports.items():
-        space = by_process.get(host) or _space(host, reports)
-        if space in machines or report["processes"]:
+        key = key_by_process.get(host) or _space(host, reports)
+        if key in machines or report["processes"]:
             folder = f"{report['host'].get('disk_path')}/runs/sampler"
-            machines.setdefault(space, ({"host": host, "dir": folder, "processes": []}, []))[1].append(report)
+            machines.setdefault(key, ({"host": host, "dir": folder, "processes": []}, []))[1].append(report)
     return list(machines.values())
 
 
@@ -144,26 +146,26 @@ def _space(host: str, reports: Mapping[str, HostReport]) -> str:
 def _add_machine(
     node_map: NodeMap, sampler: Sampler, reports: list[HostReport], registered: Collection[str] | None
 ) -> None:
-    host, expected = sampler["host"], {process["name"] for process in sampler["processes"]}
+    host, expected_names = sampler["host"], {process["name"] for process in sampler["processes"]}
     listed_workers = [process["name"] for process in sampler["processes"] if process["kind"] == "worker"]
-    seen = [process for report in reports for process in report["processes"]]
-    nodes = list(filter(runs_containers, seen))
+    found_processes = [process for report in reports for process in report["processes"]]
+    nodes = list(filter(runs_containers, found_processes))
     strangers = _strangers(nodes, registered)
     nodes = [node for node in nodes if node not in strangers]
     # A hybrid manager, or a worker that was not expected, stands for a listed worker that was not found.
-    absent = [name for name in listed_workers if all(node["name"] != name for node in nodes)]
-    explained = absent[: sum(node["name"] not in listed_workers for node in nodes)]
-    dropped = [*explained, *(node["name"] for node in strangers)]
-    sampler["processes"] = [process for process in sampler["processes"] if process["name"] not in dropped]
-    sampler["processes"] += [_to_watch(node) for node in nodes if node["name"] not in expected]
+    absent_workers = [name for name in listed_workers if all(node["name"] != name for node in nodes)]
+    replaced_workers = absent_workers[: sum(node["name"] not in listed_workers for node in nodes)]
+    dropped_names = [*replaced_workers, *(node["name"] for node in strangers)]
+    sampler["processes"] = [process for process in sampler["processes"] if process["name"] not in dropped_names]
+    sampler["processes"] += [_to_watch(node) for node in nodes if node["name"] not in expected_names]
     # The listed worker of a manager's host is HOST-worker, and these playbooks would give it the node id HOST.
-    node_ids = {f"{name}-worker": name for name in expected}
-    unseen = [node_ids.get(name, name) for name in absent if name not in explained]
+    node_ids = {f"{name}-worker": name for name in expected_names}
+    unseen_ids = [node_ids.get(name, name) for name in absent_workers if name not in replaced_workers]
     node_map.samplers.append(sampler)
     for node in map(node_id, nodes):
         node_map.places.setdefault(node, []).append(host)
         node_map.hosts[node] = host
-    for name in unseen:
+    for name in unseen_ids:
         node_map.hosts.setdefault(name, host)
     _add_runtime(node_map, host, reports, nodes, listed=bool(listed_workers))
 
@@ -171,24 +173,24 @@ def _add_machine(
 def _add_runtime(
     node_map: NodeMap, host: str, reports: list[HostReport], nodes: list[ProcessFacts], *, listed: bool
 ) -> None:
-    seen = [process for report in reports for process in report["processes"]]
+    found_processes = [process for report in reports for process in report["processes"]]
     surveys = [report["_runtimes"] for report in reports if "_runtimes" in report]
     sockets = {node["name"]: node["containerd"] for node in nodes if node.get("containerd")}
     if surveys and not sockets:
         sockets = {host: surveys[0]["default"]}
-    shared = any(all(path in survey["foreign"] for survey in surveys) for path in sockets.values() if surveys)
-    shared = shared or any(
-        process.get("only_port_fits") and process["containerd"] in sockets.values() for process in seen
+    is_shared = any(all(path in survey["foreign"] for survey in surveys) for path in sockets.values() if surveys)
+    is_shared = is_shared or any(
+        process.get("only_port_fits") and process["containerd"] in sockets.values() for process in found_processes
     )
-    usable = any(survey["usable"] for survey in surveys)
-    if nodes and surveys and not usable:
+    is_usable = any(survey["usable"] for survey in surveys)
+    if nodes and surveys and not is_usable:
         node_map.unwatched.append(host)
-    if listed or (nodes and usable):
-        node_map.runtimes[host] = Runtime(sockets=sockets, exclusive=not shared)
+    if listed or (nodes and is_usable):
+        node_map.runtimes[host] = Runtime(sockets=sockets, exclusive=not is_shared)
     elif (
-        usable
+        is_usable
         and any(report.get("absent") for report in reports)
-        and not any(process["kind"] == "manager" for process in seen)
+        and not any(process["kind"] == "manager" for process in found_processes)
     ):
         node_map.abandoned[host] = Runtime(sockets=sockets, exclusive=False)
 

@@ -25,17 +25,19 @@ _CERTIFICATES = re.compile(r"\b(ca|tls|certificate)\b", re.IGNORECASE)
 
 def count(run: Run, host: Host) -> None:
     """Record the first manager's attempts. Outside a load test, which has a verdict, also report crashes."""
-    starts, earlier = run.variables.get("manager_founded")["_starts"], run.state.manager_starts
-    run.state.manager_starts = {name: number + earlier.get(name, 0) for name, number in starts.items()}
+    start_counts, earlier_counts = run.variables.get("manager_founded")["_starts"], run.state.manager_starts
+    run.state.manager_starts = {name: number + earlier_counts.get(name, 0) for name, number in start_counts.items()}
     if _has_verdict(run):
         return
     if not run.state.start_crashes:
         _fail_if_exited(run, host)
-    if starts["known_panics"]:
-        seen = f"{run.host} panicked in {starts['known_panics']} of {pluralize(starts['attempts'], 'start')}"
+    if start_counts["known_panics"]:
+        panic_text = (
+            f"{run.host} panicked in {start_counts['known_panics']} of {pluralize(start_counts['attempts'], 'start')}"
+        )
         if START_PANIC.id in run.settings["fixed"]:
-            raise StageError(f"{seen}, although warren_load_fixed lists {START_PANIC.id}.")
-        host.say(f"{seen}: this is the known defect {START_PANIC.id}.")
+            raise StageError(f"{panic_text}, although warren_load_fixed lists {START_PANIC.id}.")
+        host.say(f"{panic_text}: this is the known defect {START_PANIC.id}.")
 
 
 def record_failure(run: Run, host: Host) -> None:
@@ -45,8 +47,8 @@ def record_failure(run: Run, host: Host) -> None:
         if _was_refused(run, crash):
             run.state.failed_joins[run.host] = True
         # A node also exits with an error if it cannot join or restart, which may be the fault of its host or cluster.
-        founds = lookup(run.variables.get("manager_founded"), "_crash") == crash and not run.state.restores
-        if founds or crash["stack"] or (crash["code"] or 0) < 0:
+        is_founder = lookup(run.variables.get("manager_founded"), "_crash") == crash and not run.state.restores
+        if is_founder or crash["stack"] or (crash["code"] or 0) < 0:
             _record(run, host, crash)
     elif not _has_verdict(run):  # a load test checks for exits when it collects its samples
         _fail_if_exited(run, host)
@@ -54,17 +56,19 @@ def record_failure(run: Run, host: Host) -> None:
 
 def find_unwatched_crashes(run: Run, host: Host, name: str) -> None:
     """Record the nodes on host ``name`` that seemed ready, but exited before the run began to measure them."""
-    unseen = {row["name"] for sampler in run.state.collected[name]["samplers"] for row in rows_at(sampler, "not_found")}
-    for crash in _exited(run, host, name, unseen if run.state.plan else None):
+    unseen_nodes = {
+        row["name"] for sampler in run.state.collected[name]["samplers"] for row in rows_at(sampler, "not_found")
+    }
+    for crash in _exited(run, host, name, unseen_nodes if run.state.plan else None):
         run.state.start_crashes[crash["node"]] = crash
-    if crashed := [] if run.errors else crashes(run):
-        run.fail("bring-up", f"{start_crashes.title(crashed[0])}.")
+    if all_crashes := [] if run.errors else crashes(run):
+        run.fail("bring-up", f"{start_crashes.title(all_crashes[0])}.")
 
 
 def measurements(run: Run) -> Result:
     joins = {"failed_joins": len(run.state.failed_joins)} if run.state.failed_joins else {}
-    starts = run.state.manager_starts | joins
-    return {"manager_starts": starts} if starts else {}
+    start_counts = run.state.manager_starts | joins
+    return {"manager_starts": start_counts} if start_counts else {}
 
 
 def crashes(run: Run) -> list[Crash]:
@@ -75,9 +79,9 @@ def crashes(run: Run) -> list[Crash]:
 
 def _was_refused(run: Run, crash: Crash) -> bool:
     """Return whether a manager failed to join a new TLS cluster because of a certificate, not the network."""
-    joined = run.variables.get("manager_joined")
-    is_join = lookup(joined, "_crash") == crash and not (crash["stack"] or run.state.restores)
-    return is_join and any(map(_CERTIFICATES.search, texts_at(joined, "log_tail")[-1:]))
+    join_result = run.variables.get("manager_joined")
+    is_join = lookup(join_result, "_crash") == crash and not (crash["stack"] or run.state.restores)
+    return is_join and any(map(_CERTIFICATES.search, texts_at(join_result, "log_tail")[-1:]))
 
 
 def _has_verdict(run: Run) -> bool:
@@ -101,7 +105,7 @@ def _record(run: Run, host: Host, crash: Crash) -> None:
             host.say(f"  {line}")
 
 
-def _exited(run: Run, host: Host, name: str, only: Collection[object] | None = None) -> Iterator[Crash]:
+def _exited(run: Run, host: Host, name: str, only_nodes: Collection[object] | None = None) -> Iterator[Crash]:
     """Yield a crash for each node that this playbook started on the machine of host ``name``, and that is gone."""
     for sampler in run.settings["samplers"]:
         for process in sampler["processes"]:
@@ -109,7 +113,7 @@ def _exited(run: Run, host: Host, name: str, only: Collection[object] | None = N
             results = (run.variables.of_host(host_name, variable) for host_name in hosts for variable in variables)
             if (
                 name in hosts
-                and (only is None or process["name"] in only)
+                and (only_nodes is None or process["name"] in only_nodes)
                 and any(lookup(result, "started") for result in results)
             ):
                 files = {key: process.get(key) for key in ("name", "pid_file", "log_file")}

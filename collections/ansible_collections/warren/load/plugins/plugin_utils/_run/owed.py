@@ -29,52 +29,54 @@ def verdicts(run: Run) -> list[Owed]:
     built_in = {(row["id"], row["path"], row.get("promised", "")): row for row in run.built_in_objectives}
     originals = (built_in.get((row.id, row.path, row.promised)) for row in rows)
     # An objective whose `scenarios` the user has emptied is listed even if the run lacks its phase.
-    unchanged = {
+    unchanged_ids = {
         row.id
         for row, original in zip(rows, originals, strict=True)
         if original and not ("scenarios" in original and any(map(row.reads, run.schedule.absent_measurements)))
     }
-    return required_objectives(rows, unchanged, run.schedule, _readable(run))
+    return required_objectives(rows, unchanged_ids, run.schedule, _readable(run))
 
 
 def warnings(run: Run) -> Iterator[str]:
     """Yield a warning for each of the user's own objectives that no step measures."""
-    built_in = {row["id"] for row in run.built_in_objectives}
+    built_in_ids = {row["id"] for row in run.built_in_objectives}
     for row in _applicable(run):
-        absent = next(filter(row.reads, run.schedule.absent_measurements), None)
-        if absent and not (row.id in built_in or row.disabled or "capacity" in run.schedule.phases):
-            yield f"Objective '{row.id}' is not judged: it reads {absent}, which no step of this scenario measures."
+        absent_key = next(filter(row.reads, run.schedule.absent_measurements), None)
+        if absent_key and not (row.id in built_in_ids or row.disabled or "capacity" in run.schedule.phases):
+            yield f"Objective '{row.id}' is not judged: it reads {absent_key}, which no step of this scenario measures."
 
 
 def _applicable(run: Run) -> list[Row]:
-    given = t.cast(list[Result], run.judge_arguments["objectives"])
-    rows = parse_rows(merge_objectives(given, run.objective_changes))
-    added = {row.id for row in rows} - {row["id"] for row in given}
-    return per_step.applicable_objectives(rows, run.scenario["judge_as"], run.schedule.absent_measurements, added)
+    base_rows = t.cast(list[Result], run.judge_arguments["objectives"])
+    rows = parse_rows(merge_objectives(base_rows, run.objective_changes))
+    added_ids = {row.id for row in rows} - {row["id"] for row in base_rows}
+    return per_step.applicable_objectives(rows, run.scenario["judge_as"], run.schedule.absent_measurements, added_ids)
 
 
 def _readable(run: Run) -> Readable:
     samplers = [result for watched in run.state.watched.values() for result in watched["samplers"]]
-    listed = [(process, result) for result in samplers for process in result["item"]["processes"]]
+    process_results = [(process, result) for result in samplers for process in result["item"]["processes"]]
 
-    def share(kind: str, what: str) -> Share:
+    def share(kind: str, metric: str) -> Share:
         readable = [
-            "pid" in result and what not in result.get("_unreadable", {}).get(process["name"], ())
-            for process, result in listed
+            "pid" in result and metric not in result.get("_unreadable", {}).get(process["name"], ())
+            for process, result in process_results
             if process["kind"] == kind
         ]
         return Share(sum(readable), max(len(readable), len(run.settings["managers"]) if kind == "manager" else 0))
 
-    answering = sum(result.get("image_at_hand") is not None for result in samplers)
-    fleets = ["pid" in result for process, result in listed if "stats_file" in process]
+    answering_containerds = sum(result.get("image_at_hand") is not None for result in samplers)
+    fleets_sampled = ["pid" in result for process, result in process_results if "stats_file" in process]
     reachable = {manager["name"] for manager in run.state.preflight.get("managers", ()) if manager.get("reachable")}
-    apis = [manager["name"] in reachable for manager in run.settings["managers"]]
+    apis_reachable = [manager["name"] in reachable for manager in run.settings["managers"]]
     return Readable(
-        apis=Share(sum(apis), len(apis)),
+        apis=Share(sum(apis_reachable), len(apis_reachable)),
         memory={f"{kind}s": share(kind, "memory") for kind in ("manager", "worker")},
         processes={f"{kind}s": share(kind, "process") for kind in ("manager", "worker")},
-        containerds=Share(answering, len(Outcome(run).container_hosts())),
-        hollow_logs=bool(fleets) and all(fleets),
-        unreported={what for result in samplers for lacks in result.get("_unreadable", {}).values() for what in lacks},
+        containerds=Share(answering_containerds, len(Outcome(run).container_hosts())),
+        hollow_logs=bool(fleets_sampled) and all(fleets_sampled),
+        unreported={
+            metric for result in samplers for metrics in result.get("_unreadable", {}).values() for metric in metrics
+        },
         required_workers=bool(Outcome(run).required_workers()),
     )

@@ -25,10 +25,10 @@ def annotate_peaks(resources: Measurements, measurements: Measurements) -> Measu
     annotated: Measurements = {**resources, "peaks": peaks}
     for kind in ("manager", "worker"):
         peak = dict(tree_at(annotated, f"{kind}_rss_max"))
-        place = _phase_at(value_at(peak.pop("at", None)), measurements)
-        if place:
-            peaks[kind] = place
-            peak["coverage"] = f"{peak['coverage']}, most in {place['phase']} after {place['after']:.0f} s"
+        peak_phase = _phase_at(value_at(peak.pop("at", None)), measurements)
+        if peak_phase:
+            peaks[kind] = peak_phase
+            peak["coverage"] = f"{peak['coverage']}, most in {peak_phase['phase']} after {peak_phase['after']:.0f} s"
         annotated[f"{kind}_rss_max"] = peak or None
         if rows := rows_at(annotated, f"{kind}s"):
             annotated[f"{kind}s"] = [{**_without_series(row), "peaks": _peaks(row, measurements)} for row in rows]
@@ -39,13 +39,15 @@ def annotate_peaks(resources: Measurements, measurements: Measurements) -> Measu
 
 def _without_series(row: Row) -> Row:
     """Return a process's row without its time series, which are too long for results.json."""
-    kept = {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
-    busy = seconds_syncing(row)
-    return kept | ({"seconds_syncing": round(busy, 1)} if busy else {})
+    scalars = {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
+    sync_seconds = seconds_syncing(row)
+    return scalars | ({"seconds_syncing": round(sync_seconds, 1)} if sync_seconds else {})
 
 
 def _peaks(row: Row, measurements: Measurements) -> dict[str, Row]:
-    return {name: place for name in PEAKS if (place := _phase_at(value_at(row, f"{name}_peak_at"), measurements))}
+    return {
+        name: peak_phase for name in PEAKS if (peak_phase := _phase_at(value_at(row, f"{name}_peak_at"), measurements))
+    }
 
 
 def _phase_at(moment: float | None, measurements: Measurements) -> Measurements | None:
@@ -59,10 +61,10 @@ def _phase_at(moment: float | None, measurements: Measurements) -> Measurements 
     for phase, (key, name) in BEGINS.items():
         measured = tree_at(measurements, key)
         starts += [(read(times, name), phase) for times in rows_at(measured, "round_times") or [measured]]
-    before = [(start.value, phase) for start, phase in starts if start and start.value <= moment]
-    if not before:
+    earlier_starts = [(start.value, phase) for start, phase in starts if start and start.value <= moment]
+    if not earlier_starts:
         return None
-    started, phase = max(before)
+    started, phase = max(earlier_starts)
     return {"phase": phase, "after": round(moment - started, 1)}
 
 

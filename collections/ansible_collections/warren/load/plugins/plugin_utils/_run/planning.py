@@ -48,17 +48,17 @@ def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode
     """
     data = plan.data()
     now = datetime.datetime.now(datetime.UTC)
-    if too_long := expiry.expiry_error(variables.context[0], data["seconds"]["total"][1], now):
+    if expiry_error := expiry.expiry_error(variables.context[0], data["seconds"]["total"][1], now):
         if not check_mode:
-            raise StageError(too_long)
-        data["notes"].append(f"A run would be refused now: {too_long}")
+            raise StageError(expiry_error)
+        data["notes"].append(f"A run would be refused now: {expiry_error}")
     tell_supervisor(identity["run_id"])
     facts, title = plan.facts(data), f"Plan of run {identity['run_id']}, scale {identity['scale']}"
     data["facts"] = [{"label": label, "text": text} for label, text in facts]
     marks = [mark for mark in plan.schedule.run["marks"] if mark != "hollow" or not plan.real_workers]
     lines = plan_lines(facts, data["notes"], marks, title)
-    short = short_plan(plan.lines(data), plan.warnings, title) + overflow_warnings(plan.warnings)
-    show(lines if check_mode or verbose() else short)
+    short_lines = short_plan(plan.lines(data), plan.warnings, title) + overflow_warnings(plan.warnings)
+    show(lines if check_mode or verbose() else short_lines)
     return data, lines
 
 
@@ -100,7 +100,9 @@ def store(
         **{key: recorded[key] for key in ("settings", "digests") if recorded.get(key) is not None},
     }
     raw, templar, _loader = variables.context
-    begun = plain({"run": run, "marks": options["marks"], "plan": data}, secrets=collect_secrets(raw, templar.template))
+    begun_file = plain(
+        {"run": run, "marks": options["marks"], "plan": data}, secrets=collect_secrets(raw, templar.template)
+    )
     # Add work_dir and steps only after secrets are masked, because masking could corrupt the path or the step keys.
-    begun |= {"work_dir": options["run_dir"], "steps": unfinished.outline(plan.schedule.steps)}
-    unfinished.begin(Path(identity["results_path"]), begun)
+    begun_file |= {"work_dir": options["run_dir"], "steps": unfinished.outline(plan.schedule.steps)}
+    unfinished.begin(Path(identity["results_path"]), begun_file)

@@ -48,8 +48,8 @@ def prepare(run: Run, host: Host) -> None:
         if not run.check_mode:  # in check mode, a failed preflight is shown in the plan instead of raised
             require_success(state.preflight)
         elif run.settings["ours"]:
-            refused = {"msg": "the reason follows the plan."} if state.refusal else {}
-            state.preflight = {"memory": memory_fit.need(run), **refused}
+            refusal_note = {"msg": "the reason follows the plan."} if state.refusal else {}
+            state.preflight = {"memory": memory_fit.need(run), **refusal_note}
         elif "memory" not in state.preflight:  # a refusal has no data, and only one for memory fails in check mode
             cluster = (
                 host.call("cluster_info", {**run.settings["connection"], "pin_file": ""}) if state.preflight else {}
@@ -69,12 +69,12 @@ def prepare(run: Run, host: Host) -> None:
 
 def _name_unread_hosts(run: Run, host: Host) -> None:
     """Print the hosts whose inspection failed after a successful login. A refused run has no warnings about them."""
-    failed = (
+    failed_reports = (
         (name, report)
         for name, report in run.state.inspected.items()
         if "msg" in report and "_trouble" not in (run.variables.of_host(name, "cluster_login") or {})
     )
-    for trouble in by_reason(failed):
+    for trouble in by_reason(failed_reports):
         host.say(f"{folded(trouble.hosts)} {trouble.predicate}: {trouble.cause}.")
 
 
@@ -115,24 +115,25 @@ def _preflight_arguments(run: Run) -> dict[str, object]:
 def _check_resumed_services(run: Run) -> None:
     if not run.settings["resume"] or "leftovers" not in run.state.preflight:
         return
-    creating = (step["key"] for step in run.scenario["steps"] if phase_of(step).creates_services)
-    counts = [run.state.resumed.get(key, {}).get("measurements", {}) for key in creating]
+    create_keys = (step["key"] for step in run.scenario["steps"] if phase_of(step).creates_services)
+    counts = [run.state.resumed.get(key, {}).get("measurements", {}) for key in create_keys]
     created = sum(measured.get("created", 0) + measured.get("found", 0) for measured in counts)
-    left = run.state.preflight["leftovers"].get(run.id, {}).get("services", 0)
-    if left < created:
+    still_present = run.state.preflight["leftovers"].get(run.id, {}).get("services", 0)
+    if still_present < created:
         raise StageError(
-            f"Run {run.id} cannot be resumed, because only {left} of its {created} services are left: start a new run."
+            f"Run {run.id} cannot be resumed, because only {still_present} of its {created} services are left: "
+            "start a new run."
         )
 
 
 def check_pulls(run: Run, _host: Host) -> None:
     """Raise StageError if any host failed to pull an image in advance of the load."""
-    hosts = collections.defaultdict(list)
+    hosts_by_reason = collections.defaultdict(list)
     for name, watched in run.state.watched.items():
         for pull in (pull for pull in watched["pulls"] if "msg" in pull and not pull.get("unreachable")):
-            hosts[split_error(pull["msg"])[0]].append(name)
-    if hosts:
-        reasons = "".join(f"{', '.join(names)}: {reason} " for reason, names in sorted(hosts.items()))
+            hosts_by_reason[split_error(pull["msg"])[0]].append(name)
+    if hosts_by_reason:
+        reasons = "".join(f"{', '.join(names)}: {reason} " for reason, names in sorted(hosts_by_reason.items()))
         remedy = "Fix that, or let Warren pull the images (warren_load_image_pull=by-warren)."
         with run.phase("preflight"):
             raise StageError(f"{reasons}Nothing was created. {remedy}")
@@ -146,21 +147,21 @@ def identity_of(run: Run) -> Identity:
 def _plan(run: Run) -> None:
     settings, preflight, identity = run.settings, run.state.preflight, identity_of(run)
     samplers = (sampler for watched in run.state.watched.values() for sampler in watched["samplers"])
-    pulled = [sampler["image_at_hand"] for sampler in samplers if sampler.get("image_at_hand") is not None]
+    pulled_flags = [sampler["image_at_hand"] for sampler in samplers if sampler.get("image_at_hand") is not None]
     objectives = run.state.objectives = merge_objectives(run.objectives, run.objective_changes)
-    known = {
+    latest_options = {
         "objectives": objectives,
         "memory": preflight.get("memory") or {},
         "ready_workers": len(preflight.get("workers_ready", ())),
         "dialect": preflight.get("dialect", settings["dialect"]),
         "costs": run.costs,
         **({} if run.fault else {"fault": {}}),
-        "image_at_hand": all(pulled) if pulled else None,
+        "image_at_hand": all(pulled_flags) if pulled_flags else None,
         "image": plain(settings["image"]),  # masked, because the image reference may contain credentials
         "kinds_shown": plain(settings["kinds_shown"]),
     }
     plan = Plan(
-        Schedule(run.scenario["steps"], t.cast(RunOptions, {**run.schedule.run, **known})),
+        Schedule(run.scenario["steps"], t.cast(RunOptions, {**run.schedule.run, **latest_options})),
         judge_as=run.scenario["judge_as"],
         managers=len(preflight.get("voters", settings["managers"])),
         workers=sum(run.workers),
@@ -182,8 +183,8 @@ def _plan(run: Run) -> None:
 def _program(run: Run) -> dict[str, object]:
     """Return the program that the run tests. In check mode, that is the one that it would start."""
     if run.check_mode and run.settings["ours"] and not run.settings["simulated"]:
-        given = (file["sha256"] for file in survey.given_files(run).values())
-        return {"name": run.settings["program"], "builds": list(given)}
+        checksums = (file["sha256"] for file in survey.given_files(run).values())
+        return {"name": run.settings["program"], "builds": list(checksums)}
     return Outcome(run).program
 
 

@@ -51,14 +51,16 @@ def settings_and_digests(
     public = public_variables(templar, loader, variables, scenario.settings)
     paths = {name: str(cluster[name]) for name in PATHS if cluster[name]}
     from_file = not templar.template(variables.get("load_scenario", scenario_files.DEFAULT))
-    read = paths | ({"scenario_file": scenario.path} if from_file else {})
-    built_in = (
+    used_paths = paths | ({"scenario_file": scenario.path} if from_file else {})
+    is_built_in = (
         public.get("scenario_file") in scenario_files.built_in_names()
     )  # record a built-in scenario by name, not by path
-    settings = changed_settings(public, _vaulted(variables), paths if built_in else read)
-    digests = digests_of({name: read[name] for name in DIGESTED if name in read})
-    if "scenario_file" in digests and (tasks := digests_of({step.tasks: step.tasks for step in scenario.each_step()})):
-        joined = " ".join([digests["scenario_file"], *tasks.values()])
+    settings = changed_settings(public, _vaulted(variables), paths if is_built_in else used_paths)
+    digests = digests_of({name: used_paths[name] for name in DIGESTED if name in used_paths})
+    if "scenario_file" in digests and (
+        task_digests := digests_of({step.tasks: step.tasks for step in scenario.each_step()})
+    ):
+        joined = " ".join([digests["scenario_file"], *task_digests.values()])
         digests["scenario_file"] = hashlib.sha256(joined.encode()).hexdigest()
 
     def settings_of(host: str) -> dict[str, object]:
@@ -66,13 +68,13 @@ def settings_and_digests(
         values = {PREFIX + name: value for name, value in host_settings(raw, template).items()}
         return given_settings(Public(values), _vaulted(raw))
 
-    common = settings_of(str(cluster["generator"]))
+    generator_settings = settings_of(str(cluster["generator"]))
     for host in dict.fromkeys(
         host for group in ("managers", "workers") for host in magic_variables(variables)["groups"].get(group, ())
     ):
-        settings |= node_overrides(host, settings_of(host), common)
-    explicit = [name for name in SETTINGS if public.is_from_user(name) and name not in settings]
-    return {"settings": settings, "digests": digests, "explicit_defaults": explicit}
+        settings |= node_overrides(host, settings_of(host), generator_settings)
+    explicit_defaults = [name for name in SETTINGS if public.is_from_user(name) and name not in settings]
+    return {"settings": settings, "digests": digests, "explicit_defaults": explicit_defaults}
 
 
 def given_values(run: Mapping[str, t.Any]) -> dict[str, object]:

@@ -77,20 +77,26 @@ class Clock(t.NamedTuple):
     def offset_from(self, base: Clock) -> Data:
         """Return how far this clock is ahead of ``base``, as a measurement with bounds."""
         low, high = self.low - base.high, self.high - base.low
-        ends = {"value": (low + high) / 2, "low": low, "high": high}
-        return {name: round(seconds, 6) for name, seconds in ends.items()} | {"unit": "s", "n": CLOCK_READINGS}
+        bounds = {"value": (low + high) / 2, "low": low, "high": high}
+        return {name: round(seconds, 6) for name, seconds in bounds.items()} | {"unit": "s", "n": CLOCK_READINGS}
 
 
 def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = time.time) -> Clock:
     """Measure a host's clock offset. Each remote reading is bounded by the local times just before and after it."""
     clock: Clock | None = None
     for _reading in range(CLOCK_READINGS):
-        asked, theirs, answered = now(), read(), now()
-        if theirs is None:
+        asked_at, host_time, answered_at = now(), read(), now()
+        if host_time is None:
             return Clock(0.0, 0.0)
-        new = Clock(theirs - answered, theirs - asked, answered - asked)
-        both = Clock(max(new.low, clock.low), min(new.high, clock.high), max(new.trip, clock.trip)) if clock else new
-        clock = both if both.low <= both.high else new  # if the bounds conflict, a clock was reset: use the new ones
+        latest = Clock(host_time - answered_at, host_time - asked_at, answered_at - asked_at)
+        overlap = (
+            Clock(max(latest.low, clock.low), min(latest.high, clock.high), max(latest.trip, clock.trip))
+            if clock
+            else latest
+        )
+        clock = (
+            overlap if overlap.low <= overlap.high else latest
+        )  # if the bounds conflict, a clock was reset: use the new ones
     return t.cast("Clock", clock)
 
 
@@ -158,18 +164,18 @@ class FirstGeneratorRelay(_Relay):
             for name in filter(self._arguments.get, TRUST):
                 with contextlib.suppress(AnsibleError):  # without TLS there is no such file
                     self._host.get(self._arguments[name], self._lanes.file(self._event(name)))
-            if is_issued_certificate(issued := self._arguments.get("client_cert_file", "")):
+            if is_issued_certificate(certificate_path := self._arguments.get("client_cert_file", "")):
                 with contextlib.suppress(AnsibleError):  # the cluster may demand none
-                    self._host.get(issued, self._lanes.file(self._event(ISSUED_CERTIFICATE)))
+                    self._host.get(certificate_path, self._lanes.file(self._event(ISSUED_CERTIFICATE)))
             common = {name: value for name, value in self._arguments.items() if name in COMMON}
             planned = {name: plan.get(name) for name in ("manager", "rate", "calls")}
             self._lanes.post(self._event("plan"), common | planned)
         self._clock = self._clock or measure_clock(self._host.clock)
         if (start := self._lanes.read(self._event("start"))) is None:
-            ready = {place: self._lanes.read(self._event("ready", place)) for place in self._others}
-            if not overdue and not all(ready[place] or self._ended(place) for place in self._others):
+            ready_clocks = {place: self._lanes.read(self._event("ready", place)) for place in self._others}
+            if not overdue and not all(ready_clocks[place] or self._ended(place) for place in self._others):
                 return
-            self._started = {place: Clock(**clock) for place, clock in ready.items() if clock}
+            self._started = {place: Clock(**clock) for place, clock in ready_clocks.items() if clock}
             trip = max(clock.trip for clock in (self._clock, *self._started.values()))
             delay = START_LEAD_TIME + ROUND_TRIPS * trip + float(self._arguments.get("warm_up") or 0)
             start = {"time": time.time() + delay, "places": list(self._started)}
@@ -184,16 +190,16 @@ class FirstGeneratorRelay(_Relay):
             return
         outcome: Data = {}
         for place, name in self._others.items():
-            late = (
+            timeout_reason = (
                 f"it {'had no result' if place in self._started else 'was not ready'} within {GENERATOR_TIMEOUT:.0f} s"
             )
-            outcome[name] = self._ended(place) or {"lost": late}
+            outcome[name] = self._ended(place) or {"lost": timeout_reason}
             if place in self._started and self._clock:
                 outcome[name]["clock_offset"] = self._started[place].offset_from(self._clock)
             if not outcome[name]["lost"]:
-                part = self._lanes.file(self._event("part", place))
+                results_file = self._lanes.file(self._event("part", place))
                 try:
-                    self._host.put(part, f"{self._work_dir}/{shares.results_file_name(place)}")
+                    self._host.put(results_file, f"{self._work_dir}/{shares.results_file_name(place)}")
                 except (AnsibleError, OSError) as error:
                     outcome[name]["lost"] = (
                         f"its samples could not be copied to the first generator ({error_text(error)})"
@@ -254,9 +260,9 @@ class OtherGeneratorRelay(_Relay):
         if not lost and shares.READY not in self._answered:
             lost = "it missed the start"
         if not lost:
-            part = f"{self._work_dir}/{shares.results_file_name(self._place)}"
+            results_file = f"{self._work_dir}/{shares.results_file_name(self._place)}"
             try:
-                self._host.get(part, self._lanes.file(self._event("part", self._place)))
+                self._host.get(results_file, self._lanes.file(self._event("part", self._place)))
             except (AnsibleError, OSError) as error:
                 lost = f"its samples could not be fetched ({error_text(error)})"
         self._lanes.post(self._event("ended", self._place), {"lost": lost})

@@ -24,14 +24,14 @@ class Reserve:
 
     def take(self) -> None:
         """Raises OSError, and then holds nothing."""
-        held = self.folder / "held"
+        held_dir = self.folder / "held"
         try:
-            held.mkdir(parents=True, exist_ok=True)
+            held_dir.mkdir(parents=True, exist_ok=True)
             megabyte = os.urandom(1 << 20)  # a file system may compress zeros
-            with (held / "blocks").open("wb") as file:
+            with (held_dir / "blocks").open("wb") as file:
                 file.writelines([megabyte] * self.megabytes)
             for number in range(self.files):
-                (held / str(number)).touch()
+                (held_dir / str(number)).touch()
         except OSError:
             shutil.rmtree(self.folder, ignore_errors=True)
             raise

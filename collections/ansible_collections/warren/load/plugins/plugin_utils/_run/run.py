@@ -76,9 +76,11 @@ class Run:
             settings["samplers"] = self.nodes.samplers
             settings["profilers"] = [] if settings["simulated"] else processes.profilers(self.nodes.samplers)
         hosts = [*settings["container_hosts"], *self.nodes.runtimes]
-        given = {sampler["host"] for sampler in self._given_settings["samplers"]}
-        gone = given - {sampler["host"] for sampler in self.nodes.samplers}
-        settings["container_hosts"] = [name for name in dict.fromkeys(hosts) if name not in gone | self.absent_hosts]
+        inventory_hosts = {sampler["host"] for sampler in self._given_settings["samplers"]}
+        dropped_hosts = inventory_hosts - {sampler["host"] for sampler in self.nodes.samplers}
+        settings["container_hosts"] = [
+            name for name in dict.fromkeys(hosts) if name not in dropped_hosts | self.absent_hosts
+        ]
         return settings
 
     @cached
@@ -91,8 +93,8 @@ class Run:
     @property
     def looks_for_nodes(self) -> bool:
         """Whether the hosts may run other nodes than the inventory says. With an endpoint, ``listed`` decides."""
-        given = self._given_settings
-        return not (given["_embedded"] or given["simulated"] or given["endpoint"])
+        settings = self._given_settings
+        return not (settings["_embedded"] or settings["simulated"] or settings["endpoint"])
 
     @property
     def read_only_hosts(self) -> list[str]:
@@ -112,10 +114,10 @@ class Run:
         """Which node runs on which host. Until the hosts have been inspected, this is what the inventory says."""
         if self.listed:
             # The generator's report only tells which hosts are its machine. An endpoint alone names no containerd.
-            bare: dict[str, HostReport] = {
+            bare_reports: dict[str, HostReport] = {
                 name: {"host": report["host"], "processes": []} for name, report in self.listed.reports.items()
             }
-            member_reports = bare | self.listed.member_reports
+            member_reports = bare_reports | self.listed.member_reports
             return node_map.build(
                 self.listed.samplers, member_reports, self._given_settings["generator"], self.state.registered
             )
@@ -134,8 +136,8 @@ class Run:
     def absent_hosts(self) -> set[str]:
         """The hosts that take no part in the run, because their worker did not start and they have no other job."""
         missing = {name for name, worker in self.state.missing_workers.items() if not worker["after_fault"]}
-        busy = (*self.variables.group("managers"), *self.variables.group("generators")) if missing else ()
-        return missing.difference(busy, self.state.preflight.get("workers_ready", ()) if missing else ())
+        hosts_with_jobs = (*self.variables.group("managers"), *self.variables.group("generators")) if missing else ()
+        return missing.difference(hosts_with_jobs, self.state.preflight.get("workers_ready", ()) if missing else ())
 
     @property
     def id(self) -> str:
@@ -145,8 +147,8 @@ class Run:
         """
         generator = next(iter(self.variables.group("generators")), self.host)
         local_id = self.variables.get("load_run_id")
-        given = local_id if generator == self.host else self.variables.of_host(generator, "load_run_id") or local_id
-        return str(given) if given and given not in self.state.all_ids else self.state.id
+        override = local_id if generator == self.host else self.variables.of_host(generator, "load_run_id") or local_id
+        return str(override) if override and override not in self.state.all_ids else self.state.id
 
     @property
     def has_libraries(self) -> bool:
@@ -162,8 +164,8 @@ class Run:
         if run_id in state.all_ids and run_id != state.id:
             return  # these variables are left over from an earlier run
         for name in ("preflight", "cleanup"):
-            if not getattr(state, name) and (given := self.variables.get(f"load_{name}")):
-                setattr(state, name, given)
+            if not getattr(state, name) and (registered_result := self.variables.get(f"load_{name}")):
+                setattr(state, name, registered_result)
         if not state.plan and (plan := self.variables.get("load_planned", {}).get("plan")):
             state.plan = plan
         for key, record in self.variables.get("load_records", {}).items():
@@ -186,12 +188,16 @@ class Run:
     @property
     def playbook_errors(self) -> list[Error]:
         """The errors that a user's task reported on this host through the variables load_broken and load_trouble."""
-        given = {**self.variables.get("load_broken", {})}
-        if (trouble := self.variables.get("load_trouble")) and trouble not in given.values():
-            given[""] = trouble
-        recorded = (*self.state.all_errors.values(), *self.state.errors.values()) if given else ()
-        known = {error["message"] for error in recorded}
-        return [Error(phase=name, message=text, host=self.host) for name, text in given.items() if text not in known]
+        messages = {**self.variables.get("load_broken", {})}
+        if (trouble := self.variables.get("load_trouble")) and trouble not in messages.values():
+            messages[""] = trouble
+        recorded = (*self.state.all_errors.values(), *self.state.errors.values()) if messages else ()
+        recorded_messages = {error["message"] for error in recorded}
+        return [
+            Error(phase=name, message=text, host=self.host)
+            for name, text in messages.items()
+            if text not in recorded_messages
+        ]
 
     @property
     def first_error(self) -> str:
@@ -283,7 +289,7 @@ class Run:
 
     @cached
     def schedule(self) -> Schedule:
-        more = {
+        run_options = {
             # A user's load_work_dir may refer to load_run_id, so use the default folder if load_run_id is undefined.
             "run_dir": self.work_dir if "load_run_id" in self.variables else self._default_work_dir,
             "generators": self.generators,
@@ -302,7 +308,7 @@ class Run:
             "image_at_hand": None,
             "earlier": [],
         }
-        return Schedule(self.scenario["steps"], t.cast(RunOptions, {**self.settings, **more}))
+        return Schedule(self.scenario["steps"], t.cast(RunOptions, {**self.settings, **run_options}))
 
     @overridable("load_fault")
     def fault(self) -> FaultPlan | None:
@@ -379,8 +385,10 @@ class Run:
 
         The lease is not renewed during image pulls or the user's task files, so this time has to cover both.
         """
-        silent = max((step["timeout"] for step in self.schedule.steps if step["phase"] == TASKS), default=0)
-        return MARGIN + self.pull_seconds + silent
+        longest_task_timeout = max(
+            (step["timeout"] for step in self.schedule.steps if step["phase"] == TASKS), default=0
+        )
+        return MARGIN + self.pull_seconds + longest_task_timeout
 
     @overridable("load_was_dropped")
     def was_dropped(self) -> bool:
@@ -389,8 +397,8 @@ class Run:
 
     @overridable("load_lock_expiry")
     def lock_expiry(self) -> float:
-        cleanup = float(self.cleanup_deadline) + self.sizes["records"] / 5
-        return self.schedule.max_seconds + cleanup + self.pull_seconds + MARGIN
+        cleanup_seconds = float(self.cleanup_deadline) + self.sizes["records"] / 5
+        return self.schedule.max_seconds + cleanup_seconds + self.pull_seconds + MARGIN
 
     @overridable("load_sample_interval")
     def sample_interval(self) -> float:
@@ -405,8 +413,8 @@ class Run:
     @cached
     def generators(self) -> list[str]:
         """The load generator hosts, starting with the main one. Hosts that --limit excludes are omitted."""
-        others = self.settings["generators"][1:]
-        return [self.settings["generator"], *(host for host in others if host in self.state.generators)]
+        extra_generators = self.settings["generators"][1:]
+        return [self.settings["generator"], *(host for host in extra_generators if host in self.state.generators)]
 
     def shares_host_with(self, generator: str) -> list[str]:
         return ["the managers"] if generator in self.settings["generators_beside_managers"] else []
@@ -440,8 +448,8 @@ class Run:
             return False
         if settings["sandbox"]:
             return not settings["kept_nodes"]
-        first = settings["manager_hosts"][:1]
-        return any(lookup(self.variables.of_host(host, "manager_founded"), "labels.run") == "yes" for host in first)
+        founders = settings["manager_hosts"][:1]
+        return any(lookup(self.variables.of_host(host, "manager_founded"), "labels.run") == "yes" for host in founders)
 
     @property
     def program_to_repeat(self) -> dict[str, str]:
@@ -498,10 +506,10 @@ class Run:
     def timed_hosts(self) -> list[Result]:
         """The hosts whose clock was measured: when they were inspected, or else when their sampler started."""
         watched = self.state.watched.items()
-        late = [
+        timed_at_sampler_start = [
             {"name": name, "clock_offset": host["clock_offset"]} for name, host in watched if "clock_offset" in host
         ]
-        return [*self.tested["hosts"], *late]
+        return [*self.tested["hosts"], *timed_at_sampler_start]
 
     @cached
     def clocks(self) -> Clocks:

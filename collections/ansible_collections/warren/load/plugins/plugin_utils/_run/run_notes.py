@@ -42,21 +42,21 @@ def foreign_service_notes(run: Run) -> list[str]:
 
 def slow_disk_notes(run: Run) -> list[str]:
     """Return a warning if a manager's disk is too slow for the heartbeats of the planned load."""
-    started = (sampler for watched in run.state.watched.values() for sampler in watched["samplers"])
-    sync, name = max(
-        ((ms, name) for sampler in started for name, ms in sampler.get("sync_times", {}).items()), default=(0, "")
+    samplers = (sampler for watched in run.state.watched.values() for sampler in watched["samplers"])
+    sync_ms, name = max(
+        ((ms, name) for sampler in samplers for name, ms in sampler.get("sync_times", {}).items()), default=(0, "")
     )
     containers = run.settings["containers"]
     # A global service has a container on each worker.
     per_node, fixed = run.settings.get("per_node", 0), run.settings.get("fixed", ())
     nodes = run.settings["nodes"] if per_node or PLACEMENT.id in fixed else 1
-    fullest = math.ceil(containers / nodes) if PLACEMENT.id in fixed else containers - per_node * (nodes - 1)
-    limit = sync_limit_ms(containers, nodes, fullest)
-    if sync <= limit or run.settings["simulated"] or HEARTBEATS.id in fixed:
+    max_per_node = math.ceil(containers / nodes) if PLACEMENT.id in fixed else containers - per_node * (nodes - 1)
+    limit_ms = sync_limit_ms(containers, nodes, max_per_node)
+    if sync_ms <= limit_ms or run.settings["simulated"] or HEARTBEATS.id in fixed:
         return []
     return [
-        f"A sync on the disk of {name} takes {quantity(sync, 'ms')}. With {pluralize(containers, 'container')}, "
-        f"heartbeats are late above {quantity(limit, 'ms')}: use a faster disk, or a smaller load. "
+        f"A sync on the disk of {name} takes {quantity(sync_ms, 'ms')}. With {pluralize(containers, 'container')}, "
+        f"heartbeats are late above {quantity(limit_ms, 'ms')}: use a faster disk, or a smaller load. "
         f"{HEARTBEATS.assumption}"
     ]
 
@@ -80,11 +80,11 @@ def restore_notes(killed: list[str], role: str, restored: bool, error: str, ours
             )
         ]
     if restored:
-        joined = "" if role == "worker" else " (rejoined under the old name, with an empty data directory)"
+        detail = "" if role == "worker" else " (rejoined under the old name, with an empty data directory)"
         return [
-            f"{names} {'runs' if single else 'run'} again{joined}, and all workers are connected to the current leader."
+            f"{names} {'runs' if single else 'run'} again{detail}, and all workers are connected to the current leader."
         ]
-    why = "exists only for this run"
+    reason = "exists only for this run"
     if not ours:
-        why = "was not started by these playbooks: restart the node yourself"
-    return [f"{names} {'was' if single else 'were'} not brought back, as the cluster {why}."]
+        reason = "was not started by these playbooks: restart the node yourself"
+    return [f"{names} {'was' if single else 'were'} not brought back, as the cluster {reason}."]

@@ -28,12 +28,14 @@ def real_name(name: str, host_variables: Variables) -> str:
     if connection.rpartition(".")[2] not in ("ssh", "smart"):
         return name
     try:
-        given = {
+        ssh_variables = {
             key: host_variables[key] for key in (f"ansible_{option}" for option in _OPTIONS) if key in host_variables
         }
         connection_loader.get("ssh", class_only=True)  # defines the plugin's options
         program, *options = (
-            constants.config.get_config_value(option, plugin_type="connection", plugin_name="ssh", variables=given)
+            constants.config.get_config_value(
+                option, plugin_type="connection", plugin_name="ssh", variables=ssh_variables
+            )
             for option in _OPTIONS
         )
         return _ask_ssh(name, (str(program), *(word for text in options for word in shlex.split(text or ""))))

@@ -73,10 +73,12 @@ def _leftover_process_search(run: Run, step: Step, result: Result, task: Result)
     if not (task["no_log"] or timed_out):
         return None
     # A looped task records only its last delegate_to host, so also try the loop items, which are often host names.
-    named = (run.host, task["delegate_to"], *(item.get(item.get("ansible_loop_var")) for item in items))
-    known = {run.host, "localhost", *run.variables.group("all")}
+    candidates = (run.host, task["delegate_to"], *(item.get(item.get("ansible_loop_var")) for item in items))
+    known_hosts = {run.host, "localhost", *run.variables.group("all")}
     return {
-        "timed_out_on": list(dict.fromkeys(host for host in named if isinstance(host, str) and host in known)),
+        "timed_out_on": list(
+            dict.fromkeys(host for host in candidates if isinstance(host, str) and host in known_hosts)
+        ),
         # In a looped task, the `timeout` keyword may still be an unresolved template.
         "seconds": len(items) * (task["timeout"] if isinstance(task["timeout"], int) else step["timeout"])
         + PROCESS_AGE_MARGIN,

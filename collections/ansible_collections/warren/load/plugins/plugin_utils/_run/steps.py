@@ -127,8 +127,8 @@ def start(run: Run, host: Host, step: Step) -> Result:
                 return capture_requests.relay(run, result["capture"])
             return dict(capture_requests.ask("ask_worker", capture_requests.first_workers(run)))
         result = keep_result(run, step, result)
-        if bed := result.get("audit", {}).get("test_bed"):
-            raise StageError(f"The run was ended, because {bed['failure']}.")
+        if bed_failure := result.get("audit", {}).get("test_bed"):
+            raise StageError(f"The run was ended, because {bed_failure['failure']}.")
         reason = phase_of(step).reason_to_give_up(result.get("measurements", {}))
         if reason and run.settings["give_up"]:
             raise StageError(f"{reason}, so the remaining steps were skipped (warren_load_give_up=false runs them).")
@@ -155,8 +155,8 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
     errors = [error for error in run.errors if not step["beside"] or error["host"] == run.host]
     if errors and not (step["after_failure"] and run.state.records and not faults.still_active(run)):
         return False
-    play = run.variables.get("ansible_play_hosts_all")
-    if any(run.schedule.step(key)["host"] not in play for key in step["companions"]):
+    play_hosts = run.variables.get("ansible_play_hosts_all")
+    if any(run.schedule.step(key)["host"] not in play_hosts for key in step["companions"]):
         remedy = "use playbook warren.load.scenario, which provides a companion host for each parallel step"
         raise StageError(f"Other steps must run beside step {step['id']}: {remedy}.")
     lanes = lanes_of(run, host.sleep)
@@ -175,19 +175,19 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
     return True
 
 
-def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Result:
+def _follow(run: Run, host: Host, step: Step, module_arguments: dict[str, object]) -> Result:
     # A "job" argument means that this call resumes polling a running module, so no coordination is needed.
-    if not run.is_shared(step) or "job" in given:
-        return host.run_phase(phase_of(step).module, given, step["id"], lambda _status: None)
+    if not run.is_shared(step) or "job" in module_arguments:
+        return host.run_phase(phase_of(step).module, module_arguments, step["id"], lambda _status: None)
 
     def relay_status(status: Result) -> None:
         with contextlib.suppress(AnsibleError, OSError):  # the next poll tries again
             relay.polled(status.get("asks") or {})
 
     with contextlib.closing(
-        FirstGeneratorRelay(host.files(), lanes_of(run, host.sleep), given, run.samples_dir)
+        FirstGeneratorRelay(host.files(), lanes_of(run, host.sleep), module_arguments, run.samples_dir)
     ) as relay:
-        return host.run_phase(phase_of(step).module, given, step["id"], relay_status)
+        return host.run_phase(phase_of(step).module, module_arguments, step["id"], relay_status)
 
 
 def ask_worker(run: Run, host: Host, name: str) -> None:
@@ -203,10 +203,10 @@ def _show_worker_answers(run: Run, host: Host, step: Step) -> None:
         return
     lines, total = [], len(run.settings["container_hosts"])
     if counts := {name: answer["_progress"] for name, answer in answers.items() if "_progress" in answer}:
-        where = folded(counts) if len(counts) == total else f"a sample of {len(counts)} of {total} hosts"
-        lines.append(f"containerd on {where}: {describe_progress(*itertools.chain(*counts.values()))}")
-    if silent := {name: answer["silent"] for name, answer in answers.items() if answer.get("silent")}:
-        lines.append(f"containerd on {folded(silent)} does not answer ({next(iter(silent.values()))})")
+        hosts_text = folded(counts) if len(counts) == total else f"a sample of {len(counts)} of {total} hosts"
+        lines.append(f"containerd on {hosts_text}: {describe_progress(*itertools.chain(*counts.values()))}")
+    if silent_hosts := {name: answer["silent"] for name, answer in answers.items() if answer.get("silent")}:
+        lines.append(f"containerd on {folded(silent_hosts)} does not answer ({next(iter(silent_hosts.values()))})")
     for line in lines:
         if line not in run.state.worker_lines.get(step["key"], []):
             host.say(f"{step['id']:<10} {line}")
@@ -217,17 +217,19 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
     """Record the measurements that the step's task file set in load_step_measurements."""
     if run.host in run.state.dropped:
         raise StageError(f"A task of {step['tasks']} could not reach a host, see above.")
-    for reported in run.playbook_errors:  # copy the errors to the shared state, where other hosts can see them
-        run.state.errors.append(reported | {"phase": reported["phase"] or step["id"]})
-    given = run.variables.get("load_step_measurements")
+    for playbook_error in run.playbook_errors:  # copy the errors to the shared state, where other hosts can see them
+        run.state.errors.append(playbook_error | {"phase": playbook_error["phase"] or step["id"]})
+    raw_measurements = run.variables.get("load_step_measurements")
     if step["phase"] != TASKS:
-        run.state.records.setdefault(step["key"], {"measurements": given})
+        run.state.records.setdefault(step["key"], {"measurements": raw_measurements})
         if not phase_of(step).module:
             _write_journal_event(run, host, step, event=ENDED, result={})
         return
     try:
         duration = round(time.monotonic() - run.state.began[step["key"]], 3)
-        record = run.state.records[step["key"]] = {"measurements": {"duration": duration, **_parse_measurements(given)}}
+        record = run.state.records[step["key"]] = {
+            "measurements": {"duration": duration, **_parse_measurements(raw_measurements)}
+        }
     except ValueError as error:
         raise StageError(f"{step['tasks']}: load_step_measurements {error}") from error
     _look_for_edits(run, host, step, ended=True)
@@ -242,10 +244,10 @@ def _look_for_edits(run: Run, host: Host, step: Step, *, ended: bool) -> None:
     steps = run.schedule.steps
     if step["phase"] != TASKS or not any(phase_of(earlier).creates_services for earlier in steps[: steps.index(step)]):
         return
-    together = [other for other in steps if (other["beside"] or other["key"]) == (step["beside"] or step["key"])]
-    if any(phase_of(other).exclusive for other in together):  # the changes are those of that rollout
+    parallel_steps = [other for other in steps if (other["beside"] or other["key"]) == (step["beside"] or step["key"])]
+    if any(phase_of(other).exclusive for other in parallel_steps):  # the changes are those of that rollout
         return
-    rewritten = any(phase_of(other).rewrites_services(run.schedule.options(other)) for other in together)
+    rewritten = any(phase_of(other).rewrites_services(run.schedule.options(other)) for other in parallel_steps)
     options = {"run_id": run.id, "run_dir": run.work_dir, "step": step["key"], "ended": ended, "rewritten": rewritten}
     if host.call("_edits", {**run.settings["connection"], **options}).get("failed") and ended:
         host.warn(f"The services could not be listed around step {step['id']}, so it excuses no change of containers.")
@@ -280,10 +282,10 @@ def record_dropped_hosts(run: Run, _host: Host) -> None:
 
 def find_lost_step(run: Run, _host: Host) -> None:
     """Record an error for a step that neither finished nor failed, for example because its host was unreachable."""
-    lost = next((step for step in run.scenario["steps"] if step["key"] not in run.state.records), None)
-    if lost and not (run.errors or run.check_mode):
+    lost_step = next((step for step in run.scenario["steps"] if step["key"] not in run.state.records), None)
+    if lost_step and not (run.errors or run.check_mode):
         reason = "one of its tasks could not reach a host, or ended the play"
-        run.fail(lost["id"], f"Step {lost['id']} did not finish: {reason}.")
+        run.fail(lost_step["id"], f"Step {lost_step['id']} did not finish: {reason}.")
     for step in run.scenario["steps"] if not (run.errors or run.check_mode) else ():
         if phase_of(step).module and "measurements" not in run.state.records[step["key"]]:
             run.fail(step["id"], f"Step {step['id']} returned no measurements.")
@@ -296,15 +298,15 @@ def _write_journal_event(run: Run, host: Host, step: Step, **event: object) -> N
     host.append(f"{run.work_dir}/journal.jsonl", f"{line}\n")
 
 
-def _parse_measurements(given: object) -> dict[str, object]:
+def _parse_measurements(raw_measurements: object) -> dict[str, object]:
     """Validate the measurements that a user's task file returned, and convert them to numbers.
 
     Raises ValueError. The caller completes the error message by prepending "load_step_measurements".
     """
-    if not isinstance(given, dict) or len(given) > MOST_MEASUREMENTS:
+    if not isinstance(raw_measurements, dict) or len(raw_measurements) > MOST_MEASUREMENTS:
         raise ValueError(f"must be a mapping of at most {MOST_MEASUREMENTS} numbers, such as {{size: 12.5}}.")
     measurements: dict[str, object] = {}
-    for name, entry in given.items():
+    for name, entry in raw_measurements.items():
         if not NAME.fullmatch(str(name)):
             raise ValueError(f"has the name {reprlib.repr(name)}: use lower-case letters, digits and underscores.")
         value, unit = (entry.get("value"), entry.get("unit")) if isinstance(entry, dict) else (entry, None)

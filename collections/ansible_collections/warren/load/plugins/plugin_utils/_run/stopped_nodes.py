@@ -25,14 +25,16 @@ def removal_arguments(run: Run) -> Result:
     settings = run.settings
     if run.variables.get("take_down_run"):
         stopped = [*_stopped_workers(run, started_by_run=True), *_stopped_fleets(run)]
-        told = not run.state.plan or any("test_bed" in record.get("audit", {}) for record in _records(run))
-        return {"stopped": stopped, "fail_if_displaced": not told} if stopped else {}
+        already_reported = not run.state.plan or any("test_bed" in record.get("audit", {}) for record in _records(run))
+        return {"stopped": stopped, "fail_if_displaced": not already_reported} if stopped else {}
     # Other playbooks may not have the settings with which the hollow workers were started, so they ask the cluster.
-    listed = [node["name"] for node in run.variables.get("load_found", {}).get("node_list", ())]
+    node_names = [node["name"] for node in run.variables.get("load_found", {}).get("node_list", ())]
     prefix, stopped = settings["hollow_prefix"], list(_stopped_workers(run))
-    left = not settings["sandbox"] and any(is_numbered(name, prefix) or run_id_of_node(name) for name in listed)
-    fleets = [settings["generator"], *settings["fleet_hosts"]]
-    if not (stopped or left or any(_has_stopped(run, host, "hollow_workers_stop") for host in fleets)):
+    has_leftovers = not settings["sandbox"] and any(
+        is_numbered(name, prefix) or run_id_of_node(name) for name in node_names
+    )
+    fleet_hosts = [settings["generator"], *settings["fleet_hosts"]]
+    if not (stopped or has_leftovers or any(_has_stopped(run, host, "hollow_workers_stop") for host in fleet_hosts)):
         return {}
     silence = SILENT_HEARTBEATS * HEARTBEAT / min(1.0, settings["clock_factor"])
     return {"stopped": stopped, "hollow_prefix": prefix, "silence": silence}
@@ -42,8 +44,8 @@ def _records(run: Run) -> list[Result]:
     return [*run.state.records.values(), run.state.cleanup, run.state.release]
 
 
-def _has_stopped(run: Run, host: str, result: str) -> bool:
-    return bool(lookup(run.variables.of_host(host, result), "changed"))
+def _has_stopped(run: Run, host: str, stop_variable: str) -> bool:
+    return bool(lookup(run.variables.of_host(host, stop_variable), "changed"))
 
 
 def _cluster_stays(run: Run) -> bool:
@@ -52,9 +54,9 @@ def _cluster_stays(run: Run) -> bool:
     return not any(_has_stopped(run, host, "manager_stop") for host in run.settings["manager_hosts"])
 
 
-def _is_for_run(run: Run, host: str, *starts: str) -> bool:
+def _is_for_run(run: Run, host: str, *start_variables: str) -> bool:
     """Return whether the host's last start was for a run. If not, the result of its stop is that of an earlier run."""
-    results = [run.variables.of_host(host, name) or {} for name in starts]
+    results = [run.variables.of_host(host, name) or {} for name in start_variables]
     return any(
         lookup(start, "labels.run") == "yes" for result in results for start in result.get("results") or [result]
     )
@@ -70,10 +72,10 @@ def _stopped_workers(run: Run, *, started_by_run: bool = False) -> Iterator[str]
 
 def _stopped_fleets(run: Run) -> Iterator[str]:
     settings = run.settings
-    names = {
-        host: [f"{settings['hollow_prefix']}{fleet['first'] + place}" for place in range(fleet["count"])]
+    nodes_by_host = {
+        host: [f"{settings['hollow_prefix']}{fleet['first'] + index}" for index in range(fleet["count"])]
         for host, fleet in settings["fleets"].items()
     }
-    for host, nodes in (names or {settings["generator"]: settings["workers_apart"]}).items():
+    for host, nodes in (nodes_by_host or {settings["generator"]: settings["workers_apart"]}).items():
         if _has_stopped(run, host, "hollow_workers_stop") and _is_for_run(run, host, "hollow_workers_start"):
             yield from nodes

@@ -60,21 +60,23 @@ def survey(run: Run, host: Host) -> None:
         # Another sandbox may have the ports of a node that is missing here. A hollow worker is simply restarted.
         if (run.settings["sandbox"] and not labels) or labels.get("role") == "hollow-worker":
             continue
-        wanted = dict(run.settings["_at_start"])
-        if count := _other_size(run, labels):
-            wanted["managers"] = str(count)
-        elif not run.settings["_embedded"] and float(wanted.get("managers", 0)) > float(labels.get("managers", 0)):
-            del wanted["managers"]  # more managers can join a cluster on hosts
-        clauses = list(start_settings.differences(wanted, labels))
+        wanted_settings = dict(run.settings["_at_start"])
+        if manager_count := _other_size(run, labels):
+            wanted_settings["managers"] = str(manager_count)
+        elif not run.settings["_embedded"] and float(wanted_settings.get("managers", 0)) > float(
+            labels.get("managers", 0)
+        ):
+            del wanted_settings["managers"]  # more managers can join a cluster on hosts
+        clauses = list(start_settings.differences(wanted_settings, labels))
         if labels.get("loop_disk"):
             clauses.append("its data on the loop device of a run with the fault `power_loss`")
         if process["kind"] != "other":
             clauses += builds.differences(process, labels, _wanted_build(run, text_at(report, "host.arch")))
-        ours, kept = bool(labels), labels.get("run") != "yes"
+        is_ours, is_kept = bool(labels), labels.get("run") != "yes"
         differences += [
-            Difference(node=text_at(process, "name"), what=clause, ours=ours, kept=kept) for clause in clauses
+            Difference(node=text_at(process, "name"), what=clause, ours=is_ours, kept=is_kept) for clause in clauses
         ]
-        if count and len(clauses) == 1:
+        if manager_count and len(clauses) == 1:
             differences[-1]["managers"] = int(labels["managers"])
     run.state.differences[run.host] = differences
 
@@ -87,13 +89,13 @@ def _other_size(run: Run, labels: dict[str, str]) -> int:
     settings = run.settings
     if labels.get("dialect") != "containers" or "managers" not in labels:
         return 0
-    count, running = len(settings["manager_hosts"]), int(labels["managers"])
+    wanted_count, running_count = len(settings["manager_hosts"]), int(labels["managers"])
     if "managers" not in settings["_at_start"]:
         if settings["_embedded"]:
-            count = max(count, running)
+            wanted_count = max(wanted_count, running_count)
         elif settings["binary"] and MANAGER_JOIN.id not in settings["fixed"]:
-            count = 1  # also for a script, whose dialect the settings do not know yet
-    return 0 if count == running else count
+            wanted_count = 1  # also for a script, whose dialect the settings do not know yet
+    return 0 if wanted_count == running_count else wanted_count
 
 
 def _wanted_build(run: Run, architecture: str) -> builds.Wanted | None:
@@ -155,24 +157,27 @@ def _power_refusal(run: Run) -> str:
     return obstacle.refusal if obstacle else ""
 
 
-def _cluster_refusal(run: Run, resumed: str = "") -> str:
+def _cluster_refusal(run: Run, resume_id: str = "") -> str:
     """Return why the running cluster cannot be used, or "" if it can, or if it is to be replaced.
 
-    ``resumed`` is the id of a run that is to go on. It needs its services, so its cluster is never replaced.
+    ``resume_id`` is the id of a run that is to go on. It needs its services, so its cluster is never replaced.
     """
     settings = run.settings
-    kept = bool(settings["kept_nodes"] or settings["_network"]["kept"])
+    is_kept = bool(settings["kept_nodes"] or settings["_network"]["kept"])
     differences = [
-        Difference(node="the sandbox", what=clause, ours=True, kept=kept) for clause in settings["_other_shape"]
+        Difference(node="the sandbox", what=clause, ours=True, kept=is_kept) for clause in settings["_other_shape"]
     ]
-    differences += [difference for host in run.state.differences.values() for difference in host]
+    differences += [
+        difference for host_differences in run.state.differences.values() for difference in host_differences
+    ]
     if not differences:
         return _join_refusal(run)
-    nodes = collections.defaultdict(list)
+    nodes_by_clause = collections.defaultdict(list)
     for difference in differences:
-        nodes[difference["what"]].append(difference["node"])
+        nodes_by_clause[difference["what"]].append(difference["node"])
     clauses = (
-        f"{truncate_list(names, 3)} {'runs' if len(names) == 1 else 'run'} with {what}" for what, names in nodes.items()
+        f"{truncate_list(names, 3)} {'runs' if len(names) == 1 else 'run'} with {clause}"
+        for clause, names in nodes_by_clause.items()
     )
     problem = f"The running cluster is not the one that was asked for: {truncate_list(list(clauses), 3, '; ')}."
     if not all(difference["ours"] for difference in differences):
@@ -181,13 +186,14 @@ def _cluster_refusal(run: Run, resumed: str = "") -> str:
             "warren_load_binary to test it as it is."
         )
     problem += _way_to_keep(run, differences)
-    if resumed:
+    if resume_id:
         problem += (
-            f" To resume run {resumed}, give the build and settings that it began with. A new cluster needs a new run."
+            f" To resume run {resume_id}, give the build and settings that it began with. "
+            "A new cluster needs a new run."
         )
     if run.variables.get("load_cannot_replace"):  # role load starts no nodes
         return f"{problem} {replacement_advice(run)}"
-    changes = run.program_to_repeat | ({"resume": ""} if resumed else {})
+    changes = run.program_to_repeat | ({"resume": ""} if resume_id else {})
     if settings["wipe"] and not changes:
         run.state.replaces, run.state.replaces_kept = True, any(difference["kept"] for difference in differences)
         return ""
@@ -196,8 +202,8 @@ def _cluster_refusal(run: Run, resumed: str = "") -> str:
 
 def replacement_advice(run: Run) -> str:
     """Return advice to replace the cluster, with a cluster-up command that repeats the play's own settings."""
-    asked = typed().setting(**set_by_play(*run.variables.context), **run.program_to_repeat)
-    return f"{_REPLACE}:\n{follow_up('cluster-up', asked).setting(wipe='true').text()}"
+    command = typed().setting(**set_by_play(*run.variables.context), **run.program_to_repeat)
+    return f"{_REPLACE}:\n{follow_up('cluster-up', command).setting(wipe='true').text()}"
 
 
 def _way_to_keep(run: Run, differences: list[Difference]) -> str:
@@ -214,13 +220,13 @@ def _join_refusal(run: Run) -> str:
     """Return a refusal if warren_load_fixed would let managers join a cluster that someone else started."""
     rows = (process for report in run.state.surveyed.values() for process in rows_at(report, "processes"))
     managers = [process for process in rows if process["kind"] == "manager"]
-    theirs = [text_at(manager, "name") for manager in managers if not manager.get("labels")]
-    joins = MANAGER_JOIN.id in run.settings["fixed"] and len(managers) < len(run.settings["manager_hosts"])
-    if run.settings["_embedded"] or not (theirs and joins):
+    foreign_managers = [text_at(manager, "name") for manager in managers if not manager.get("labels")]
+    would_join = MANAGER_JOIN.id in run.settings["fixed"] and len(managers) < len(run.settings["manager_hosts"])
+    if run.settings["_embedded"] or not (foreign_managers and would_join):
         return ""
     return (
-        f"These playbooks did not start {truncate_list(theirs, 3)}, so they add no manager to its cluster: join the "
-        "others yourself, or take them out of the group managers."
+        f"These playbooks did not start {truncate_list(foreign_managers, 3)}, so they add no manager to its "
+        "cluster: join the others yourself, or take them out of the group managers."
     )
 
 
@@ -229,9 +235,9 @@ def hosts_to_replace(run: Run) -> list[str]:
     if not run.state.replaces:
         return []
     generator = run.variables.group("generators")[:1]
-    others = [*run.variables.group("workers"), *run.variables.group("managers")]
-    alone = run.settings["_embedded"] and run.state.hosts_to_survey in ([], generator)
-    return generator if alone else list(dict.fromkeys(generator + others))
+    node_hosts = [*run.variables.group("workers"), *run.variables.group("managers")]
+    only_generator = run.settings["_embedded"] and run.state.hosts_to_survey in ([], generator)
+    return generator if only_generator else list(dict.fromkeys(generator + node_hosts))
 
 
 def replace(run: Run, host: Host) -> Result:

@@ -49,19 +49,19 @@ class TaskHost:
         return float(match[1])
 
     def write(self, path: str, text: str) -> None:
-        part = shlex.quote(f"{path}.part")
-        self._run(f"umask 077; printf %s {shlex.quote(text)} >{part} && mv {part} {shlex.quote(path)}")
+        partial_path = shlex.quote(f"{path}.part")
+        self._run(f"umask 077; printf %s {shlex.quote(text)} >{partial_path} && mv {partial_path} {shlex.quote(path)}")
 
     def put(self, source: Path, path: str) -> None:
         """Copy a file to the host through a temporary folder, because the task's user may not be the login user."""
         action = self._action
         folder = action._make_tmp_path()
         try:
-            arrived = action._connection._shell.join_path(folder, "arrived")
-            action._transfer_file(str(source), arrived)
-            action._fixup_perms2((folder, arrived), execute=False)
+            upload_path = action._connection._shell.join_path(folder, "arrived")
+            action._transfer_file(str(source), upload_path)
+            action._fixup_perms2((folder, upload_path), execute=False)
             parent = shlex.quote(path.rpartition("/")[0])
-            self._run(f"umask 077; mkdir -p {parent} && cat {shlex.quote(arrived)} >{shlex.quote(path)}")
+            self._run(f"umask 077; mkdir -p {parent} && cat {shlex.quote(upload_path)} >{shlex.quote(path)}")
         finally:
             action._remove_tmp_path(folder)
 
@@ -77,7 +77,7 @@ class TaskHost:
             return False
 
     def _run(self, command: str) -> str:
-        done = self._action._low_level_execute_command(command)
-        if done.get("rc"):
-            raise AnsibleError(failure_reason(done))
-        return str(done.get("stdout") or "")
+        reply = self._action._low_level_execute_command(command)
+        if reply.get("rc"):
+            raise AnsibleError(failure_reason(reply))
+        return str(reply.get("stdout") or "")

@@ -49,22 +49,26 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
     }
 
 
-def _effects(zero: float, faults: Sequence[Row], measured: Row) -> list[Interval]:
+def _effects(run_start: float, faults: Sequence[Row], measured: Row) -> list[Interval]:
     """Return the outages, leaders and lost nodes that the steps of one fault saw."""
     intervals = []
     if "writes" in (polls := t.cast(OutagePolls, tree_at(measured, "probe"))):
-        intervals += [_interval(zero, "outage", "writes", None, outage) for outage in polls["writes"]["outages"]]
+        intervals += [_interval(run_start, "outage", "writes", None, outage) for outage in polls["writes"]["outages"]]
         intervals += [
-            _interval(zero, "outage", "reads", manager["name"], outage)
+            _interval(run_start, "outage", "reads", manager["name"], outage)
             for manager in polls["managers"]
             for outage in manager["outages"]
         ]
-        intervals += [_interval(zero, "leader", "acknowledges writes", term["leader"], term) for term in polls["terms"]]
+        intervals += [
+            _interval(run_start, "leader", "acknowledges writes", term["leader"], term) for term in polls["terms"]
+        ]
     if "changes" in (recovery := t.cast(Recovery, tree_at(measured, "recovery"))):
-        intervals += [_interval(zero, "node", "down", name, row) for name, row in _down_periods(recovery["changes"])]
+        intervals += [
+            _interval(run_start, "node", "down", name, row) for name, row in _down_periods(recovery["changes"])
+        ]
         if faults and recovery["touched"]:
             row = {"start": min(require(fault, "start") for fault in faults), "end": recovery["restored_at"]}
-            intervals.append(_interval(zero, "replicas", "not all run", None, row))
+            intervals.append(_interval(run_start, "replicas", "not all run", None, row))
     return intervals
 
 
@@ -73,25 +77,25 @@ def _down_periods(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]
 
     A period's ``end`` is None if the node never recovered.
     """
-    since: dict[str, float] = {}
+    down_since: dict[str, float] = {}
     for change in changes:
         name = str(change["node"])
         if change["status"] == "down":
-            since.setdefault(name, change["time"])
-        elif name in since:
-            yield name, {"start": since.pop(name), "end": change["time"]}
-    for name, start in since.items():
+            down_since.setdefault(name, change["time"])
+        elif name in down_since:
+            yield name, {"start": down_since.pop(name), "end": change["time"]}
+    for name, start in down_since.items():
         yield name, {"start": start, "end": None}
 
 
-def _interval(zero: float, kind: str, what: str, target: str | None, row: Row) -> Interval:
+def _interval(run_start: float, kind: str, label: str, target: str | None, row: Row) -> Interval:
     start, end = require(row, "start"), value_at(row, "end")
     interval: Interval = {
         "kind": kind,
-        "what": what,
+        "what": label,
         "target": target,
-        "start": round(start - zero, 4),
-        "end": None if end is None else round(end - zero, 4),
+        "start": round(start - run_start, 4),
+        "end": None if end is None else round(end - run_start, 4),
     }
     if "uncertainty" in row:
         interval["uncertainty"] = value_at(row, "uncertainty")

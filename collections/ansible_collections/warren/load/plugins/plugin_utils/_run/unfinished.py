@@ -91,10 +91,12 @@ def find(home: Path, wanted: str) -> Path | None:
     Raises ResultsError if the run is still active.
     """
     if wanted == "latest" and not (home / "latest").exists():
-        begun = sorted(path.parent for path in home.glob(f"*/{BEGUN}") if state_folder.NAME.fullmatch(path.parent.name))
-        ended = [folder for folder in begun if not _is_running(folder)]
-        newest = max((path.parent.name for path in home.glob("*/results.json")), default="")
-        return ended[-1] if ended and ended[-1].name >= newest else None
+        begun_folders = sorted(
+            path.parent for path in home.glob(f"*/{BEGUN}") if state_folder.NAME.fullmatch(path.parent.name)
+        )
+        killed_folders = [folder for folder in begun_folders if not _is_running(folder)]
+        newest_finished = max((path.parent.name for path in home.glob("*/results.json")), default="")
+        return killed_folders[-1] if killed_folders and killed_folders[-1].name >= newest_finished else None
     folder = Path(os.path.expanduser(wanted)) if "/" in wanted else home / wanted
     if not (folder / BEGUN).is_file():
         return None
@@ -125,77 +127,89 @@ def options(folder: Path) -> ReportOptions:
 
     The run's journal and samples must be in the subfolder "samples".
     """
-    known = read_begun(folder)
-    run = known["run"]
+    begun_file = read_begun(folder)
+    run = begun_file["run"]
     events = list(read(folder / "samples/journal.jsonl"))
-    steps, records, began = _replay(known, events)
+    steps, records, start_indexes = _replay(begun_file, events)
     fault_over = _read_and_delete(folder / "samples" / FAULT_OVER)
-    ended = {key for key, result in records.items() if not result.get("stopped")}
+    ended_keys = {key for key, result in records.items() if not result.get("stopped")}
     if fault_over:  # the marker is that of a fault beside the first create, which precedes all other faults
-        ended.update([step["key"] for step in steps if phase_of(step).injects_fault][:1])
-    step = _interrupted_step(steps, began, ended)
-    for unfinished in (step for step in steps if step["key"] in began and step["key"] not in records):
+        ended_keys.update([step["key"] for step in steps if phase_of(step).injects_fault][:1])
+    step = _interrupted_step(steps, start_indexes, ended_keys)
+    for unfinished in (step for step in steps if step["key"] in start_indexes and step["key"] not in records):
         phase, key = phase_of(unfinished), unfinished["key"]
         if phase.merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps
             unfinished["merged"] = not any(
                 other["phase"] == unfinished["phase"] and other["key"] in records for other in steps
             )
-        if part := phase.salvage(InterruptedStep(key, events[began[key] :], folder / "samples")):
-            records[key] = {"measurements": part}
+        if salvaged := phase.salvage(InterruptedStep(key, events[start_indexes[key] :], folder / "samples")):
+            records[key] = {"measurements": salvaged}
     status = _read_and_delete(folder / "samples" / STATUS_FILE)
-    last = max(filter(None, [value_at(status, "updated"), *(value_at(event, "t") for event in events)]), default=None)
-    killed = f"the run was killed in phase {step['id']}"
-    if status.get("phase") == step["phase"] and step["key"] in began:
-        killed += f"; last progress: {status.get('text')}"
-    folded = fold(steps, records, {step["id"]: killed})
+    last_activity_at = max(
+        filter(None, [value_at(status, "updated"), *(value_at(event, "t") for event in events)]), default=None
+    )
+    kill_message = f"the run was killed in phase {step['id']}"
+    if status.get("phase") == step["phase"] and step["key"] in start_indexes:
+        kill_message += f"; last progress: {status.get('text')}"
+    folded = fold(steps, records, {step["id"]: kill_message})
     return {
-        "run": {**run, "finished": last, "incomplete": killed},
+        "run": {**run, "finished": last_activity_at, "incomplete": kill_message},
         "measurements": folded["measurements"],
         "audit": folded["audit"],
         "phases": folded["phases"],
         "judgement": {"msg": "the run was killed, so its measurements are incomplete"},
         "environment": {},
-        "marks": known.get("marks") or [],
-        "plan": known.get("plan") or {},
+        "marks": begun_file.get("marks") or [],
+        "plan": begun_file.get("plan") or {},
         "findings": folded["problems"],
         "records": records,
     }
 
 
 def _replay(
-    known: BegunFile, events: t.Sequence[Document]
+    begun_file: BegunFile, events: t.Sequence[Document]
 ) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
     """Replay the journal, and return (steps, results, start positions).
 
     The last two map each step's key to its latest result, and to the index in ``events`` of its latest start.
     """
-    marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
+    step_events = [(index, event) for index, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
     # Journals from older releases name only phases, not steps, so assume that each create phase begins a new round.
-    creating = [name for name, phase in PHASES.items() if phase.creates_services]
-    starts = {place for place, event in marks if event["phase"] in creating and event["event"] == BEGINS}
-    steps = known.get("steps") or built_in_steps(text_at(known, "run.scenario") or "load", {"rounds": len(starts)})
+    create_phases = [name for name, phase in PHASES.items() if phase.creates_services]
+    round_starts = {
+        index for index, event in step_events if event["phase"] in create_phases and event["event"] == BEGINS
+    }
+    steps = begun_file.get("steps") or built_in_steps(
+        text_at(begun_file, "run.scenario") or "load", {"rounds": len(round_starts)}
+    )
     records: dict[str, Record] = {}
-    began: dict[str, int] = {}
-    rounds = 0
-    for place, event in marks:
-        rounds += place in starts
-        repeated = rounds > 1 and event["phase"] != "cleanup"
-        key = str(event.get("step") or (f"{event['phase']}-{rounds}" if repeated else event["phase"]))
+    start_indexes: dict[str, int] = {}
+    round_number = 0
+    for index, event in step_events:
+        round_number += index in round_starts
+        repeated = round_number > 1 and event["phase"] != "cleanup"
+        key = str(event.get("step") or (f"{event['phase']}-{round_number}" if repeated else event["phase"]))
         if event["event"] == BEGINS:
-            began[key] = place
+            start_indexes[key] = index
             records.pop(key, None)  # a resumed run repeats the step in which it was killed
         elif isinstance(event.get("result"), dict):
             records[key] = t.cast("Record", event["result"])
-    return [step.copy() for step in steps], records, began
+    return [step.copy() for step in steps], records, start_indexes
 
 
-def _interrupted_step(steps: t.Sequence[StepOutline], began: t.Container[str], ended: t.Container[str]) -> StepOutline:
-    """Return the step that was running when the run was killed. ``began`` and ``ended`` contain step keys."""
-    if "cleanup" in began:
-        return _placeholder_step("judge" if "cleanup" in ended else "cleanup")
-    last = max((place for place, step in enumerate(steps) if step["key"] in began and not step["beside"]), default=0)
-    left = (step for step in steps[last:] if step["key"] not in ended and not phase_of(step).until)
-    return next(left, _placeholder_step("judge"))
+def _interrupted_step(
+    steps: t.Sequence[StepOutline], begun_keys: t.Container[str], ended_keys: t.Container[str]
+) -> StepOutline:
+    """Return the step that was running when the run was killed. ``begun_keys`` and ``ended_keys`` contain step keys."""
+    if "cleanup" in begun_keys:
+        return _placeholder_step("judge" if "cleanup" in ended_keys else "cleanup")
+    last_main_index = max(
+        (index for index, step in enumerate(steps) if step["key"] in begun_keys and not step["beside"]), default=0
+    )
+    unended_steps = (
+        step for step in steps[last_main_index:] if step["key"] not in ended_keys and not phase_of(step).until
+    )
+    return next(unended_steps, _placeholder_step("judge"))
 
 
 def _placeholder_step(name: str) -> StepOutline:

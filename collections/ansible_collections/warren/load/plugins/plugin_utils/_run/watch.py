@@ -76,21 +76,27 @@ def hosts_to_watch(run: Run) -> list[str]:
 
 def hosts_to_inspect(run: Run) -> list[str]:
     """Return the watched hosts, except those of kept workers: their survey is still valid."""
-    kept = set(run.state.kept_workers)
-    return [name for name in hosts_to_watch(run) if name not in kept]
+    kept_workers = set(run.state.kept_workers)
+    return [name for name in hosts_to_watch(run) if name not in kept_workers]
 
 
 def host_info(run: Run, host: Host, others: Sequence[Process] = (), *, everything: bool = False) -> Result:
     """Inspect the expected processes and ``others``. With ``everything``, also the cluster's unexpected workers."""
-    cluster = [manager["api_address"] for manager in run.settings["managers"]] if everything else None
-    arguments = {"_cluster": cluster, "name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
+    api_addresses = [manager["api_address"] for manager in run.settings["managers"]] if everything else None
+    arguments = {"_cluster": api_addresses, "name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
     for sampler in (sampler for sampler in run.settings["_read_only"] if sampler["host"] == run.host):
         rows = [{key: row.get(key) for key in ("name", "kind", "api_addresses")} for row in sampler["processes"]]
         own_processes = run.settings["node_processes"] if run.host == run.settings["generator"] else []
-        listed = (row for other in run.settings["_read_only"] for row in other["processes"] if row["kind"] == "manager")
-        cluster = [run.settings["endpoint"], *(row["api_addresses"][0] for row in listed)]
+        listed_managers = (
+            row
+            for listed_sampler in run.settings["_read_only"]
+            for row in listed_sampler["processes"]
+            if row["kind"] == "manager"
+        )
+        api_addresses = [run.settings["endpoint"], *(row["api_addresses"][0] for row in listed_managers)]
         return host.call(
-            "host_info", {**arguments, "_cluster": cluster, "_membership": True, "processes": [*own_processes, *rows]}
+            "host_info",
+            {**arguments, "_cluster": api_addresses, "_membership": True, "processes": [*own_processes, *rows]},
         )
     return host.call("host_info", {**arguments, "processes": [*run.settings["node_processes"], *others]})
 
@@ -122,8 +128,8 @@ def watch(run: Run, host: Host, name: str) -> None:
     report = run.state.inspected.get(name) if name in run.hosts_to_inspect else None
     folders = [reply["item"]["dir"] for reply in watched["samplers"] if "pid" in reply]
     if folders and (report is None or "msg" in report):  # no inspection measured this clock
-        info = host.call("host_info", {"name": name, "path": folders[0]})
-        watched["clock_offset"] = tree_at(info, "host.clock_offset")
+        clock_report = host.call("host_info", {"name": name, "path": folders[0]})
+        watched["clock_offset"] = tree_at(clock_report, "host.clock_offset")
     run.state.watched[name] = watched
     run.state.collected.pop(name, None)
 
@@ -188,18 +194,18 @@ def collect(run: Run, host: Host, name: str) -> None:
     samplers = [reply["item"] for reply in watched["samplers"] if "pid" in reply]
     profilers = [reply["item"] for reply in watched["profilers"] if "pid" in reply]
     removal = _container_removal(run, name)
-    planned = run.state.plan is not None  # a rejected run has no plan, and no data is fetched for it
+    has_plan = run.state.plan is not None  # a rejected run has no plan, and no data is fetched for it
     stop_sampler = {
         "state": "stopped",
         "label": name,
         "steady_from": run.clocks.to_host(name, steady_load_start(run)),
         "steady_to": run.clocks.to_host(name, run.state.cleanup.get("measurements", {}).get("first_delete")),
         "shortest": run.variables.get("load_shortest_trend"),
-        **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if planned else {}),
+        **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if has_plan else {}),
     }
     if any("stats_file" in process for sampler in samplers for process in sampler["processes"]):
         stop_sampler["_retired"] = list(retired_containers(run))
-    stop_profiler = {"state": "stopped", **({"run_id": run.id, "fetch_to": str(run.profiles_dir)} if planned else {})}
+    stop_profiler = {"state": "stopped", **({"run_id": run.id, "fetch_to": str(run.profiles_dir)} if has_plan else {})}
     calls = [
         *([removal] * len(samplers) if removal else []),
         *(Call("sampler", {**stop_sampler, "dir": sampler["dir"]}) for sampler in samplers),
@@ -235,17 +241,21 @@ def _strays(run: Run, name: str) -> dict[str, list[str]] | None:
 
     They are new on the host and have the run's image, which proves nothing if anyone else may use that image there.
     """
-    before = [reply["_containers"] for reply in run.state.watched[name]["samplers"] if "_containers" in reply]
-    theirs = run.state.preflight.get("_foreign_images", ())
-    images = [image for image in run.settings["images"] if image not in theirs]
+    snapshots = [reply["_containers"] for reply in run.state.watched[name]["samplers"] if "_containers" in reply]
+    foreign_images = run.state.preflight.get("_foreign_images", ())
+    images = [image for image in run.settings["images"] if image not in foreign_images]
     return (
-        {"images": images, "before": before[0]} if before and images and run.nodes.runtimes[name]["exclusive"] else None
+        {"images": images, "before": snapshots[0]}
+        if snapshots and images and run.nodes.runtimes[name]["exclusive"]
+        else None
     )
 
 
 def steady_load_start(run: Run) -> float | None:
     """Return the Unix time at which the load became steady, or None if it is unknown. A fault ends a steady load."""
-    changing = [step for step in run.schedule.steps if phase_of(step).changes_load or "fault" in step]
-    if not changing:
+    changing_steps = [step for step in run.schedule.steps if phase_of(step).changes_load or "fault" in step]
+    if not changing_steps:
         return None
-    return phase_of(changing[-1]).steady_since(run.state.records.get(changing[-1]["key"], {}).get("measurements", {}))
+    return phase_of(changing_steps[-1]).steady_since(
+        run.state.records.get(changing_steps[-1]["key"], {}).get("measurements", {})
+    )

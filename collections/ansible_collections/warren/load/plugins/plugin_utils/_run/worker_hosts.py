@@ -67,23 +67,23 @@ def find_registry(run: Run, host: Host) -> None:
 def note_running_worker(run: Run, report: Result) -> None:
     """Record this host's worker if a start would change nothing on the host. ``report`` is from module host_info."""
     labels = {process["name"]: tree_at(process, "labels") for process in rows_at(report, "processes")}
-    worker = next(
+    worker_labels = next(
         (candidate for candidate in labels.values() if candidate.get("role") in ("worker", "hollow-worker")), {}
     )
     settings = run.settings
     if settings["worker_kind"] == "real":
-        given = {name: run.variables.get(f"worker_{name}") for name in ("cpu", "memory")}
-        wanted = {name: value for name, value in given.items() if value is not None}
-        wanted |= {"role": "worker", "memory_profile_rate": settings["memory_profile_rate"]}
+        limits = {name: run.variables.get(f"worker_{name}") for name in ("cpu", "memory")}
+        wanted_labels = {name: value for name, value in limits.items() if value is not None}
+        wanted_labels |= {"role": "worker", "memory_profile_rate": settings["memory_profile_rate"]}
         fits = report.get("containerd_running") and (
             not registry(run) or labels.get(REGISTRY, {}).get("archive") == archive_stamp(run)
         )
     else:
-        wanted = {"role": "hollow-worker"}
-        fits = _behavior(str(worker.get("flags"))) == _behavior(" ".join(settings["_flags"]["hollow"]))
+        wanted_labels = {"role": "hollow-worker"}
+        fits = _behavior(str(worker_labels.get("flags"))) == _behavior(" ".join(settings["_flags"]["hollow"]))
     # A worker that a killed run left behind is started, so that this run takes it over and stops it.
-    if fits and _has_labels(worker, wanted | {"run": ""}):
-        run.state.running_workers[run.host] = worker
+    if fits and _has_labels(worker_labels, wanted_labels | {"run": ""}):
+        run.state.running_workers[run.host] = worker_labels
 
 
 def _behavior(flags: str) -> str:
@@ -91,8 +91,8 @@ def _behavior(flags: str) -> str:
     return re.sub(r"--dialect \S+| --plaintext", "", flags)
 
 
-def _has_labels(labels: Mapping[str, object], wanted: Mapping[str, object]) -> bool:
-    return all(str(labels.get(name)) == str(value) for name, value in wanted.items())
+def _has_labels(labels: Mapping[str, object], wanted_labels: Mapping[str, object]) -> bool:
+    return all(str(labels.get(name)) == str(value) for name, value in wanted_labels.items())
 
 
 def choose(run: Run, host: Host) -> None:
@@ -106,16 +106,18 @@ def choose(run: Run, host: Host) -> None:
     if not running or state.replaces or not run.has_libraries:
         return
     cluster = host.call("cluster_info", settings["connection"])
-    leader = next(
+    leader_address = next(
         (manager["api_address"] for manager in settings["managers"] if manager["name"] == cluster.get("leader")), ""
     )
-    simulator = simulator_checksum(run) if settings["hollow_hosts"] else None
+    checksum = simulator_checksum(run) if settings["hollow_hosts"] else None
     ready = (node for node in cluster.get("node_list", ()) if node["status"] == "ready")
-    alive = {node["name"] for node in ready if (node["heartbeat_age"] or 0) < MAX_HEARTBEAT_AGE}
+    live_nodes = {node["name"] for node in ready if (node["heartbeat_age"] or 0) < MAX_HEARTBEAT_AGE}
     state.kept_workers = [
         name
         for name, labels in running.items()
-        if name in alive and labels.get("manager") == leader and labels.get("simulator") in (None, simulator)
+        if name in live_nodes
+        and labels.get("manager") == leader_address
+        and labels.get("simulator") in (None, checksum)
     ]
     for name in state.kept_workers:
         state.inspected[name] = state.surveyed[name]
@@ -140,28 +142,28 @@ def record_missing(run: Run, host: Host) -> None:
 def needs_stop(run: Run) -> bool:
     """Return whether this host has no worker, but perhaps the containerd and the registry that were started for one."""
     missing = run.state.missing_workers.get(run.host)
-    ran = rows_at(run.state.surveyed.get(run.host, {}), "processes")
-    return bool(missing and not (missing["unreachable"] or missing["after_fault"] or ran))
+    earlier_processes = rows_at(run.state.surveyed.get(run.host, {}), "processes")
+    return bool(missing and not (missing["unreachable"] or missing["after_fault"] or earlier_processes))
 
 
 def count(run: Run, host: Host) -> None:
     """Print how many workers are ready. Raises StageError if the cluster cannot do without the others."""
-    missing, allowed = dict(run.state.missing_workers), run.settings["workers_to_spare"]
+    missing, limit = dict(run.state.missing_workers), run.settings["workers_to_spare"]
     total = len(run.settings["worker_hosts"])
-    joins = Joins().take_summary()
+    join_summary = Joins().take_summary()
     # Once the load has started, only an unreachable host is excused.
     unexcused = [name for name, worker in missing.items() if worker["after_fault"] and not worker["unreachable"]]
     unexcused = unexcused or [name for name in missing if name in run.state.start_crashes]  # crashes never are
     if unexcused or len(missing) == total > 0:
         names = unexcused or list(missing)
         raise StageError(f"{folded(names)} did not start. {missing[names[0]]['reason']}{_logs(run, missing)}")
-    if len(missing) > allowed:
+    if len(missing) > limit:
         raise StageError(
-            f"{folded(missing)}: more workers are missing than the {allowed} that warren_load_missing_workers allows: "
+            f"{folded(missing)}: more workers are missing than the {limit} that warren_load_missing_workers allows: "
             f"repair them or raise it.{_logs(run, missing)}"
         )
-    if joins or missing:
-        host.say(f"{total - len(missing)} of {pluralize(total, 'worker')} ready. {joins}".strip())
+    if join_summary or missing:
+        host.say(f"{total - len(missing)} of {pluralize(total, 'worker')} ready. {join_summary}".strip())
     if missing:
         host.say(f"Continuing without {folded(missing)}, as warren_load_missing_workers allows.{_logs(run, missing)}")
 

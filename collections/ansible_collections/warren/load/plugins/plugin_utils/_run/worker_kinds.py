@@ -25,13 +25,15 @@ class WorkerCounts(t.NamedTuple):
 
 def count_workers(settings: Settings, ready: Sequence[str] | None) -> WorkerCounts:
     """Count the ``ready`` workers of each kind. If the cluster has not been asked, count those of the settings."""
-    hosts = settings["hollow_hosts"]
+    hollow_hosts = settings["hollow_hosts"]
     if ready is None:
-        return WorkerCounts(len(settings["worker_hosts"]) - len(hosts), len(hosts) + settings["hollow_workers"])
+        return WorkerCounts(
+            len(settings["worker_hosts"]) - len(hollow_hosts), len(hollow_hosts) + settings["hollow_workers"]
+        )
     # In the sandbox, the prefix is also that of Warren's default node id.
     prefix = settings["hollow_prefix"] if settings["hollow_workers"] or not settings["sandbox"] else ""
-    hollow = sum(name in hosts or is_numbered(name, prefix) for name in ready)
-    return WorkerCounts(len(ready) - hollow, hollow)
+    hollow_count = sum(name in hollow_hosts or is_numbered(name, prefix) for name in ready)
+    return WorkerCounts(len(ready) - hollow_count, hollow_count)
 
 
 def for_real_workers(row: Result) -> Result:
@@ -39,9 +41,9 @@ def for_real_workers(row: Result) -> Result:
 
     An objective that hollow workers cannot meet is measured on the real ones alone, so it is judged and not marked.
     """
-    if "hollow" not in (exempt := row.get("not_judged_with") or {}):
+    if "hollow" not in (exemptions := row.get("not_judged_with") or {}):
         return row
     return row | {
-        "not_judged_with": {mark: reason for mark, reason in exempt.items() if mark != "hollow"},
+        "not_judged_with": {mark: reason for mark, reason in exemptions.items() if mark != "hollow"},
         "marks": [mark for mark in row.get("marks") or () if mark != "hollow"],
     }

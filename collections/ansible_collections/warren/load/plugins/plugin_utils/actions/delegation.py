@@ -15,5 +15,5 @@ def host_of(result: CallbackTaskResult) -> str:
     The result of a whole loop shows no delegate, because its delegate_to is still an unresolved template.
     """
     host = str(result.host.get_name())
-    there = str(getattr(result.task, "delegate_to", None) or host)
-    return host if there == host or "{{" in there else f"{host} -> {there}"
+    delegate = str(getattr(result.task, "delegate_to", None) or host)
+    return host if delegate == host or "{{" in delegate else f"{host} -> {delegate}"

@@ -23,10 +23,10 @@ class DeliveringAction(ReachingAction):
         """Copy ``source`` to the host and rerun the module. ``what`` names the file in the error message."""
         folder = self._make_tmp_path()
         try:
-            arrived = self._connection._shell.join_path(folder, "arrived")
-            self._transfer_file(source, arrived)
-            self._fixup_perms2((folder, arrived))
-            return dict(self._execute_module(module_args={**arguments, "arrived": arrived}, task_vars=task_vars))
+            upload_path = self._connection._shell.join_path(folder, "arrived")
+            self._transfer_file(source, upload_path)
+            self._fixup_perms2((folder, upload_path))
+            return dict(self._execute_module(module_args={**arguments, "arrived": upload_path}, task_vars=task_vars))
         except AnsibleConnectionFailure:
             raise
         except (AnsibleError, OSError) as error:

@@ -49,9 +49,13 @@ class Fetcher:
 
     def __call__(self, source: str, dest: Path) -> None:
         """Copy a file to ``dest``. Raises AnsibleError or OSError."""
-        first = self._first_chunks.get(source)
-        whole = first is not None and len(first) < CHUNK_BYTES
-        dest.write_bytes(first or b"" if whole else _read_rest(self._action, source, first or b"", DEFAULT_MAX_BYTES))
+        first_chunk = self._first_chunks.get(source)
+        is_complete = first_chunk is not None and len(first_chunk) < CHUNK_BYTES
+        dest.write_bytes(
+            first_chunk or b""
+            if is_complete
+            else _read_rest(self._action, source, first_chunk or b"", DEFAULT_MAX_BYTES)
+        )
 
     @functools.cached_property
     def _first_chunks(self) -> dict[str, bytes]:
@@ -67,22 +71,22 @@ class Fetcher:
         return chunks if len(parts) == len(self._sources) + 1 else {}
 
 
-def _read_rest(action: ActionBase, source: str, first: bytes, limit: int) -> bytes:
-    content = bytearray(first)
+def _read_rest(action: ActionBase, source: str, first_chunk: bytes, limit: int) -> bytes:
+    content = bytearray(first_chunk)
     while True:
-        wanted = min(CHUNK_BYTES, limit + 1 - len(content))
-        chunk = _read(action, source, len(content), wanted)
+        chunk_size = min(CHUNK_BYTES, limit + 1 - len(content))
+        chunk = _read(action, source, len(content), chunk_size)
         content += chunk
         if len(content) > limit:
             raise AnsibleError(f"{source} has more than {untrusted.megabytes(limit)}")
-        if len(chunk) < wanted:
+        if len(chunk) < chunk_size:
             return bytes(content)
 
 
 def _read_command(action: ActionBase, source: str, offset: int, size: int) -> str:
     quoted = action._connection._shell.quote(source)
-    readable = f"head -c 1 <{quoted} >/dev/null"  # check first, because the pipeline would hide a read error
-    return f"{readable} && tail -c +{offset + 1} <{quoted} 2>/dev/null | head -c {size} | base64"
+    read_check = f"head -c 1 <{quoted} >/dev/null"  # check first, because the pipeline would hide a read error
+    return f"{read_check} && tail -c +{offset + 1} <{quoted} 2>/dev/null | head -c {size} | base64"
 
 
 def _read(action: ActionBase, source: str, offset: int, size: int) -> bytes:

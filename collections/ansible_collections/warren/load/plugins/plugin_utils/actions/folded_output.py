@@ -50,15 +50,15 @@ class Groups:
 
 def folded_stats(stats: AggregateStats) -> AggregateStats:
     """Return the recap's statistics without hosts that skipped every task. Many hosts share entries if they can."""
-    alike: dict[tuple[int, ...], list[str]] = {}
-    acted = [getattr(stats, name) for name in COUNTERS if name != "skipped"]
-    active = [host for host in stats.processed if any(counter.get(host) for counter in acted)]
-    for host in active:
-        alike.setdefault(tuple(getattr(stats, name).get(host, 0) for name in COUNTERS), []).append(host)
+    hosts_by_counts: dict[tuple[int, ...], list[str]] = {}
+    action_counters = [getattr(stats, name) for name in COUNTERS if name != "skipped"]
+    active_hosts = [host for host in stats.processed if any(counter.get(host) for counter in action_counters)]
+    for host in active_hosts:
+        hosts_by_counts.setdefault(tuple(getattr(stats, name).get(host, 0) for name in COUNTERS), []).append(host)
     result = type(stats)()
     result.custom = stats.custom
-    for counts, hosts in alike.items():
-        for label in [folded(hosts, MAX_LISTED_HOSTS)] if len(active) > MAX_RECAP_LINES else hosts:
+    for counts, hosts in hosts_by_counts.items():
+        for label in [folded(hosts, MAX_LISTED_HOSTS)] if len(active_hosts) > MAX_RECAP_LINES else hosts:
             result.processed[label] = 1
             for name, count in zip(COUNTERS, counts, strict=True):
                 getattr(result, name)[label] = count

@@ -63,11 +63,11 @@ class Frame:
         stdout = str(reply.get("stdout") or "")
         self.had_noise = not (stdout.startswith(self._id) and stdout.rstrip().endswith(f"{self._id}-end"))
         stderr = str(reply.get("stderr") or "")
-        stdout, whole = self._inside(stdout)
+        stdout, is_whole = self._inside(stdout)
         # On a terminal, the command's stderr is part of stdout, and stderr holds only the messages of ssh.
-        stderr = "" if whole and self._id not in stderr else self._inside(stderr)[0]
+        stderr = "" if is_whole and self._id not in stderr else self._inside(stderr)[0]
         return reply | {
-            "rc": reply.get("rc") or int(not whole),
+            "rc": reply.get("rc") or int(not is_whole),
             "stdout": stdout,
             "stdout_lines": stdout.splitlines(),
             "stderr": stderr,
@@ -77,8 +77,8 @@ class Frame:
     def _inside(self, text: str) -> tuple[str, bool]:
         """Return the text in the innermost frame, and whether that frame is whole. A terminal shows each mark twice."""
         head, end, _rest = text.partition(f"{self._id}-end")
-        _noise, begin, inside = head.rpartition(f"{self._id}-begin")
-        return (inside.partition("\n")[2] if begin else inside), bool(begin and end)
+        _noise, begin, content = head.rpartition(f"{self._id}-begin")
+        return (content.partition("\n")[2] if begin else content), bool(begin and end)
 
 
 class FramedAction(UnpackedLocalModules):
@@ -120,5 +120,5 @@ class FramedAction(UnpackedLocalModules):
 
 def failure_reason(reply: Reply) -> str:
     """Return the end of what a failed command printed, on one line."""
-    said = " ".join(f"{reply.get('stdout') or ''} {reply.get('stderr') or ''}".split())
-    return untrusted.sanitise_line(said[-200:]) or f"a command ended with exit code {reply.get('rc')}"
+    output = " ".join(f"{reply.get('stdout') or ''} {reply.get('stderr') or ''}".split())
+    return untrusted.sanitise_line(output[-200:]) or f"a command ended with exit code {reply.get('rc')}"

@@ -46,9 +46,9 @@ class Row(t.NamedTuple):
         room = columns - width(head) - len(self.time) - 2
         gauge = ""
         if self.percent is not None and room >= max(6 * BAR_WIDTH_RANGE[0], width(self.brief) + BAR_WIDTH_RANGE[0] + 1):
-            size = max(BAR_WIDTH_RANGE[0], min(BAR_WIDTH_RANGE[1], room - TEXT_WIDTH))
-            full = size * self.percent // 100
-            gauge = f"{blocks[0] * full}{blocks[1] * (size - full)} "
+            bar_width = max(BAR_WIDTH_RANGE[0], min(BAR_WIDTH_RANGE[1], room - TEXT_WIDTH))
+            filled_width = bar_width * self.percent // 100
+            gauge = f"{blocks[0] * filled_width}{blocks[1] * (bar_width - filled_width)} "
         text = self.brief if self.brief and width(self.text) > room - len(gauge) else self.text
         return clip(f"{head}{gauge}{self.time}  {text}", columns)
 
@@ -59,9 +59,9 @@ def is_interactive(stream: t.TextIO, environ: Mapping[str, str] | None = None) -
     ansible-runner and some CI systems provide a pty but record it as a log, so they do not count.
     """
     environ = os.environ if environ is None else environ
-    logged = environ.get("AWX_ISOLATED_DATA_DIR") or environ.get("CI", "").lower() not in ("", "0", "false")
-    plain = environ.get("NO_COLOR") or environ.get("TERM", "") in ("", "dumb", "unknown")
-    return not (logged or plain) and bool(stream.isatty())
+    is_logged = environ.get("AWX_ISOLATED_DATA_DIR") or environ.get("CI", "").lower() not in ("", "0", "false")
+    wants_plain = environ.get("NO_COLOR") or environ.get("TERM", "") in ("", "dumb", "unknown")
+    return not (is_logged or wants_plain) and bool(stream.isatty())
 
 
 class Board:
@@ -143,10 +143,10 @@ class Board:
             return
         rows = list(self._rows.values())[: max(1, (height or 24) - 1)]
         lines = [row.render(max(2, (columns or 80) - 1), "█░" if self._unicode else "#-") for row in rows]
-        up = f"\x1b[{len(lines) - 1}A" if len(lines) > 1 else ""
+        cursor_up = f"\x1b[{len(lines) - 1}A" if len(lines) > 1 else ""
         self._drawn = True
         # Disable autowrap while drawing, in case the terminal has just become narrower.
-        self._write("\r\x1b[?7l" + "\x1b[K\r\n".join(lines) + f"\x1b[J\x1b[?7h{up}\r")
+        self._write("\r\x1b[?7l" + "\x1b[K\r\n".join(lines) + f"\x1b[J\x1b[?7h{cursor_up}\r")
 
     def _write(self, text: str) -> None:
         data = text.encode(self._encoding, "replace")

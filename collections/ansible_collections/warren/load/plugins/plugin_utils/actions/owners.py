@@ -54,20 +54,20 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
     expired and is not renewed within CLAIM_TIMEOUT seconds. If ``patient`` is false, do not wait for a renewal.
     """
     result = look()
-    over = {
+    expired_renewals = {
         claim["run_id"]: claim["renewed"]
         for claim in _expired_claims(result.get("claims", []), result.get("time", 0.0))
     }
-    if over and patient:
-        runs = " and ".join(over)
+    if expired_renewals and patient:
+        runs = " and ".join(expired_renewals)
         Display().display(
             f"Run {runs} should have ended by now. Checking for {CLAIM_TIMEOUT:.0f} s whether it is still running."
         )
         time.sleep(CLAIM_TIMEOUT)
         result = look()
     claims = result.get("claims", [])
-    ended = {claim["run_id"] for claim in claims if over.get(claim["run_id"]) == claim["renewed"]}
-    return result, ended | {claim["run_id"] for claim in claims if is_dead(claim)}
+    ended_ids = {claim["run_id"] for claim in claims if expired_renewals.get(claim["run_id"]) == claim["renewed"]}
+    return result, ended_ids | {claim["run_id"] for claim in claims if is_dead(claim)}
 
 
 def _expired_claims(claims: list[_ClaimFields], now: float) -> list[_ClaimFields]:

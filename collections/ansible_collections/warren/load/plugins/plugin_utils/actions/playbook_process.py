@@ -40,17 +40,17 @@ def raise_on_signals() -> Iterator[None]:
     """
 
     def end(_number: int, _frame: object) -> None:
-        handled = sys.exception()
-        while handled and not isinstance(handled, Ended):
-            handled = handled.__context__
-        if not handled:
+        active_error = sys.exception()
+        while active_error and not isinstance(active_error, Ended):
+            active_error = active_error.__context__
+        if not active_error:
             raise Ended
 
-    before = {number: signal.signal(number, end) for number in (signal.SIGINT, signal.SIGTERM)}
+    previous_handlers = {number: signal.signal(number, end) for number in (signal.SIGINT, signal.SIGTERM)}
     try:
         yield
     finally:
-        for number, handler in before.items():
+        for number, handler in previous_handlers.items():
             signal.signal(number, handler)
 
 

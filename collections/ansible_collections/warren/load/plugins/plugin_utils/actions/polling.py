@@ -38,12 +38,12 @@ class Poll:
 
 def poll_command(quote: Callable[[str], str], work_dir: str, results_file: str, pid: int | None) -> str:
     """Return a shell command that renews the lease, and prints the status, the result and whether ``pid`` is alive."""
-    alive = f"kill -0 {pid} 2>/dev/null && echo yes || echo no" if pid else "echo unknown"
+    alive_check = f"kill -0 {pid} 2>/dev/null && echo yes || echo no" if pid else "echo unknown"
     return (
         f"touch {quote(work_dir + '/lease')} 2>/dev/null; "
         f"head -c {MAX_STATUS_BYTES} {quote(work_dir + '/status.json')} 2>/dev/null; "
         f"echo; echo {MARK}; head -c {untrusted.MAX_REPLY_BYTES} {quote(results_file)} 2>/dev/null; "
-        f"echo; echo {MARK}; {alive}"
+        f"echo; echo {MARK}; {alive_check}"
     )
 
 
@@ -56,9 +56,9 @@ def parse_poll(stdout: str) -> Poll | None:
     result = _parse_json_object(raw)
     # While the module runs, the async wrapper's file holds {"started": true, "finished": false}.
     # The module's final result has neither "started" nor "finished".
-    done = bool(result) and not ("started" in result and not result.get("finished"))
-    alive = {"yes": True, "no": False}.get(parts[2].strip())
-    return Poll(_parse_json_object(parts[0]), result if done else None, raw, alive)
+    is_finished = bool(result) and not ("started" in result and not result.get("finished"))
+    is_alive = {"yes": True, "no": False}.get(parts[2].strip())
+    return Poll(_parse_json_object(parts[0]), result if is_finished else None, raw, is_alive)
 
 
 def longest_pause(age: float, *, here: bool) -> float:

@@ -147,43 +147,45 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return self._wait_for_result(work_dir, str(job), limit, playbook_pid())
         quote = self._connection._shell.quote
         # Remove the previous phase's status, and create the lease that the engine requires.
-        status, lease = quote(work_dir + "/status.json"), quote(work_dir + "/lease")
-        old = f"{status} {lease}" if self.takes_lease_back else status
-        playbook = playbook_pid()
-        owner = quote(lease_text(playbook))
+        status_file, lease_file = quote(work_dir + "/status.json"), quote(work_dir + "/lease")
+        stale_files = f"{status_file} {lease_file}" if self.takes_lease_back else status_file
+        parent_pid = playbook_pid()
+        owner = quote(lease_text(parent_pid))
         # Check the folder's owner: another user could replace the lease file with a link to one of our files.
         # Ignore errors from writing the lease file (e.g. a full disk). The engine can still use the file's mtime.
-        prepared = self._low_level_execute_command(
+        reply = self._low_level_execute_command(
             f"umask 077; mkdir -p {quote(work_dir)} || exit 1; "
             f"test -O {quote(work_dir)} || {{ echo it belongs to another user; exit 1; }}; "
-            f"rm -f {old} && touch {lease} && {{ printf %s {owner} >{lease}; }} 2>/dev/null || "
-            f"test -f {lease} || exit 1; "
+            f"rm -f {stale_files} && touch {lease_file} && {{ printf %s {owner} >{lease_file}; }} 2>/dev/null || "
+            f"test -f {lease_file} || exit 1; "
             f"test -O ~ && mkdir -p {JOBS} 2>/dev/null && test -w {JOBS} && echo {MARK} || :"
         )
-        if prepared.get("rc"):
-            reason = (prepared.get("stderr") or prepared.get("stdout") or "").strip().splitlines()
+        if reply.get("rc"):
+            output_lines = (reply.get("stderr") or reply.get("stdout") or "").strip().splitlines()
             return self._failure(
-                f"the folder {work_dir} cannot be written ({reason[-1] if reason else 'no reason given'})"
+                f"the folder {work_dir} cannot be written ({output_lines[-1] if output_lines else 'no reason given'})"
             )
-        if MARK not in str(prepared.get("stdout")):  # the home is read-only, or another user's, as with `sudo -E`
+        if MARK not in str(reply.get("stdout")):  # the home is read-only, or another user's, as with `sudo -E`
             self._connection._shell.set_option("async_dir", work_dir)
         self._task.async_val = int(MAX_ASYNC_TIMEOUT if self.deadline_moves else limit)
         try:
-            started = self._execute_module(self._module, dict(self._arguments), task_vars=task_vars, wrap_async=True)
+            start_result = self._execute_module(
+                self._module, dict(self._arguments), task_vars=task_vars, wrap_async=True
+            )
         finally:
             self._task.async_val = 0
-        results_file = started.get("results_file")
-        if started.get("failed") or not results_file:
-            return dict(started)
-        return self._wait_for_result(work_dir, str(results_file), limit, playbook)
+        results_file = start_result.get("results_file")
+        if start_result.get("failed") or not results_file:
+            return dict(start_result)
+        return self._wait_for_result(work_dir, str(results_file), limit, parent_pid)
 
-    def _wait_for_result(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, object]:
+    def _wait_for_result(self, work_dir: str, results_file: str, limit: float, parent_pid: int) -> dict[str, object]:
         """Wait for a running module and return its result.
 
         If the module keeps running in the background, the result contains its job id under "job".
         """
         with contextlib.closing(self._progress()) as progress:
-            result = self._wait(work_dir, results_file, limit, playbook, progress)
+            result = self._wait(work_dir, results_file, limit, parent_pid, progress)
         if "job" in result:
             return result | {"_shown": progress.shown}
         self._discard(results_file)
@@ -192,38 +194,38 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         return result
 
     def _wait(
-        self, work_dir: str, results_file: str, limit: float, playbook: int, progress: StepProgress
+        self, work_dir: str, results_file: str, limit: float, parent_pid: int, progress: StepProgress
     ) -> dict[str, object]:
         """Poll until the module has a result, the host or the engine stops responding, or the time limit passes."""
         shell = self._connection._shell
-        begun = moved = answered = time.monotonic()
+        started_at = progressed_at = answered_at = time.monotonic()
         gone_since: float | None = None
         stopping_since: float | None = None
-        updated, updated_at = None, begun
+        status_stamp, stamp_seen_at = None, started_at
         pid: int | None = None
         pause = FIRST_POLL
-        here = getattr(self._connection, "transport", "") == "local"
+        is_local = getattr(self._connection, "transport", "") == "local"
         text = ""
         state: tuple[str, object] = (text, None)
         while True:
             time.sleep(pause)
-            if os.getppid() != playbook:
+            if os.getppid() != parent_pid:
                 raise Ended
-            pause = min(longest_pause(time.monotonic() - begun, here=here), pause * 1.5)
+            pause = min(longest_pause(time.monotonic() - started_at, here=is_local), pause * 1.5)
             poll = self._look(poll_command(shell.quote, work_dir, results_file, pid))
             now = time.monotonic()
             if poll is None:
-                if now - answered > UNRESPONSIVE_TIMEOUT:
+                if now - answered_at > UNRESPONSIVE_TIMEOUT:
                     return self._failure(
                         f"the host has not answered for {UNRESPONSIVE_TIMEOUT:.0f} s",
                         "the load engine on that host stops by itself within 30 s",
                     )
                 continue
-            answered = now
+            answered_at = now
             text = masked(untrusted.sanitise_line(str(poll.status.get("text") or text)))
-            before, state = state, (text, poll.status.get("done"))
-            if self.deadline_moves and state != before:
-                moved = now
+            previous_state, state = state, (text, poll.status.get("done"))
+            if self.deadline_moves and state != previous_state:
+                progressed_at = now
             if isinstance(engine_pid := poll.status.get("pid"), int):
                 pid = engine_pid
             if poll.result is not None:
@@ -231,9 +233,9 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                 return self._result(poll)
             progress.update(text, poll.status)
             self.polled(poll.status)
-            is_silent = poll.status.get("updated") == updated and now - updated_at > SILENCE
-            if is_silent or poll.status.get("updated") != updated:
-                updated, updated_at = poll.status.get("updated"), now
+            is_silent = poll.status.get("updated") == status_stamp and now - stamp_seen_at > SILENCE
+            if is_silent or poll.status.get("updated") != status_stamp:
+                status_stamp, stamp_seen_at = poll.status.get("updated"), now
             if stopping_since is None and self.must_stop(is_silent=is_silent):
                 stopping_since = now
                 self._revoke_lease(work_dir)
@@ -243,19 +245,19 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             if self.relays_captures and isinstance(capture, dict) and capture != self._arguments.get("capture"):
                 return {"changed": False, "job": results_file, "capture": capture}
             ask_after = self._arguments.get("ask_after")
-            if ask_after and poll.status.get("done") == 0 and now - begun >= float(ask_after):
+            if ask_after and poll.status.get("done") == 0 and now - started_at >= float(ask_after):
                 return {"changed": False, "job": results_file}
             gone_since = (gone_since or now) if poll.alive is False else None
             if gone_since is not None and now - gone_since > RESULT_TIMEOUT:
                 return self._failure(f"its process ({pid}) is gone and left no result")
-            if not poll.raw and not poll.status and now - begun > START_TIMEOUT:
+            if not poll.raw and not poll.status and now - started_at > START_TIMEOUT:
                 return self._failure(
                     f"it has reported nothing for {START_TIMEOUT:.0f} s, and {results_file} does not exist: "
                     "free up space on "
                     "the host's disk, or set warren_load_state_dir to another folder"
                 )
-            if now - moved > limit + GRACE:
-                since = "its last progress" if moved > begun else "its start"
+            if now - progressed_at > limit + GRACE:
+                since = "its last progress" if progressed_at > started_at else "its start"
                 return self._failure(f"there is no result {limit + GRACE:.0f} s after {since}")
 
     def _revoke_lease(self, work_dir: str) -> None:
@@ -279,10 +281,10 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
 
     def _look(self, command: str) -> Poll | None:
         try:
-            done = self._low_level_execute_command(command)
+            reply = self._low_level_execute_command(command)
         except AnsibleConnectionFailure:
             return None
-        return parse_poll(str(done.get("stdout") or ""))
+        return parse_poll(str(reply.get("stdout") or ""))
 
     def _result(self, poll: Poll) -> dict[str, object]:
         """Return the module's result as if it had run synchronously, or a failed result if the module was killed."""

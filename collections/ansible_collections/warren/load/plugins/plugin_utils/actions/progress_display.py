@@ -63,12 +63,14 @@ class Lines:
             shown["text"], shown["changed_at"] = text, now
         if text != shown["printed"]:
             interval = min(max(LOG_INTERVAL, (shown["printed_at"] - shown["begun"]) / 2), MAX_LOG_INTERVAL)
-            line, due = text, bool(text) and (last or now - shown["printed_at"] >= interval)
+            line, is_due = text, bool(text) and (last or now - shown["printed_at"] >= interval)
         else:
-            still = now - shown["changed_at"]
-            line = f"{'no change' if text else 'starting'} for {_format_duration(int(still))}"
-            due = not last and still >= next_sign_of_life(shown["printed_at"] + LOG_INTERVAL - shown["changed_at"])
-        if due:
+            stalled_seconds = now - shown["changed_at"]
+            line = f"{'no change' if text else 'starting'} for {_format_duration(int(stalled_seconds))}"
+            is_due = not last and stalled_seconds >= next_sign_of_life(
+                shown["printed_at"] + LOG_INTERVAL - shown["changed_at"]
+            )
+        if is_due:
             shown["printed"], shown["printed_at"] = text, now
             self._show(f"{self._phase:<{NAME_WIDTH}} {line}{f', {left}' if left and not last else ''}")
 
@@ -89,13 +91,13 @@ class StepProgress:
     def update(self, text: str, status: dict[str, object]) -> None:
         done, total = (value if isinstance(value := status.get(key), int) else 0 for key in ("done", "total"))
         seconds = self._seconds_left(done, total, status.get("unit"))
-        left = "" if seconds is None else f"{_format_duration(seconds)} left"
-        self._lines.update(text, left=left)
+        time_left = "" if seconds is None else f"{_format_duration(seconds)} left"
+        self._lines.update(text, left=time_left)
         if self._live:
             percent = max(0, 100 * done // total) if total > 0 else None
             elapsed = f"{_format_duration(time.monotonic() - self._begun)} so far"
             brief = untrusted.sanitise_line(str(status.get("brief") or ""))
-            row = Row(self._step, text or "starting", percent, left or elapsed, brief)
+            row = Row(self._step, text or "starting", percent, time_left or elapsed, brief)
             self._display.display(row.encode(), screen_only=True)
 
     def close(self, text: str = "") -> None:
@@ -118,14 +120,14 @@ class StepProgress:
         now = time.monotonic()
         if (unit, total) != self._counted_work or not done or done < self._start[1]:
             self._counted_work, self._start = (unit, total), (now, done)
-        since, first = self._start
+        started_at, done_at_start = self._start
         if done >= total or unit not in STEADY_UNITS:
             return None
         if unit == "s":
             return total - done
-        return (total - done) * (now - since) / (done - first) if done > first else None
+        return (total - done) * (now - started_at) / (done - done_at_start) if done > done_at_start else None
 
 
 def _format_duration(seconds: float) -> str:
-    minutes, rest = divmod(math.ceil(seconds), 60)
-    return f"{minutes // 60}:{minutes % 60:02}:{rest:02}" if minutes >= 60 else f"{minutes}:{rest:02}"
+    minutes, whole_seconds = divmod(math.ceil(seconds), 60)
+    return f"{minutes // 60}:{minutes % 60:02}:{whole_seconds:02}" if minutes >= 60 else f"{minutes}:{whole_seconds:02}"

@@ -39,9 +39,11 @@ class Reply(t.NamedTuple):
 
 def fetch_files(action: ActionBase, host: str, replies: Sequence[Reply]) -> None:
     """Fetch the files that the results name to the folders in ``fetch_to``, and update the results."""
-    named = (reply.result for reply in replies if reply.arguments.get("fetch_to"))
+    results_to_fetch = (reply.result for reply in replies if reply.arguments.get("fetch_to"))
     sources = [
-        path for result in named for path in (*result.get("files", ()), result.get("captures"), result.get("archive"))
+        path
+        for result in results_to_fetch
+        for path in (*result.get("files", ()), result.get("captures"), result.get("archive"))
     ]
     fetch = Fetcher(action, list(filter(None, sources)))
     for module, arguments, result in replies:

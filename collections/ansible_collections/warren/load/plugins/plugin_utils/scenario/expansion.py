@@ -45,8 +45,8 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     as_written = _StepSettings(scenario, settings, derive)
     plan_of = as_written.fault_plan
     scenario = power_steps.after_the_creates(scenario, plan_of)
-    if (paced := fault_steps.beside_create(scenario)) and as_written.meets_single_create(paced):
-        scenario = fault_steps.moved_after_create(scenario, paced)
+    if (create_fault := fault_steps.beside_create(scenario)) and as_written.meets_single_create(create_fault):
+        scenario = fault_steps.moved_after_create(scenario, create_fault)
     expander = _StepSettings(scenario, settings, derive)
     order: list[Planned] = []
     for entry in _unrolled(scenario, scenario.steps, settings["rounds"] or 1):
@@ -56,22 +56,22 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
                 entry.source, None, f"the scenario expands to more than {MOST_STEPS} steps: repeat less often."
             )
     order = power_steps.with_write_check(scenario, order, plan_of)
-    rounds, seen = Counter(planned.entry.id for planned in order), Counter[str]()
+    rounds, rounds_so_far = Counter(planned.entry.id for planned in order), Counter[str]()
     steps: dict[str, Step] = {}
     step_settings: dict[str, Settings] = {}
     for entry, anchor, fault in order:
-        seen[entry.id] += 1
-        step = _step(scenario, entry, seen[entry.id], rounds[entry.id])
+        rounds_so_far[entry.id] += 1
+        step = _step(scenario, entry, rounds_so_far[entry.id], rounds[entry.id])
         if fault:
             step["fault"] = expander.fault_steps(fault)
         if anchor:
-            _attach(step, steps[_key(anchor.id, seen[anchor.id])])
+            _attach(step, steps[_key(anchor.id, rounds_so_far[anchor.id])])
         step_settings[step["key"]] = expander.apply(entry, step, fault)
-        measured = _phase(anchor) if anchor else None
+        anchor_phase = _phase(anchor) if anchor else None
         if (
-            measured
-            and measured.exclusive
-            and (reason := _phase(entry).interference(measured, step_settings[step["key"]]))
+            anchor_phase
+            and anchor_phase.exclusive
+            and (reason := _phase(entry).interference(anchor_phase, step_settings[step["key"]]))
         ):
             raise scenario.error(entry.source, "beside", reason)
         steps[step["key"]] = step
@@ -95,18 +95,18 @@ def _with_companions(scenario: Scenario, main: Entry, expander: _StepSettings) -
 def _link_faults(scenario: Scenario, steps: list[tuple[Planned, Step]], step_settings: Mapping[str, Settings]) -> None:
     """Tell the steps of each fault about each other, and the steps that run at the same time about the fault."""
     parts = [(planned, step) for planned, step in steps if planned.fault]
-    previous: list[str] = []
+    previous_keys: list[str] = []
     for start in range(0, len(parts), len(FAULT_PHASES)):
-        three = [step for _planned, step in parts[start : start + len(FAULT_PHASES)]]
-        if previous and not three[0]["fault"]["steady"]:
+        trio = [step for _planned, step in parts[start : start + len(FAULT_PHASES)]]
+        if previous_keys and not trio[0]["fault"]["steady"]:
             problem = "a fault beside the first create can run only once: take that step out of the repeat."
             raise scenario.error((parts[start][0].fault or Entry({})).source, None, problem)
-        for step in three:
-            step["fault"] |= {"keys": {part["phase"]: part["key"] for part in three}, "after": previous}
-        previous = [step["key"] for step in three]
-    groups = {step["beside"] or step["key"] for _planned, step in parts}
+        for step in trio:
+            step["fault"] |= {"keys": {part["phase"]: part["key"] for part in trio}, "after": previous_keys}
+        previous_keys = [step["key"] for step in trio]
+    main_keys = {step["beside"] or step["key"] for _planned, step in parts}
     for planned, step in steps:
-        if not planned.fault and (step["beside"] or step["key"]) in groups:
+        if not planned.fault and (step["beside"] or step["key"]) in main_keys:
             step["beside_fault"] = True
             if reason := phase_of(step).fault_conflict(step_settings[step["key"]]):
                 raise scenario.error(planned.entry.source, None, reason)
@@ -189,12 +189,12 @@ def _set_cross_step_fields(steps: list[Step]) -> None:
             ids[name].add(step["id"])
     for step in steps:
         phase = phase_of(step)
-        shared = any(ids[name] != {step["phase"]} for name in (step["phase"], *phase.yields))
-        own_numbers = shared or (step["rounds"] > 1 and not step["merged"])
-        step["separate"] = phase.reported and (own_numbers or step["phase"] not in PHASES)
+        shares_keys = any(ids[name] != {step["phase"]} for name in (step["phase"], *phase.yields))
+        has_own_figures = shares_keys or (step["rounds"] > 1 and not step["merged"])
+        step["separate"] = phase.reported and (has_own_figures or step["phase"] not in PHASES)
         if phase.until:
-            other, file = phase.until
-            next(peer for peer in steps if peer["key"] == step["fault"]["keys"][other])["touches"].append(
+            awaited_phase, file = phase.until
+            next(peer for peer in steps if peer["key"] == step["fault"]["keys"][awaited_phase])["touches"].append(
                 f"{step['key']}/{file}"
             )
 
@@ -206,20 +206,20 @@ def _steps_with_probes(steps: list[Step]) -> list[Step]:
     From the first fault on, no step gets any, because the probes would measure the fault.
     """
     steps = list(itertools.takewhile(lambda step: not ("fault" in step or step.get("beside_fault")), steps))
-    loaded = list(itertools.dropwhile(lambda step: not phase_of(step).creates_services, steps))
+    under_load = list(itertools.dropwhile(lambda step: not phase_of(step).creates_services, steps))
     # Choose only one step from each group of concurrent steps, because their probe services' names would collide.
     chosen: dict[str, Step] = {}
-    for step in (step for step in loaded if phase_of(step).probes == "always"):
+    for step in (step for step in under_load if phase_of(step).probes == "always"):
         chosen.setdefault(step["beside"] or step["key"], step)
-    return list(chosen.values()) or [step for step in loaded if phase_of(step).probes == "last resort"][-1:]
+    return list(chosen.values()) or [step for step in under_load if phase_of(step).probes == "last resort"][-1:]
 
 
 def _check_beside(scenario: Scenario) -> None:
     entries = list(scenario.each_step())
     anchors = [entry.id for entry in entries if not entry.beside and not _phase(entry).after_failure]
     for entry in entries:
-        may, item = _phase(entry).beside, entry.source
-        if entry.beside and may == "never":
+        beside_rule, item = _phase(entry).beside, entry.source
+        if entry.beside and beside_rule == "never":
             raise scenario.error(
                 item, "beside", f"phase {entry.phase} cannot run beside another step: remove `beside`."
             )
@@ -262,9 +262,9 @@ class _StepSettings:
         for error in public.errors:
             raise self._scenario.error(fault.given, "fault_count", error.replace(PREFIX, ""))
         # A node is back before the next fault, unless it was killed.
-        silenced = self._killed[plan["role"]] + (count if plan["kind"] in FATAL else 1)
+        max_nodes_down = self._killed[plan["role"]] + (count if plan["kind"] in FATAL else 1)
         self._killed[plan["role"]] += count if plan["kind"] in FATAL else 0
-        self._derived(fault, {**fault.given, "fault_count": silenced})
+        self._derived(fault, {**fault.given, "fault_count": max_nodes_down})
         return int(count)
 
     def fault_steps(self, fault: Entry) -> FaultSteps:
@@ -294,8 +294,8 @@ class _StepSettings:
         phase = _phase(entry)
         if phase.needs_services and not self._load.batches:
             raise StepError(f"`{phase.name}` needs services: add a `create` step before it.")
-        others = (other for other in self._scenario.each_step() if other is not entry and not other.tasks)
-        if phase.standalone and (step["rounds"] > 1 or any(others)):
+        other_phase_steps = (other for other in self._scenario.each_step() if other is not entry and not other.tasks)
+        if phase.standalone and (step["rounds"] > 1 or any(other_phase_steps)):
             raise StepError(f"phase {phase.name} makes its own load: run it once, with no other phase in the scenario.")
 
     def _step_settings(self, entry: Entry) -> Settings:
@@ -303,11 +303,11 @@ class _StepSettings:
             return self._settings
         if "replicas" in entry.given and self._settings["kinds"]:
             raise self._scenario.error(entry.given, "replicas", "services_file sets the replicas: remove this line.")
-        covered = [batch.settings for batch in _phase(entry).covers(self._load)]
+        covered_settings = [batch.settings for batch in _phase(entry).covers(self._load)]
         changes = dict(entry.given)
-        if covered and covered != [self._settings]:
-            changes |= {"services": sum(batch_settings["services"] for batch_settings in covered)}
-            changes |= {} if self._settings["kinds"] else {"replicas": covered[-1]["replicas"]}
+        if covered_settings and covered_settings != [self._settings]:
+            changes |= {"services": sum(batch_settings["services"] for batch_settings in covered_settings)}
+            changes |= {} if self._settings["kinds"] else {"replicas": covered_settings[-1]["replicas"]}
         # Creates are slowed down only if they have to outlast a fault.
         fault = next((fault for fault in fault_steps.faults_of(self._scenario) if fault.beside == entry.id), None)
         if _phase(entry).creates_services and self._settings["fault"]:
@@ -315,24 +315,24 @@ class _StepSettings:
         if not changes and not fault:
             return self._settings
         settings = self._derived(entry, changes).copy()
-        paced = fault and _phase(entry).creates_services and settings["fault"]
-        if paced and (
-            problem := fault_plans.count_error(paced)
-            or fault_plans.pacing_error(paced, settings["services"])
-            or fault_plans.deadline_error(paced, settings["services"], settings["create_deadline"])
+        fault_plan = fault and _phase(entry).creates_services and settings["fault"]
+        if fault_plan and (
+            problem := fault_plans.count_error(fault_plan)
+            or fault_plans.pacing_error(fault_plan, settings["services"])
+            or fault_plans.deadline_error(fault_plan, settings["services"], settings["create_deadline"])
         ):
             raise SettingsError(problem)
-        if covered:
-            settings["containers"] = sum(batch_settings["containers"] for batch_settings in covered)
-            settings["per_node"] = sum(batch_settings["per_node"] for batch_settings in covered)
+        if covered_settings:
+            settings["containers"] = sum(batch_settings["containers"] for batch_settings in covered_settings)
+            settings["per_node"] = sum(batch_settings["per_node"] for batch_settings in covered_settings)
         return settings
 
     def _paced_services(self, fault: Entry) -> dict[str, object]:
         """Return the settings of the create step beside which a fault runs, since they decide how long it lasts."""
-        paced = (
+        create_steps = (
             entry for entry in self._scenario.each_step() if entry.id == fault.beside and _phase(entry).creates_services
         )
-        return dict(next((entry.given for entry in paced), {}))
+        return dict(next((entry.given for entry in create_steps), {}))
 
     def _derived(self, entry: Entry, changes: Mapping[str, object]) -> Settings:
         """Return the run's settings with ``changes``. Raises ScenarioError if the entry's `with` makes them invalid."""

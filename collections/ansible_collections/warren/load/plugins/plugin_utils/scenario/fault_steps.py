@@ -51,16 +51,16 @@ def beside_create(scenario: Scenario) -> Entry | None:
 def moved_after_create(scenario: Scenario, fault: Entry) -> Scenario:
     """Return the scenario with ``fault`` after the first create, rather than beside it."""
     moved = dataclasses.replace(fault, source=copy.copy(fault.source))
-    create = moved.source.pop("beside")
+    create_id = moved.source.pop("beside")
 
     def rearranged(entries: list[Entry]) -> Iterator[Entry]:
         for entry in entries:
             if entry.steps:
                 if steps := list(rearranged(entry.steps)):
                     yield dataclasses.replace(entry, steps=steps)
-            elif entry.id == create:
+            elif entry.id == create_id:
                 yield from (entry, moved)
-            elif entry is not fault and not (entry.beside == create and entry.phase in WATCHERS):
+            elif entry is not fault and not (entry.beside == create_id and entry.phase in WATCHERS):
                 yield entry
 
     return dataclasses.replace(scenario, steps=list(rearranged(scenario.steps)))
@@ -91,8 +91,8 @@ def check(scenario: Scenario) -> None:
 
 
 def _explicit(scenario: Scenario, fault: Entry, phase: str) -> Entry | None:
-    beside = fault.beside or fault.id
-    return next((entry for entry in scenario.each_step() if entry.phase == phase and entry.beside == beside), None)
+    main_id = fault.beside or fault.id
+    return next((entry for entry in scenario.each_step() if entry.phase == phase and entry.beside == main_id), None)
 
 
 def planned(scenario: Scenario, fault: Entry, anchor: Entry | None, count: int) -> Iterator[Planned]:
@@ -115,11 +115,11 @@ def settings_of(scenario: Scenario, fault: Entry, settings: Settings) -> dict[st
 def objectives(rows: list[t.Any], judge_as: str, roles: set[str], phases: set[str]) -> Iterator[Mapping[str, object]]:
     """Yield the changes that make the objectives of these faults, and of the other steps' calls, apply together."""
     fault_scenarios = {JUDGE_AS[role] for role in roles}
-    steady = tuple(f"{name}." for name in (Latency.name, Hold.name) if name in phases)
+    steady_prefixes = tuple(f"{name}." for name in (Latency.name, Hold.name) if name in phases)
     for row in rows:
         scenarios = row.get("scenarios") or [judge_as]
-        wanted = fault_scenarios.intersection(scenarios) or (
-            Hold.judge_as in scenarios and row["path"].startswith(steady)
+        should_apply = fault_scenarios.intersection(scenarios) or (
+            Hold.judge_as in scenarios and row["path"].startswith(steady_prefixes)
         )
-        if wanted and judge_as not in scenarios:
+        if should_apply and judge_as not in scenarios:
             yield {"id": row["id"], "scenarios": [*scenarios, judge_as]}

@@ -101,8 +101,8 @@ class Plan:
     @property
     def _may_overload(self) -> bool:
         """Whether heartbeats could overload the manager."""
-        costly = self._run["heartbeats"] == "full" and self._run["costs"] != "ideal" and self._assumes(HEARTBEATS)
-        return bool(self.workers) and costly and self.schedule.demand.records > HEAVY_NODE
+        is_costly = self._run["heartbeats"] == "full" and self._run["costs"] != "ideal" and self._assumes(HEARTBEATS)
+        return bool(self.workers) and is_costly and self.schedule.demand.records > HEAVY_NODE
 
     def data(self) -> PlanData:
         return {
@@ -122,7 +122,7 @@ class Plan:
         """
         estimates: dict[str, Span] = {}
         spans: dict[str, Span] = {}
-        left: dict[tuple[str, str], Span] = {}
+        remaining_by_lane: dict[tuple[str, str], Span] = {}
         for step in self.schedule.steps:
             options = self.schedule.options(step)
             if estimate := phase_of(step).estimate(options):
@@ -130,13 +130,13 @@ class Plan:
                 if options["shared"] and len(options["generators"]) > 1:
                     low, high = low + COORDINATION_SECONDS[0], high + COORDINATION_SECONDS[1]
                 estimates[step["key"]] = low, high
-                covered, before = estimates.get(step["beside"], (0.0, 0.0)), spans.get(step["id"], (0.0, 0.0))
+                overlap, earlier_rounds = estimates.get(step["beside"], (0.0, 0.0)), spans.get(step["id"], (0.0, 0.0))
                 # The steps of one companion run one after another, so the later ones have less of the main step left.
                 lane = step["beside"], step["host"]
-                covered = left.get(lane, covered)
-                left[lane] = max(0.0, covered[0] - low), max(0.0, covered[1] - high)
-                low, high = sorted((max(0.0, low - covered[0]), max(0.0, high - covered[1])))
-                spans[step["id"]] = (before[0] + low, before[1] + high)
+                overlap = remaining_by_lane.get(lane, overlap)
+                remaining_by_lane[lane] = max(0.0, overlap[0] - low), max(0.0, overlap[1] - high)
+                low, high = sorted((max(0.0, low - overlap[0]), max(0.0, high - overlap[1])))
+                spans[step["id"]] = (earlier_rounds[0] + low, earlier_rounds[1] + high)
         if not (self._run["keep"] or self.schedule.ends_without_manager):
             spans["cleanup"] = timing.estimate_cleanup(self._run, self.schedule.demand.records)
         if self._may_overload:
@@ -253,7 +253,7 @@ class Plan:
             "reconciler": RECONCILER_TICK,
         }
         periods = (f"{timer} {number(period / timing.speed_up(run))} s" for timer, period in timers.items())
-        needs = "{needed} MB for containers on {0}, which has {available} MB"
+        needs_template = "{needed} MB for containers on {0}, which has {available} MB"
         facts = [
             Fact("Cluster", f"{name}{managers}, {workers}"),
             Fact("Build", "" if "simulator" in run["marks"] else self.build),
@@ -261,7 +261,7 @@ class Plan:
             Fact("Image", "" if run["kinds_shown"] else run["image"]),
             *self._step_lines,
             Fact("Canaries", _describe_canaries(self.schedule)),
-            Fact("Needs", needs.format(holder(run["memory"]), **run["memory"]) if run["memory"] else ""),
+            Fact("Needs", needs_template.format(holder(run["memory"]), **run["memory"]) if run["memory"] else ""),
             Fact("Profiles", _profiles(self.profiling)),
             Fact("Duration", f"about {span_text(seconds['total'])}", details=parts),
             Fact("Assumes", _describe_assumptions(run)),
@@ -280,8 +280,8 @@ def _rpc_shares(options: Options, rpc_kind: str) -> dict[str, float]:
     """
     mix = parse_mix(options["latency_methods"])
     total = sum(mix.values())
-    wanted = {name: parts / total for name, parts in mix.items() if (name in WRITES) == (rpc_kind == "write")}
-    return wanted if len(wanted) != 1 else {"": sum(wanted.values())}
+    shares = {name: parts / total for name, parts in mix.items() if (name in WRITES) == (rpc_kind == "write")}
+    return shares if len(shares) != 1 else {"": sum(shares.values())}
 
 
 def _format_step_order(schedule: Schedule) -> str:
@@ -300,8 +300,8 @@ def _describe_canaries(schedule: Schedule) -> str:
     if not schedule.creates_read_back:
         return ""
     text = f"up to {schedule.creates_read_back} services without replicas, updated, read back and deleted"
-    at_risk = f"; up to {MAX_CANARIES} at a time through every manager, around each fault on one"
-    return text + (at_risk if schedule.has_writes_at_risk else "")
+    at_risk_text = f"; up to {MAX_CANARIES} at a time through every manager, around each fault on one"
+    return text + (at_risk_text if schedule.has_writes_at_risk else "")
 
 
 def _describe_assumptions(options: RunOptions) -> str:
@@ -312,27 +312,29 @@ def _describe_assumptions(options: RunOptions) -> str:
         runs = pluralize(len(options["earlier"]), "earlier run")
         return f"that containers start and stop as fast as in {runs} of this cluster"
     low, high = timing.estimate_container_start(options)
-    known = {True: "already pulled", False: "not yet pulled", None: "possibly not yet pulled"}[options["image_at_hand"]]
+    pull_state = {True: "already pulled", False: "not yet pulled", None: "possibly not yet pulled"}[
+        options["image_at_hand"]
+    ]
     per_container = f"{number(low)} to {number(high)} s for each container"
-    return f"that a worker takes {per_container}, with the image {known}; the next plan uses the times of this run"
+    return f"that a worker takes {per_container}, with the image {pull_state}; the next plan uses the times of this run"
 
 
 def _profiles(profiles: Profiling) -> str:
     managers, workers = profiles.get("managers", 0), profiles.get("workers", 0)
     if not managers + workers:
         return ""
-    whose = [pluralize(count, kind) for count, kind in ((managers, "manager"), (workers, "worker")) if count]
+    process_counts = [pluralize(count, kind) for count, kind in ((managers, "manager"), (workers, "worker")) if count]
     interval = f", every {number(profiles['interval'])} s" if profiles["interval"] else ""
     cpu = f"; CPU, {number(profiles['seconds'])} s at a time" if managers else ""
-    return f"heap and goroutines of {' and '.join(whose)} before{interval} and after{cpu}"
+    return f"heap and goroutines of {' and '.join(process_counts)} before{interval} and after{cpu}"
 
 
 def _sample_text(entry: SampleCount) -> str:
-    have = f"{entry['n']} {entry['of']}"
+    count_text = f"{entry['n']} {entry['of']}"
     if entry["exact"]:
-        return f"{have}, all of them counted"
+        return f"{count_text}, all of them counted"
     if not entry["enough"]:
-        return f"{have}, too few: an upper bound needs {entry['needed']}"
+        return f"{count_text}, too few: an upper bound needs {entry['needed']}"
     if entry["statistic"] == "p99" and entry["n"] < SHARP_P99:
-        return f"{have}, enough for an upper bound ({entry['needed']}); {SHARP_P99} give a tight bound"
-    return f"{have}, enough (an upper bound needs {entry['needed']})"
+        return f"{count_text}, enough for an upper bound ({entry['needed']}); {SHARP_P99} give a tight bound"
+    return f"{count_text}, enough (an upper bound needs {entry['needed']})"

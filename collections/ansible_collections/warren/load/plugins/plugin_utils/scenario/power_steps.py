@@ -28,20 +28,22 @@ def after_the_creates(scenario: Scenario, plan_of: PlanOf) -> Scenario:
 
 def with_write_check(scenario: Scenario, order: Sequence[Planned], plan_of: PlanOf) -> list[Planned]:
     """Add the write check if none follows the last cut. Raises ScenarioError if a final cut is not the last step."""
-    faults = (index for index, step in enumerate(order) if step.entry is step.fault)
-    cuts = [index for index in faults if plan_of(order[index].entry).get("kind") == POWER_LOSS]
-    if not cuts:
+    fault_indexes = (index for index, step in enumerate(order) if step.entry is step.fault)
+    cut_indexes = [index for index in fault_indexes if plan_of(order[index].entry).get("kind") == POWER_LOSS]
+    if not cut_indexes:
         return list(order)
-    first, later = order[cuts[0]], order[cuts[0] + 1 :]
-    others = [step.entry for step in later if step.entry.phase not in (*WATCHERS, WriteCheck.name)]
-    if plan_of(first.entry).get("final") and (first.beside or others):
+    cut, later_steps = order[cut_indexes[0]], order[cut_indexes[0] + 1 :]
+    blocked = [step.entry for step in later_steps if step.entry.phase not in (*WATCHERS, WriteCheck.name)]
+    if plan_of(cut.entry).get("final") and (cut.beside or blocked):
         raise scenario.error(
-            first.entry.source,
+            cut.entry.source,
             None,
-            f"the manager stays down after the fault `power_loss`, so step {(first.beside or others[0]).id} could not "
+            f"the manager stays down after the fault `power_loss`, so step {(cut.beside or blocked[0]).id} could not "
             f"finish: make the fault the last step, once and with nothing beside it. {MANAGER_RESTART.assumption}",
         )
-    if any(step.entry.phase == WriteCheck.name for step in order[cuts[-1] :]):
+    if any(step.entry.phase == WriteCheck.name for step in order[cut_indexes[-1] :]):
         return list(order)
-    end = next((index for index in range(cuts[-1] + 1, len(order)) if not order[index].beside), len(order))
-    return [*order[:end], Planned(Entry({}, WriteCheck.name, WriteCheck.name), None), *order[end:]]
+    check_index = next(
+        (index for index in range(cut_indexes[-1] + 1, len(order)) if not order[index].beside), len(order)
+    )
+    return [*order[:check_index], Planned(Entry({}, WriteCheck.name, WriteCheck.name), None), *order[check_index:]]

@@ -201,8 +201,8 @@ def _observes_containers(plan: _Planned) -> bool:
 
 
 def _ends_containers(plan: _Planned) -> bool:
-    ends = plan.has("kill_containers") or (bool(plan.schedule.run["failing"]) and plan.has("hold"))
-    return ends and _observes_containers(plan)
+    ends_some = plan.has("kill_containers") or (bool(plan.schedule.run["failing"]) and plan.has("hold"))
+    return ends_some and _observes_containers(plan)
 
 
 def _retires_containers(plan: _Planned) -> bool:
@@ -224,21 +224,21 @@ def _constant_rate(plan: _Planned) -> bool:
 def _tail(plan: _Planned) -> Terms | bool:
     """A fault shortens the measured time, and a throughput step ends early once it has enough samples."""
     options = plan.options(*CALLING)
-    short = timed_calls.sending_seconds(options) < timed_calls.MIN_DURATION_FRACTION * options["latency_window"]
-    shortened = options["step"].get("beside_fault", False) or options["step"]["phase"] == "throughput"
-    return _constant_rate(plan) and Terms(partial=short or shortened)
+    is_too_short = timed_calls.sending_seconds(options) < timed_calls.MIN_DURATION_FRACTION * options["latency_window"]
+    may_end_early = options["step"].get("beside_fault", False) or options["step"]["phase"] == "throughput"
+    return _constant_rate(plan) and Terms(partial=is_too_short or may_end_early)
 
 
 def _lists_services(plan: _Planned) -> bool:
     return _constant_rate(plan) and "ListServices" in parse_mix(plan.options(*CALLING)["latency_methods"])
 
 
-def _with_probes(overall: str, plan: _Planned) -> Terms:
-    """``overall`` is the path of the value that includes the probe services."""
+def _with_probes(overall_path: str, plan: _Planned) -> Terms:
+    """``overall_path`` is the path of the value that includes the probe services."""
     steps = (step for step in plan.schedule.steps if step["probes"])
     probing = (step for step in steps if phase_of(step).arguments(plan.schedule.options(step)).get("probes"))
     needs = [_path(step) + (".planned.probes" if step["phase"] == "throughput" else ".probes") for step in probing]
-    return Terms(needs=[*needs, overall] if needs else [])
+    return Terms(needs=[*needs, overall_path] if needs else [])
 
 
 def _reads_during_deletes(plan: _Planned) -> Terms | bool:
@@ -255,9 +255,9 @@ def _replies(plan: _Planned) -> Terms | bool:
 
 def _agreement(plan: _Planned) -> Terms | bool:
     faults = (plan.schedule.options(step)["fault"] for step in plan.steps("faults"))
-    killed = sum(fault["count"] for fault in faults if fault["kind"] in FATAL and fault["role"] != "worker")
-    several = plan.hosts.apis.readable - killed > 1 and not plan.schedule.run["endpoint"]
-    return several and Terms(needs=plan.checks("agreement"))
+    killed_managers = sum(fault["count"] for fault in faults if fault["kind"] in FATAL and fault["role"] != "worker")
+    several_remain = plan.hosts.apis.readable - killed_managers > 1 and not plan.schedule.run["endpoint"]
+    return several_remain and Terms(needs=plan.checks("agreement"))
 
 
 def _churns(plan: _Planned) -> bool:
@@ -283,8 +283,8 @@ def _hits(plan: _Planned, *roles: str) -> bool:
 
 def _silences(plan: _Planned, seconds: float) -> bool:
     fault = plan.options("faults")["fault"]
-    lasts = fault["kind"] in FATAL or fault["seconds"] - fault_proof.TOLERANCE >= seconds
-    return fault["kind"] in UNRESPONSIVE_KINDS and lasts
+    lasts_long_enough = fault["kind"] in FATAL or fault["seconds"] - fault_proof.TOLERANCE >= seconds
+    return fault["kind"] in UNRESPONSIVE_KINDS and lasts_long_enough
 
 
 def _alone(plan: _Planned) -> bool:
@@ -300,8 +300,8 @@ def _loses_worker(plan: _Planned) -> bool:
 
 
 def _workers_return(plan: _Planned) -> bool:
-    ends = plan.options("faults")["fault"]["kind"] not in FATAL
-    return ends and (_hits(plan, "worker") or _alone(plan)) and _silences(plan, NODE_DOWN_WITHIN)
+    is_temporary = plan.options("faults")["fault"]["kind"] not in FATAL
+    return is_temporary and (_hits(plan, "worker") or _alone(plan)) and _silences(plan, NODE_DOWN_WITHIN)
 
 
 # A rule returns False if the plan excuses the objective, True if it is owed, or the terms on which it is owed.

@@ -154,10 +154,10 @@ def parse(text: str, path: str) -> Scenario:
     _set_up_for_faults(scenario)
     rows = _list(scenario, top, "objectives", "- {id: ..., path: ..., unit: ..., limits: {target: ...}}")
     scenario.objectives = [objectives_file.normalize_row(row, path) for row in rows]
-    implied = next(
+    implied_judge_as = next(
         filter(None, (PHASES[step.phase].judge_as for step in scenario.each_step() if not step.tasks)), DEFAULT
     )
-    scenario.judge_as = _text(scenario, top, "judge_as").lower() or implied
+    scenario.judge_as = _text(scenario, top, "judge_as").lower() or implied_judge_as
     if scenario.judge_as not in SCENARIOS:
         raise scenario.error(
             top, "judge_as", f"judge_as is {scenario.judge_as!r}: {suggest(scenario.judge_as, SCENARIOS)}"
@@ -184,8 +184,8 @@ def _set_up_for_faults(scenario: Scenario) -> None:
 def suggest(word: object, known: Collection[str]) -> str:
     """Return a hint for an unknown word: the closest known word, or else the list of all of them."""
     text = str(word).lower().removeprefix("warren_load_")
-    near = next((candidate for candidate in known if candidate.endswith(f"_{text}")), "") or correction(text, known)
-    return f"did you mean {near}?" if near else f"use one of {', '.join(known)}."
+    closest = next((candidate for candidate in known if candidate.endswith(f"_{text}")), "") or correction(text, known)
+    return f"did you mean {closest}?" if closest else f"use one of {', '.join(known)}."
 
 
 def _entries(scenario: Scenario, parent: dict[str, object], depth: int) -> list[Entry]:
@@ -211,7 +211,7 @@ def _step(scenario: Scenario, item: dict[str, object]) -> Entry:
     _check_keys(scenario, item, STEP_KEYS, "a step")
     _check_repeat(scenario, item)
     phase, tasks, _beside = (_text(scenario, item, key) for key in ("phase", "tasks", "beside"))
-    phase, given = phase.lower(), _mapping(scenario, item, "with")
+    phase, step_settings = phase.lower(), _mapping(scenario, item, "with")
     if bool(phase) == bool(tasks):
         raise scenario.error(item, None, f"a step needs either `phase` ({', '.join(PHASES)}) or `tasks` (a task file).")
     if tasks:
@@ -224,24 +224,24 @@ def _step(scenario: Scenario, item: dict[str, object]) -> Entry:
     if "timeout" in item:
         raise scenario.error(item, "timeout", "only a step with `tasks` has a timeout: remove `timeout`.")
     allowed = PHASES[phase].settings
-    _match_case(given, allowed)
-    for name in given:
+    _match_case(step_settings, allowed)
+    for name in step_settings:
         if name not in allowed:
             remedy = suggest(name, allowed) if allowed else "remove `with`."
-            raise scenario.error(given, name, f"phase {phase} takes no setting {name!r} in `with`: {remedy}")
+            raise scenario.error(step_settings, name, f"phase {phase} takes no setting {name!r} in `with`: {remedy}")
     return Entry(item, _text(scenario, item, "id"), phase)
 
 
-def _match_case(settings: dict[str, object], known: Collection[str]) -> None:
+def _match_case(settings: dict[str, object], known_names: Collection[str]) -> None:
     """Normalise the letter case of setting names, and of values that must be one of several choices."""
-    user_yaml.match_keys(settings, known)
+    user_yaml.match_keys(settings, known_names)
     for name in settings.keys() & declarations.SETTINGS.keys():
         settings[name] = user_yaml.match_keyword(settings[name], declarations.SETTINGS[name].choices)
 
 
 def _assign_ids(scenario: Scenario) -> None:
     """Validate the explicit step ids, and name the other steps after their phase or file: await, await_2, ..."""
-    steps, taken = list(scenario.each_step()), set[str]()
+    steps, used_ids = list(scenario.each_step()), set[str]()
     if len(steps) > MOST_STEPS:
         raise scenario.error(
             steps[MOST_STEPS].source, None, f"the scenario has more than {MOST_STEPS} steps: split it into several."
@@ -249,20 +249,20 @@ def _assign_ids(scenario: Scenario) -> None:
     for step in (step for step in steps if step.id):
         if not STEP_ID.fullmatch(step.id):
             problem = "use at most 24 lower-case letters, digits and underscores, starting with a letter."
-        elif step.id in taken or step.id in RESERVED or (step.id in PHASES and step.id != step.phase):
+        elif step.id in used_ids or step.id in RESERVED or (step.id in PHASES and step.id != step.phase):
             problem = "another step or phase has that name, so choose another one."
         else:
-            taken.add(step.id)
+            used_ids.add(step.id)
             continue
         raise scenario.error(step.source, "id", f"the id is {step.id!r}: {problem}")
-    uses = Counter[str]()
+    use_counts = Counter[str]()
     for step in (step for step in steps if not step.id):
         stem = re.sub(r"[^a-z0-9]+", "_", Path(step.tasks).stem.lower())[:20]
         base = stem if STEP_ID.fullmatch(stem) and stem not in (*RESERVED, *PHASES) else step.phase
-        while not step.id or step.id in taken:
-            uses[base] += 1
-            step.id = base if uses[base] == 1 else f"{base}_{uses[base]}"
-        taken.add(step.id)
+        while not step.id or step.id in used_ids:
+            use_counts[base] += 1
+            step.id = base if use_counts[base] == 1 else f"{base}_{use_counts[base]}"
+        used_ids.add(step.id)
 
 
 def _check_repeat(scenario: Scenario, item: dict[str, object]) -> None:
@@ -274,12 +274,12 @@ def _check_repeat(scenario: Scenario, item: dict[str, object]) -> None:
         raise scenario.error(item, "repeat", f"repeat is {repeat!r}: {remedy}")
 
 
-def _check_keys(scenario: Scenario, mapping: dict[str, object], known: tuple[str, ...], what: str) -> None:
+def _check_keys(scenario: Scenario, mapping: dict[str, object], known_keys: tuple[str, ...], subject: str) -> None:
     for key in mapping:
-        if key not in known:
+        if key not in known_keys:
             in_with = key in PHASES.get(str(mapping.get("phase")), USER_TASKS).settings
-            remedy = f"write `with: {{{key}: ...}}`." if in_with else suggest(key, known)
-            raise scenario.error(mapping, key, f"{what} has no key {key!r}: {remedy}")
+            remedy = f"write `with: {{{key}: ...}}`." if in_with else suggest(key, known_keys)
+            raise scenario.error(mapping, key, f"{subject} has no key {key!r}: {remedy}")
 
 
 def _text(scenario: Scenario, mapping: dict[str, object], key: str) -> str:

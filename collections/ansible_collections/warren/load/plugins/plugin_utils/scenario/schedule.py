@@ -37,12 +37,14 @@ class Schedule:
         options = t.cast("Options", {**self.run, **step["settings"], **context, "shared": shared})
         options["containers"] = options["containers"] or options["services"] * options["replicas"]
         # The settings know only the inventory's workers, but global services follow those that are ready.
-        more = (
+        extra_containers = (
             options.get("per_node", 0) * (options["ready_workers"] - options["nodes"])
             if options.get("ready_workers")
             else 0
         )
-        sizes = {name: count + more for name in CONTAINER_COUNTS if isinstance(count := options.get(name), int)}
+        sizes = {
+            name: count + extra_containers for name in CONTAINER_COUNTS if isinstance(count := options.get(name), int)
+        }
         return t.cast("Options", {**options, **sizes})
 
     @functools.cached_property
@@ -66,10 +68,10 @@ class Schedule:
     def absent_measurements(self) -> list[str]:
         """The names of the measurements that will be absent from the results, because no step produces them."""
         keys = {name: {name, *phase.yields} for name, phase in PHASES.items()}
-        filled = {key for name in self.phases for key in keys.get(name, ())}
+        produced_keys = {key for name in self.phases for key in keys.get(name, ())}
         if self.has_writes_at_risk:
-            filled.add("audit_writes")
-        return sorted({key for phase_keys in keys.values() for key in phase_keys} - filled)
+            produced_keys.add("audit_writes")
+        return sorted({key for phase_keys in keys.values() for key in phase_keys} - produced_keys)
 
     @property
     def has_writes_at_risk(self) -> bool:
@@ -102,11 +104,11 @@ class Schedule:
 
         In a group of parallel steps, only the first step that supports this is distributed.
         """
-        first: dict[str, str] = {}
+        first_by_group: dict[str, str] = {}
         for step in self.steps:
             if phase_of(step).is_shared(self._options(step)):
-                first.setdefault(step["beside"] or step["key"], step["key"])
-        return list(first.values())
+                first_by_group.setdefault(step["beside"] or step["key"], step["key"])
+        return list(first_by_group.values())
 
     @functools.cached_property
     def demand(self) -> Demand:

@@ -53,14 +53,14 @@ def prepare(
     scenario = dataclasses.replace(scenario, judge_as=judge_as)
     phases = {step["phase"] for step in steps}
     changes = _objectives(scenario, built_in_objectives)
-    enabled = fault_steps.objectives(built_in_objectives, judge_as, roles, phases) if roles else ()
+    enabling_changes = fault_steps.objectives(built_in_objectives, judge_as, roles, phases) if roles else ()
     prepared = {
         "name": scenario.name,
         "judge_as": scenario.judge_as,
         "file": scenario.path,
         "steps": steps,
         "objectives": [
-            *(row for row in enabled if row["id"] not in {change.get("id") for change in changes}),
+            *(row for row in enabling_changes if row["id"] not in {change.get("id") for change in changes}),
             *changes,
         ],
     }
@@ -79,14 +79,14 @@ def unused_setting_warnings(scenario: Scenario, typed: t.Collection[str], *, fro
             phase for phase, definition in PHASES.items() if name in (*definition.settings, *definition.run_settings)
         ]
         readers = [step for step in steps if step.phase in phases]
-        group = LATENCY_PLAN if name in LATENCY_PLAN else {name}
+        related_names = LATENCY_PLAN if name in LATENCY_PLAN else {name}
         if name == "scenario_file" and not from_file:
             yield f"warren_load_{name} has no effect: this playbook runs scenario {scenario.name}. Use scenario.yml."
         elif name == scenario_files.ROUNDS and not _repeats(scenario.steps):
             yield f"warren_load_{name} has no effect: no step of scenario {scenario.name} has `repeat: {name}`."
         elif phases and not readers:
             yield f"warren_load_{name} has no effect: scenario {scenario.name} has no {' or '.join(phases)} step."
-        elif readers and all(group & set(step.given) for step in readers):
+        elif readers and all(related_names & set(step.given) for step in readers):
             yield f"warren_load_{name} has no effect: {scenario.place(readers[0].source)} sets it in `with`."
 
 
@@ -115,24 +115,24 @@ def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.A
 
     A new objective needs only an id, a path, a unit and limits. Its other keys get defaults.
     """
-    known, changes = {row["id"] for row in built_in}, []
-    for given in scenario.objectives:
-        row = dict(given)
-        if str(given.get("id")) not in known and "path" in given:
-            path = str(given["path"])
+    built_in_ids, changes = {row["id"] for row in built_in}, []
+    for written_row in scenario.objectives:
+        row = dict(written_row)
+        if str(written_row.get("id")) not in built_in_ids and "path" in written_row:
+            path = str(written_row["path"])
             step = next((step for step in scenario.each_step() if path.startswith(f"steps.{step.id}.")), None)
-            last = path.rpartition(".")[2]
+            last_part = path.rpartition(".")[2]
             defaults = {
-                "label": str(given.get("id")).replace("-", " ").capitalize()[:22],
+                "label": str(written_row.get("id")).replace("-", " ").capitalize()[:22],
                 "sentence": f"{path} is within its limits.",
                 "source": f"scenario {scenario.name}",
-                "statistic": last if last in (*PERCENTILES, "max", "mean", "rate") else "value",
+                "statistic": last_part if last_part in (*PERCENTILES, "max", "mean", "rate") else "value",
                 "direction": "below",
                 "timed": not (step and step.tasks),
                 "required": True,
             }
             row = defaults | row
-        elif str(given.get("id")) in known:
+        elif str(written_row.get("id")) in built_in_ids:
             # If a scenario mentions a built-in objective, enable that objective for the scenario.
             row.setdefault("scenarios", [scenario.judge_as])
         changes.append(row)

@@ -53,27 +53,27 @@ class Fact(t.NamedTuple):
 
 def short_plan(facts: list[Fact], warnings: list[str], title: str) -> list[Line]:
     """Return a summary of the plan as terminal lines. Warnings that do not fit are omitted; see overflow_warnings()."""
-    below = [line for warning in warnings[: _count_fitting(warnings)] for line in _warning_lines(warning)]
-    room = LINES - 1 - len(below)
+    warning_lines = [line for warning in warnings[: _count_fitting(warnings)] for line in _warning_lines(warning)]
+    room = LINES - 1 - len(warning_lines)
     kinds = [fact.kind for fact in facts]
     # Several lines can share a label. Rank the first line of every label ahead of any label's second line.
     ranked = sorted(
-        (kinds[:at].count(kind), LABELS_BY_PRIORITY.index(kind), at)
-        for at, kind in enumerate(kinds)
+        (kinds[:index].count(kind), LABELS_BY_PRIORITY.index(kind), index)
+        for index, kind in enumerate(kinds)
         if kind in LABELS_BY_PRIORITY
     )
-    chosen = [at for _nth, _rank, at in ranked[:room]]
-    indent = min(WIDTH // 3, max((width(facts[at].label) for at in chosen), default=0) + 2)
-    spare = room - len(chosen)
+    chosen_indexes = [index for _nth, _rank, index in ranked[:room]]
+    indent = min(WIDTH // 3, max((width(facts[index].label) for index in chosen_indexes), default=0) + 2)
+    spare_lines = room - len(chosen_indexes)
     rows: dict[int, list[str]] = {}
-    for at in chosen:
-        rows[at] = wrap(facts[at].text, WIDTH, f"  {pad(facts[at].label + ':', indent - 1)} ")
-        if len(rows[at]) - 1 <= spare:
-            spare -= len(rows[at]) - 1
+    for index in chosen_indexes:
+        rows[index] = wrap(facts[index].text, WIDTH, f"  {pad(facts[index].label + ':', indent - 1)} ")
+        if len(rows[index]) - 1 <= spare_lines:
+            spare_lines -= len(rows[index]) - 1
         else:
-            rows[at] = [clip(f"{rows[at][0]} {rows[at][1].lstrip()}", WIDTH)]
+            rows[index] = [clip(f"{rows[index][0]} {rows[index][1].lstrip()}", WIDTH)]
     heading: Line = [(clip(f"{title} (--check shows the full plan)", WIDTH), "title")]
-    return [heading, *([(row, "")] for at in sorted(rows) for row in rows[at]), *below]
+    return [heading, *([(row, "")] for index in sorted(rows) for row in rows[index]), *warning_lines]
 
 
 def overflow_warnings(warnings: list[str]) -> list[Line]:
