@@ -43,10 +43,10 @@ def _sampled(path: Path) -> Iterator[tuple[str, float]]:
     with gzip.open(path, "rt", encoding="utf-8", newline="") as stream:
         rows = csv.DictReader(stream)
         columns = set(rows.fieldnames or ())
-        implied = next((method for column, method in _METHOD_BY_COLUMN.items() if column in columns), "")
+        default_method = next((method for column, method in _METHOD_BY_COLUMN.items() if column in columns), "")
         if {"origin_unix_s", "done_s"} <= columns:
             for row in rows:
-                method = row.get("method") or implied
+                method = row.get("method") or default_method
                 if method and row["done_s"] and (row.get("error") or WRONG_REPLY_PREFIX).startswith(WRONG_REPLY_PREFIX):
                     yield method, float(row["origin_unix_s"]) + float(row["done_s"])
 

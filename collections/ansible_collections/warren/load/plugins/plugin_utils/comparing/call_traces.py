@@ -40,9 +40,9 @@ class _Samples(t.NamedTuple):
 
 def worth_tracing(changes: Sequence[Change]) -> list[Change]:
     """Return the changes of the RPCs that got slower or, if there are none, of those whose median got faster."""
-    timed = [change for change in changes if change.measure.rpc]
-    slower = [change for change in timed if change.verdict == SLOWER]
-    return slower or [change for change in timed if change.verdict == FASTER and not change.measure.tail]
+    rpc_changes = [change for change in changes if change.measure.rpc]
+    slower = [change for change in rpc_changes if change.verdict == SLOWER]
+    return slower or [change for change in rpc_changes if change.verdict == FASTER and not change.measure.tail]
 
 
 def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
@@ -60,12 +60,12 @@ def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
         return []
     # Calls without pauses are faster than timed ones, because caches stay warm. So a true cause can explain only half.
     # A slower tail says nothing about the mean, so any certain gain counts for it.
-    timed = [change for change in changes if change.measure.rpc and not change.measure.tail]
-    least = (
-        min((abs(statistics.median(change.new) - statistics.median(change.base)) for change in timed), default=0) / 3
+    medians = [change for change in changes if change.measure.rpc and not change.measure.tail]
+    min_gain_ms = (
+        min((abs(statistics.median(change.new) - statistics.median(change.base)) for change in medians), default=0) / 3
     )
     for kind in (CPU, WAITING):
-        if gains := list(_gains(kind, base[kind], new[kind], least, saving=saving)):
+        if gains := list(_gains(kind, base[kind], new[kind], min_gain_ms, saving=saving)):
             return sorted(gains, key=lambda gain: -gain.share)
     return []
 
@@ -73,12 +73,12 @@ def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
 def _read(folder: Path) -> dict[str, _Samples]:
     trace = t.cast(Trace, untrusted.load_json(untrusted.read_file(folder / TRACE_FILE)))
     stacks, period = read_stacks(folder / "profiles" / trace["cpu"], "cpu") if trace["cpu"] else ({}, 1.0)
-    dumped: dict[Stack, float] = {
+    dump_counts: dict[Stack, float] = {
         tuple(map(_frame, reversed(text.splitlines()))): count for text, count in trace["stacks"].items()
     }
     return {
         CPU: _Samples({stack: value / period for stack, value in stacks.items()}, period / 1e6 / trace["calls"]),
-        WAITING: _Samples(dumped, 1e3 * trace["seconds_per_dump"] / trace["calls"]),
+        WAITING: _Samples(dump_counts, 1e3 * trace["seconds_per_dump"] / trace["calls"]),
     }
 
 
@@ -88,8 +88,8 @@ def _frame(text: str) -> Frame:
     return Frame(function, file, int(line), 0)
 
 
-def _gains(kind: str, base: _Samples, new: _Samples, least: float, *, saving: bool) -> Iterator[Gain]:
-    """Yield the functions that gained at least ``least`` ms per call: in one callee, or else as a whole."""
+def _gains(kind: str, base: _Samples, new: _Samples, min_gain_ms: float, *, saving: bool) -> Iterator[Gain]:
+    """Yield the functions that gained at least ``min_gain_ms`` ms per call: in one callee, or else as a whole."""
     names = [{stable_name(frame.function) for stack in side.stacks for frame in stack} for side in (base, new)]
     owners = {stack: owner(stack, names[0] & names[1]) for side in (base, new) for stack in side.stacks}
     before: dict[tuple[str, str], Counter[Owner]] = {}
@@ -100,17 +100,19 @@ def _gains(kind: str, base: _Samples, new: _Samples, least: float, *, saving: bo
             for callee in {stack_owner.callee, ""} if stack_owner.function else ():
                 counts.setdefault((stack_owner.function, callee), Counter[Owner]())[stack_owner] += round(count)
     phrase = (_SAVING_PHRASES if saving else _PHRASES)[kind]
-    best: dict[str, Gain] = {}
+    largest: dict[str, Gain] = {}
     for (function, callee), by_owner in sorted(after.items()):
-        old, now = before.get((function, callee), Counter()).total(), by_owner.total()
-        gain = now * new.weight - old * base.weight
-        error = math.sqrt((old + now) * base.weight * new.weight)
-        if gain >= max(least, MIN_DEVIATIONS * error) and (function not in best or gain > best[function].share / 2):
-            where = by_owner.most_common(1)[0][0].location if callee and not saving else ""
+        base_samples, new_samples = before.get((function, callee), Counter()).total(), by_owner.total()
+        gain = new_samples * new.weight - base_samples * base.weight
+        error = math.sqrt((base_samples + new_samples) * base.weight * new.weight)
+        if gain >= max(min_gain_ms, MIN_DEVIATIONS * error) and (
+            function not in largest or gain > largest[function].share / 2
+        ):
+            location = by_owner.most_common(1)[0][0].location if callee and not saving else ""
             text = f"{display_name(function)} {phrase.format(quantity(gain, 'ms'))} per call"
             if callee:
                 text += f", in {display_name(callee)}"
-            if where:
-                text += f" ({untrusted.sanitise_line(where)})"
-            best[function] = Gain(kind, "managers", display_name(function), f"{text}.", gain)
-    yield from best.values()
+            if location:
+                text += f" ({untrusted.sanitise_line(location)})"
+            largest[function] = Gain(kind, "managers", display_name(function), f"{text}.", gain)
+    yield from largest.values()

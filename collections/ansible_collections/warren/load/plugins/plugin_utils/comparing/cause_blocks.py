@@ -29,20 +29,20 @@ def at_size(size: str, clause: str) -> str:
 def merged(blocks: Iterable[Block]) -> list[Block]:
     """Return one block for each cause, and give no advice twice."""
     by_cause: dict[Hashable, Block] = {}
-    for place, block in enumerate(blocks):
-        if first := by_cause.get(block.cause):
-            by_cause[block.cause] = dataclasses.replace(first, effects=[*first.effects, block.again])
+    for index, block in enumerate(blocks):
+        if earlier := by_cause.get(block.cause):
+            by_cause[block.cause] = dataclasses.replace(earlier, effects=[*earlier.effects, block.again])
         else:
             repeated = any(
                 (block.advice, block.command) == (other.advice, other.command) for other in by_cause.values()
             )
-            by_cause[block.cause or place] = dataclasses.replace(block, advice="", command="") if repeated else block
+            by_cause[block.cause or index] = dataclasses.replace(block, advice="", command="") if repeated else block
     return list(by_cause.values())
 
 
 def named(problems: Sequence[Problem]) -> str:
     """Return a sentence for each of the first problems."""
     texts = [f"{problem.brief}." if problem.brief else problem.title for problem in problems[:MAX_NAMED]]
-    if more := len(problems) - len(texts):
-        texts.append(f"There {'is' if more == 1 else 'are'} {pluralize(more, 'more problem')}.")
+    if unnamed_count := len(problems) - len(texts):
+        texts.append(f"There {'is' if unnamed_count == 1 else 'are'} {pluralize(unnamed_count, 'more problem')}.")
     return " ".join(texts)

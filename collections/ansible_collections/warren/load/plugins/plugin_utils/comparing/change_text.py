@@ -40,27 +40,27 @@ def moved(
     step: tuple[str, str] = ("", ""),
 ) -> list[Block]:
     """Return one block for the changes with this verdict. ``step`` is the advice if no function explains a loss."""
-    worse, measured = verdict == SLOWER, {change.measure.id for change in changes}
-    matching = [change for change in changes if change.verdict == verdict and change.measure.part_of not in measured]
+    worse, measure_ids = verdict == SLOWER, {change.measure.id for change in changes}
+    matching = [change for change in changes if change.verdict == verdict and change.measure.part_of not in measure_ids]
     if not matching:
         return []
     main = (main_loss(matching) if worse else next(iter(improvements(matching)), None)) or matching[0]
     if convert(1, main.measure.unit, "1") and not main.measure.primary:  # no profile explains a count of errors
         functions, step = [], ("Compare the single runs, which the report links.", "")
-    best = sorted(functions, key=lambda gain: gain.kind != PROFILE_OF_MEASURE.get(main.measure.id, gain.kind))
+    suspects = sorted(functions, key=lambda gain: gain.kind != PROFILE_OF_MEASURE.get(main.measure.id, gain.kind))
     headline = at_size(size, _movement(main))
-    others = [change for change in matching if change is not main]
-    advice, command = ("Review what changed in this code.", "") if best else step
+    other_changes = [change for change in matching if change is not main]
+    advice, command = ("Review what changed in this code.", "") if suspects else step
     return [
         Block(
             "fail" if worse else "pass",
             f"{headline}, from {mean_text(main, main.base)} to {mean_text(main, main.new)}.",
-            evidence=[gain.sentence for gain in best[: MAX_FUNCTIONS if worse else 1]],
-            effects=[f"Also {'worse' if worse else 'better'}: {listed(others)}."] if others else [],
+            evidence=[gain.sentence for gain in suspects[: MAX_FUNCTIONS if worse else 1]],
+            effects=[f"Also {'worse' if worse else 'better'}: {listed(other_changes)}."] if other_changes else [],
             advice=advice if worse else "",
             command=command if worse else "",
-            brief=headline + "".join(f", in {gain.function}" for gain in best[:1]),
-            cause=best[0].function if best else None,
+            brief=headline + "".join(f", in {gain.function}" for gain in suspects[:1]),
+            cause=suspects[0].function if suspects else None,
             again=f"{headline}, in the same function.",
             objectives=[] if size else [change.measure.id for change in matching],
         )
@@ -86,9 +86,9 @@ def undecided(changes: Sequence[Change], series: str) -> Block:
     title = f"The runs are too few to tell whether {labels} got worse."
     if runs < MIN_RUNS:
         title = f"A verdict needs at least {MIN_RUNS} runs on each side."
-    more = max(change.more_runs or 0 for change in changes)
-    advice = f"Add about {more} runs to each side." if more else "Add runs to each side."
-    command, total = "", runs + (more or runs)
+    more_runs = max(change.more_runs or 0 for change in changes)
+    advice = f"Add about {more_runs} runs to each side." if more_runs else "Add runs to each side."
+    command, total = "", runs + (more_runs or runs)
     if series:
         advice = f"Repeat the command with -e resume={series} -e runs={total}"
         if command_line.typed().playbooks:
@@ -112,14 +112,18 @@ def ruled_out(changes: Sequence[Change]) -> str:
         if _is_bounded(change) and not (change.scale or change.measure.tail or change.measure.part_of)
     ]
     bounds = {change.measure.label: change.worst_loss for change in bounded if change.measure.primary}
-    if rest := [change for change in bounded if not change.measure.primary]:
+    if secondary := [change for change in bounded if not change.measure.primary]:
         name = (
-            pluralize(len(rest), "other measurement") if rest[2:] else all_of([change.measure.label for change in rest])
+            pluralize(len(secondary), "other measurement")
+            if secondary[2:]
+            else all_of([change.measure.label for change in secondary])
         )
-        bounds[name] = max(change.worst_loss for change in rest)
-    verb = "are" if len(bounds) == 1 and rest[1:] else "is"
+        bounds[name] = max(change.worst_loss for change in secondary)
+    verb = "are" if len(bounds) == 1 and secondary[1:] else "is"
     limits = [(name, f"at most {max(1, math.ceil(bound))} %") for name, bound in bounds.items()]
-    texts = [f"{name} {most}" if at else f"{name} {verb} {most} worse" for at, (name, most) in enumerate(limits)]
+    texts = [
+        f"{name} {limit}" if index else f"{name} {verb} {limit} worse" for index, (name, limit) in enumerate(limits)
+    ]
     return all_of(texts) if texts else ""
 
 
@@ -142,8 +146,8 @@ def size_text(change: Change) -> str:
     """Format the estimate of a change, such as ``+4.2 %``, or ``up by 3 MB/min`` if it is a difference."""
     if change.difference is None:
         return f"{percent_text(change.percent or 0)} %"
-    way = "down" if change.difference < 0 else "up"
-    return f"{way} by {quantity(abs(change.difference), change.measure.unit)}" if change.difference else "equal"
+    direction = "down" if change.difference < 0 else "up"
+    return f"{direction} by {quantity(abs(change.difference), change.measure.unit)}" if change.difference else "equal"
 
 
 def percent_text(value: float) -> str:

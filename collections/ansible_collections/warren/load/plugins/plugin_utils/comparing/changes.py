@@ -112,10 +112,10 @@ def compute_changes(
         for measure in sorted({**base, **new}, key=lambda measure: measure.row)
         if measure != SEND_LAG
     ]
-    totals = {change.measure.id: change.verdict for change in changes}
+    verdicts = {change.measure.id: change.verdict for change in changes}
     return [
         dataclasses.replace(change, verdict=UNKNOWN)
-        if change.verdict in (SLOWER, FASTER) and totals.get(change.measure.part_of, change.verdict) != change.verdict
+        if change.verdict in (SLOWER, FASTER) and verdicts.get(change.measure.part_of, change.verdict) != change.verdict
         else change
         for change in changes
     ]
@@ -161,14 +161,14 @@ def _capped(change: Change) -> Iterator[list[float]]:
     base, new = ([value if change.scale else math.log(value) for value in side] for side in (change.base, change.new))
     origins = base if change.paired else [statistics.fmean(base)] * len(new)
     losses = [sign * (value - origin) for origin, value in zip(origins, new, strict=True)]
-    better = sum(loss <= 0 for loss in losses)
-    chance = 2 * sum(math.comb(len(new), count) for count in range(better + 1)) / 2 ** len(new)
-    if better and chance > _alpha(change.measure):
+    better_runs = sum(loss <= 0 for loss in losses)
+    chance = 2 * sum(math.comb(len(new), count) for count in range(better_runs + 1)) / 2 ** len(new)
+    if better_runs and chance > _alpha(change.measure):
         return
     tolerance, ordered = change.tolerance / 100, sorted(losses)
-    needed = 1.001 * len(new) * (tolerance * change.scale if change.scale else sign * math.log1p(sign * tolerance))
-    lowest = max((needed - sum(ordered[:kept])) / (len(new) - kept) for kept in range(len(new)))
-    for cap in (lowest, *ordered[:-1]):
+    min_total = 1.001 * len(new) * (tolerance * change.scale if change.scale else sign * math.log1p(sign * tolerance))
+    lowest_cap = max((min_total - sum(ordered[:uncapped])) / (len(new) - uncapped) for uncapped in range(len(new)))
+    for cap in (lowest_cap, *ordered[:-1]):
         values = (origin + sign * min(loss, cap) for origin, loss in zip(origins, losses, strict=True))
         yield [value if change.scale else math.exp(value) for value in values]
 
@@ -189,8 +189,8 @@ def _test_change(
         shift = welch(before, after, MIN_SPREAD)
     alpha = _alpha(measure)
     low, high = shift.interval(alpha)
-    estimate, least, most = (100 * value if scale else to_percent(value) for value in (shift.estimate, low, high))
-    change = Change(measure, base, new, UNKNOWN, tolerance, estimate, least, most, scale=scale, paired=paired)
+    estimate, lower, upper = (100 * value if scale else to_percent(value) for value in (shift.estimate, low, high))
+    change = Change(measure, base, new, UNKNOWN, tolerance, estimate, lower, upper, scale=scale, paired=paired)
     if (low > 0 or high < 0) and abs(change.loss) > tolerance:
         return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)
     if change.worst_loss <= 2 * tolerance:
@@ -204,12 +204,12 @@ def _extra_runs_needed(shift: Shift, current_runs: int, tolerance: float, alpha:
 
     The estimate includes a safety margin. Return None if the total would exceed MAX_SUGGESTED_RUNS.
     """
-    size = abs(shift.estimate)
-    wanted = 0.8 * max(size, math.log1p(tolerance / 50) - size)
+    effect_size = abs(shift.estimate)
+    margin = 0.8 * max(effect_size, math.log1p(tolerance / 50) - effect_size)
     variance = shift.error**2 * current_runs
-    normal = statistics.NormalDist().inv_cdf(1 - alpha / 2)
-    for runs in range(max(current_runs + 1, math.ceil(variance * (normal / wanted) ** 2)), MAX_SUGGESTED_RUNS + 1):
-        if student_critical_value(alpha, (runs - 1) * (1 if paired else 2)) * math.sqrt(variance / runs) <= wanted:
+    z_score = statistics.NormalDist().inv_cdf(1 - alpha / 2)
+    for runs in range(max(current_runs + 1, math.ceil(variance * (z_score / margin) ** 2)), MAX_SUGGESTED_RUNS + 1):
+        if student_critical_value(alpha, (runs - 1) * (1 if paired else 2)) * math.sqrt(variance / runs) <= margin:
             return runs - current_runs
     return None
 

@@ -49,13 +49,13 @@ _COMMON_MEASURES = (
             f"{kind.capitalize()} {label}",
             unit,
             signed=True,
-            limit=least,
+            limit=limit,
             tail=True,
             paths=(f"cost.{kind}_{name}",),
             row=126,
         )
         for kind in ("manager", "worker")
-        for name, label, unit, least in _DISK_COSTS
+        for name, label, unit, limit in _DISK_COSTS
     ),
 )
 _PHASE_MEASURES = [measure for phase in PHASES.values() for measure in phase.comparable]
@@ -82,14 +82,14 @@ def compared_objectives(document: Results) -> list[Judgement]:
 def readings(document: Results) -> dict[Measure, float]:
     """Return a run's value for each measure in CATALOG, and for each objective that has an upper or lower limit."""
     by_measure: dict[Measure, float] = {}
-    measured = document.get("measurements")
-    searched = lookup(measured, "capacity") is not None
+    measurements = document.get("measurements")
+    is_capacity_search = lookup(measurements, "capacity") is not None
     for measure, paths in CATALOG.items():
-        if searched and paths[-1].startswith(
+        if is_capacity_search and paths[-1].startswith(
             ("resources.", "published.", "cost.manager_", "cost.worker_")
         ):  # these depend on the load reached
             continue
-        values = (_in_unit(lookup(measured, path), measure.unit) for path in paths)
+        values = (_in_unit(lookup(measurements, path), measure.unit) for path in paths)
         if (value := next((reading for reading in values if reading is not None and reading >= 0), None)) is not None:
             by_measure[measure] = value
     for entry in compared_objectives(document):
@@ -124,8 +124,8 @@ def _objective_measure(entry: Judgement) -> Measure | None:
         stem = name.removesuffix("-" + step[1].replace("_", "-"))
     if entry["direction"] == "equal" or stem in _NOT_COMPARED or ("advisory" in entry and stem in _built_in_ids()):
         return None
-    if known := next((measure for measure in CATALOG if measure.id == stem), None):
-        return None if name == stem else dataclasses.replace(known, id=name, label=label)
+    if catalog_measure := next((measure for measure in CATALOG if measure.id == stem), None):
+        return None if name == stem else dataclasses.replace(catalog_measure, id=name, label=label)
     return Measure(
         name,
         label,

@@ -68,13 +68,13 @@ _CONDITION_OF_SETTING["latency_seconds"] = _CONDITION_OF_SETTING["latency_rate"]
 def conditions(document: Results) -> dict[str, str]:
     """Return the conditions of a run by name, omitting those that the run did not record."""
     hosts, recorded = _hosts(document), _recorded(document)
-    others = {
+    other_settings = {
         name: text for name, text in _settings(document).items() if _CONDITION_OF_SETTING.get(name) not in recorded
     }
     return recorded | {
         "marks": ", ".join(sorted(map(str, document["run"].get("marks") or ()))),
         **({"hosts": "; ".join(hosts)} if hosts else {}),
-        **{f"warren_load_{name}": text for name, text in others.items()},
+        **{f"warren_load_{name}": text for name, text in other_settings.items()},
         **{f"content of {name}": digest for name, digest in _digests(document).items()},
     }
 
@@ -101,23 +101,23 @@ def changed_settings_error(documents: t.Sequence[Results]) -> str:
 
 def hollow_worker_notes(documents: t.Sequence[Results]) -> list[str]:
     """Return a note if warren_load_fixed changed the hollow workers of only some runs, which remain comparable."""
-    lifted = [
+    repairs_by_run = [
         set(hollow_repairs(texts_at(document, "run.settings.repairs"), texts_at(document, "run.settings.fixed")))
         for document in documents
         if "hollow" in texts_at(document, "run.marks")
     ]
-    differing = sorted({name for repairs in lifted for name in repairs ^ lifted[0]})
+    differing = sorted({name for repairs in repairs_by_run for name in repairs ^ repairs_by_run[0]})
     return [f"Only some runs' hollow workers imitated {all_of(differing)}."] if differing else []
 
 
 def _recorded(document: Results) -> dict[str, str]:
-    run, measured = document["run"], document["measurements"]
+    run, measurements = document["run"], document["measurements"]
     recorded = {name: _format_value(lookup(document, path)) for name, path, _setting in _RECORDED}
-    for name in (name for name in PHASES if name in measured):
-        recorded |= PHASES[name].conditions(tree_at(measured, name))
+    for name in (name for name in PHASES if name in measurements):
+        recorded |= PHASES[name].conditions(tree_at(measurements, name))
     recorded[_METHOD] = _format_value(run.get("method", 1))
     recorded["profiles"] = "on" if run.get("profiling") else "off"
-    if (cold := lookup(measured, "containers.cold")) is not None:
+    if (cold := lookup(measurements, "containers.cold")) is not None:
         recorded["image pull"] = "on" if cold else "off"
     recorded[_MANAGERS] = _format_value(len(list_at(document, "environment.managers")) or None)
     recorded["number of generators"] = _format_value(len(document["environment"].get("generators") or ()) or 1)
@@ -125,20 +125,22 @@ def _recorded(document: Results) -> dict[str, str]:
 
 
 def _sentence(name: str, before: str, after: str) -> str:
-    only = f"Only the {'base' if before == 'on' else 'new run'}"
+    only_side = f"Only the {'base' if before == 'on' else 'new run'}"
     if name == "profiles":
-        return f"{only} took profiles, which slows Warren down."
+        return f"{only_side} took profiles, which slows Warren down."
     if name == "image pull":
-        return f"{only} had to pull the image, which delays its containers."
+        return f"{only_side} had to pull the image, which delays its containers."
     return f"Not the same {name}: {before}, now {after}." + (" Repeat the older run." if name == _METHOD else "")
 
 
 def _settings(document: Results) -> dict[str, str]:
     """Return the run's non-default settings. File settings that are compared by checksum are omitted."""
-    given = (document["run"].get("settings") or {}).items()
+    settings = (document["run"].get("settings") or {}).items()
     skipped = _IGNORED | _digests(document).keys()
     return {
-        name: _format_value(value) or json.dumps(value, sort_keys=True) for name, value in given if name not in skipped
+        name: _format_value(value) or json.dumps(value, sort_keys=True)
+        for name, value in settings
+        if name not in skipped
     }
 
 
@@ -146,16 +148,16 @@ def _digests(document: Results) -> dict[str, str]:
     return {str(name): str(digest) for name, digest in (document["run"].get("digests") or {}).items()}
 
 
-def _setting_differences(base: Results, new: Results, compared: t.Collection[str]) -> Iterator[str]:
+def _setting_differences(base: Results, new: Results, compared_conditions: t.Collection[str]) -> Iterator[str]:
     if "settings" not in base["run"] or "settings" not in new["run"]:
         return
     before, after = _settings(base), _settings(new)
     for name in sorted(before.keys() | after.keys()):
-        if before.get(name) != after.get(name) and _CONDITION_OF_SETTING.get(name) not in compared:
+        if before.get(name) != after.get(name) and _CONDITION_OF_SETTING.get(name) not in compared_conditions:
             yield _sentence(f"warren_load_{name}", before.get(name, "the default"), after.get(name, "the default"))
     before, after = _digests(base), _digests(new)
     for name in sorted(before.keys() | after.keys()):
-        if before.get(name) != after.get(name) and _CONDITION_OF_SETTING.get(name) not in compared:
+        if before.get(name) != after.get(name) and _CONDITION_OF_SETTING.get(name) not in compared_conditions:
             yield f"Not the same content of warren_load_{name}."
 
 
@@ -214,14 +216,14 @@ def _host_differences(base: Results, new: Results) -> Iterator[str]:
         return
     if len(before) != len(after):
         yield f"Not the same number of hosts: {len(before)}, now {len(after)}."
-    gone, added = [], list(after)
+    removed, added = [], list(after)
     for host in before:
         if match := next(filter(host.is_equivalent, added), None):
             added.remove(match)
         else:
-            gone.append(host)
-    if gone and added:
-        yield f"Not the same hosts: {gone[0].text}; now {added[0].text}."
+            removed.append(host)
+    if removed and added:
+        yield f"Not the same hosts: {removed[0].text}; now {added[0].text}."
 
 
 def _format_value(value: object) -> str | None:

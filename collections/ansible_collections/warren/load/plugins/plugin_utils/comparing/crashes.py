@@ -56,9 +56,9 @@ def stacks(sides: Iterable[tuple[str, RunSet]]) -> list[Stack]:
 def of_run(document: Results) -> Iterator[Crash]:
     measurements = document["measurements"]
     for crash in start_crashes.recorded(measurements):
-        what = f"{crash['node']} crashed at start-up" + (" (start-panic)" if crash["known"] else "")
-        yield Crash(what, crash["stack"], start_crashes.title(crash), start_crashes.evidence(crash))
+        summary = f"{crash['node']} crashed at start-up" + (" (start-panic)" if crash["known"] else "")
+        yield Crash(summary, crash["stack"], start_crashes.title(crash), start_crashes.evidence(crash))
     for row in (*rows_at(measurements, "resources.managers"), *rows_at(measurements, "resources.workers")):
         if stack := texts_at(row, "log.crash"):
-            what = f"{row['name']} crashed"
-            yield Crash(what, stack, f"{what}: {stack[0]}", start_crashes.frames(stack))
+            summary = f"{row['name']} crashed"
+            yield Crash(summary, stack, f"{summary}: {stack[0]}", start_crashes.frames(stack))

@@ -26,7 +26,7 @@ def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]
     for change in (change for change in changes if not change.green):
         defect, predicate = change.defect, _PREDICATES.get(change.verdict, f"is {change.verdict}")
         brief = at_size(size, f"{'the' if size else 'The'} defect {defect.id} {predicate}")
-        unlist = f", or remove {defect.id} from warren_load_fixed" if change.verdict == NOT_FIXED else ""
+        unlist_advice = f", or remove {defect.id} from warren_load_fixed" if change.verdict == NOT_FIXED else ""
         evidence = [f"It was {_counts(change)}."]
         if change.note:
             evidence.append(f"In the last such run: {change.note}.")
@@ -34,7 +34,7 @@ def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]
             "fail" if change.fails else "invalid",
             f"{brief}: {defect.symptom}.",
             evidence=evidence,
-            advice=f"Repair it ({defect.reference}){unlist}."
+            advice=f"Repair it ({defect.reference}){unlist_advice}."
             if change.fails
             else "Read the report of a new run to see what disturbed it.",
             brief=brief,
@@ -80,18 +80,18 @@ def most_telling(changes: Iterable[DefectChange]) -> list[DefectChange]:
 
 def remarks(changes: Sequence[DefectChange]) -> list[Note]:
     """Return notes on the defects that neither regressed nor were repaired."""
-    shared = [change for change in changes if change.base.seen and change.new.seen and not change.differs]
+    seen_in_both = [change for change in changes if change.base.seen and change.new.seen and not change.differs]
     items = [Note(_line(change)) for change in changes if change.verdict == RARER]
     items += [
         Note(_line(change))
         for change in changes
-        if change.verdict == UNDECIDED and change.new.seen and change not in shared
+        if change.verdict == UNDECIDED and change.new.seen and change not in seen_in_both
     ]
-    unseen = [change for change in changes if change.listed and not change.differs]
+    listed_unchanged = [change for change in changes if change.listed and not change.differs]
     for title, group in (
-        ("Seen in both programs", shared),
-        ("Listed as fixed, and absent", [change for change in unseen if change.new.absent]),
-        ("Listed as fixed, but not tested", [change for change in unseen if not change.new.absent]),
+        ("Seen in both programs", seen_in_both),
+        ("Listed as fixed, and absent", [change for change in listed_unchanged if change.new.absent]),
+        ("Listed as fixed, but not tested", [change for change in listed_unchanged if not change.new.absent]),
     ):
         items += [Note(f"{title}: {all_of([change.defect.id for change in group])}.")] if group else []
     return items

@@ -109,7 +109,7 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
 
     Only one call for each comparison may have ``test_rare``, or the chances of a false alarm would add up.
     """
-    listed = {name for run in (*new.documents, *new.broken) for name in texts_at(run, "run.fixed")}
+    listed_as_fixed = {name for run in (*new.documents, *new.broken) for name in texts_at(run, "run.fixed")}
     tallies = {defect: (_tally(base, defect), _tally(new, defect)) for defect in DEFECTS.values()}
     rare = [defect for defect, sides in tallies.items() if defect.rare and all(side.trials for side in sides)]
     changes = []
@@ -118,15 +118,15 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
             verdict = _verdict(before, after, sum(map(_records_defects, new.documents)))
         else:
             verdict = _rare_verdict(before, after, ALPHA / len(rare)) if test_rare and defect in rare else UNDECIDED
-        doubtful = [run for run in new.documents if _row(run, defect).get("doubtful")]
-        if defect.id in listed and after.seen and verdict != RELAPSED:
+        doubtful_runs = [run for run in new.documents if _row(run, defect).get("doubtful")]
+        if defect.id in listed_as_fixed and after.seen and verdict != RELAPSED:
             verdict = NOT_FIXED
-        elif defect.id in listed and doubtful and not after.seen:
+        elif defect.id in listed_as_fixed and doubtful_runs and not after.seen:
             verdict = NOT_RULED_OUT
-        if before.trials or after.trials or defect.id in listed:
-            seen = (run for run in reversed([*new.broken, *new.documents]) if state_in(run, defect) == SEEN)
-            note = next((text_at(_row(run, defect), "note") for run in (*seen, *doubtful)), "")
-            changes.append(DefectChange(defect, before, after, verdict, defect.id in listed, note))
+        if before.trials or after.trials or defect.id in listed_as_fixed:
+            runs_with_defect = (run for run in reversed([*new.broken, *new.documents]) if state_in(run, defect) == SEEN)
+            note = next((text_at(_row(run, defect), "note") for run in (*runs_with_defect, *doubtful_runs)), "")
+            changes.append(DefectChange(defect, before, after, verdict, defect.id in listed_as_fixed, note))
     return changes
 
 
@@ -146,13 +146,13 @@ def _verdict(base: Tally, new: Tally, new_runs: int) -> DefectVerdict:
     if _is_relapse(base, new):
         return RELAPSED
     at_worst = new._replace(seen=max(new.seen, new_runs - new.absent))
-    lost = fisher(base.trials - base.absent, base.trials, at_worst.seen, at_worst.tested) <= _LOST_EVIDENCE
-    if lost and _is_relapse(base, at_worst):
+    lost_evidence = fisher(base.trials - base.absent, base.trials, at_worst.seen, at_worst.tested) <= _LOST_EVIDENCE
+    if lost_evidence and _is_relapse(base, at_worst):
         return NOT_RULED_OUT
     if base.mostly_seen and new.ruled_out:
         return REPAIRED
-    same = (base.mostly_seen and new.mostly_seen) or (base.ruled_out and new.ruled_out)
-    return NO_CHANGE if same else UNDECIDED
+    sides_agree = (base.mostly_seen and new.mostly_seen) or (base.ruled_out and new.ruled_out)
+    return NO_CHANGE if sides_agree else UNDECIDED
 
 
 def _rare_verdict(base: Tally, new: Tally, alpha: float) -> DefectVerdict:
@@ -172,8 +172,8 @@ def _tally(runs: RunSet, defect: Defect) -> Tally:
     """Count runs, because events within a run are not independent. Manager starts are, so each of those counts."""
     rows = [_row(run, defect) for run in (*runs.documents, *runs.broken)]
     if defect == START_PANIC:
-        panics, starts = (sum(int(value_at(row, key) or 0) for row in rows) for key in ("count", "of"))
-        return Tally(panics, 0, max(panics, starts), "start")
+        panics, start_count = (sum(int(value_at(row, key) or 0) for row in rows) for key in ("count", "of"))
+        return Tally(panics, 0, max(panics, start_count), "start")
     states = [row.get("state") for row in rows]
     seen, absent = states.count(SEEN), states.count(ABSENT)
     if defect.rare:

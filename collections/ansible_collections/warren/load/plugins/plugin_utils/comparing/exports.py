@@ -94,10 +94,10 @@ def open_metrics(records: Sequence[Record]) -> Iterator[str]:
         if unit:
             yield f"# UNIT {name} {unit}"
         yield f"# HELP {name} {measure.label.translate(_ESCAPES)}"
-        for text, points in series.items():
+        for label_text, points in series.items():
             for millisecond, run in points.items():
                 if measure in run.readings:
-                    yield f"{name}{{{text}}} {run.readings[measure] * factor:.15g} {millisecond / 1000:.3f}"
+                    yield f"{name}{{{label_text}}} {run.readings[measure] * factor:.15g} {millisecond / 1000:.3f}"
     yield "# EOF"
 
 
@@ -129,8 +129,8 @@ def _make_unique(names: dict[Measure, str]) -> dict[Measure, str]:
 
 
 def _unit(measure: Measure, units: Sequence[tuple[str, float, str]]) -> tuple[float, str] | None:
-    for ours, factor, name in units:
-        if converted := convert(factor, measure.unit, ours):
+    for target_unit, factor, name in units:
+        if converted := convert(factor, measure.unit, target_unit):
             return converted, name
     return None
 

@@ -55,55 +55,56 @@ def endings(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
     without_results = collections.Counter(runs.errors) - collections.Counter(ending.error for ending in aborted)
     aborted += [_Ending(None, error) for error in without_results.elements()]
     finished = [_Ending(document, "", _crash(document)) for document in runs.documents]
-    alike: dict[Hashable, list[_Ending]] = {}
+    by_cause: dict[Hashable, list[_Ending]] = {}
     crashed = [ending for ending in finished if ending.crash]
     for ending in sorted((*aborted, *crashed), key=lambda ending: not ending.crash):
-        alike.setdefault(ending.cause, []).append(ending)
-    elsewhere = failed_objectives(
+        by_cause.setdefault(ending.cause, []).append(ending)
+    failed_without_crash = failed_objectives(
         RunSet([ending.document for ending in finished if ending.document and not ending.crash])
     )
     return [
-        _ending_block(group, runs, side, size, {objective.id for objective in elsewhere}) for group in alike.values()
+        _ending_block(group, runs, side, size, {objective.id for objective in failed_without_crash})
+        for group in by_cause.values()
     ]
 
 
 def _crash(document: Results) -> crashes.Crash | None:
-    failed = any(entry.id == _STABILITY for entry in failed_objectives(RunSet([document])))
-    if tree_at(document, "audit.test_bed") and not failed:
+    unstable = any(entry.id == _STABILITY for entry in failed_objectives(RunSet([document])))
+    if tree_at(document, "audit.test_bed") and not unstable:
         return None
     crash = next(crashes.of_run(document), None)
-    if not crash and failed:
+    if not crash and unstable:
         return crashes.Crash("Warren crashed or restarted", [], "", [_own_problem([document], _STABILITY).title])
     return crash
 
 
-def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, elsewhere: set[str]) -> Block:
-    document, error, crash = alike[-1]
-    share = f"{len(alike)} of {pluralize(runs.attempts, f'{side} run'.strip())}"
-    failed = failed_objectives(RunSet([ending.document for ending in alike if ending.document]))
+def _ending_block(group: Sequence[_Ending], runs: RunSet, side: str, size: str, unrelated_ids: set[str]) -> Block:
+    document, error, crash = group[-1]
+    run_share = f"{len(group)} of {pluralize(runs.attempts, f'{side} run'.strip())}"
+    failed = failed_objectives(RunSet([ending.document for ending in group if ending.document]))
     effects = [
         objective
         for objective in failed
-        if objective.id not in elsewhere and not derives_from(objective.id, CERTAIN_FAILURES)
+        if objective.id not in unrelated_ids and not derives_from(objective.id, CERTAIN_FAILURES)
     ]
     log = runs.logs.get(error)
     error, command = shell.split_error(error)
     advice = "Run" if command else "Read the log of the last such run" if log else ""
     stack, evidence, brief = list[str](), list[str](), ""
     if crash:
-        title = at_size(size, f"{crash.what} in {share}")
+        title = at_size(size, f"{crash.what} in {run_share}")
         brief = ", ".join([title, *start_crashes.frames(crash.stack)[:1]])
         if crash.stack[1:]:
             stack, advice, log = [crash.stack[0], *crash.lines], start_crashes.advice(crash.stack), None
         else:
             evidence = [error] if error and crash.title else list(filter(None, (*crash.stack, *crash.lines, error)))
     else:
-        title = at_size(size, f"{share} ended with an error: {error}")
-        made, wanted = (value_at(document, f"measurements.create.{key}") for key in ("created", "services"))
-        if made is not None and wanted and made < wanted:
-            evidence.append(f"By then, {made:.0f} of {wanted:.0f} services had been created.")
-        others = (shell.split_error(ending.error)[0] for ending in alike)
-        evidence += [sentence(f"Another run ended with: {other}") for other in others if other != error][:1]
+        title = at_size(size, f"{run_share} ended with an error: {error}")
+        created, planned = (value_at(document, f"measurements.create.{key}") for key in ("created", "services"))
+        if created is not None and planned and created < planned:
+            evidence.append(f"By then, {created:.0f} of {planned:.0f} services had been created.")
+        error_texts = (shell.split_error(ending.error)[0] for ending in group)
+        evidence += [sentence(f"Another run ended with: {text}") for text in error_texts if text != error][:1]
     return Block(
         "fail",
         sentence(title),
@@ -116,8 +117,8 @@ def _ending_block(alike: Sequence[_Ending], runs: RunSet, side: str, size: str, 
         command or (shell.join("less", display_path(log)) if log else ""),
         brief,
         [objective.id for objective in effects] + ([_STABILITY] if crash else []),
-        cause=alike[-1].cause if crash else error,
-        again=at_size(size, f"the same happened in {share}."),
+        cause=group[-1].cause if crash else error,
+        again=at_size(size, f"the same happened in {run_share}."),
     )
 
 
@@ -125,10 +126,10 @@ def misses(
     runs: RunSet, excesses: Sequence[Excess], reported: Sequence[Problem], side: str = "", size: str = ""
 ) -> Iterator[Block]:
     """Yield a block for each cause of ``excesses`` not in ``reported``, with evidence from its last run."""
-    covered = {name for problem in reported for name in problem.objectives}
-    red = [document for document in (*runs.broken, *runs.documents) if not document["judgement"]["green"]]
+    covered_ids = {name for problem in reported for name in problem.objectives}
+    red_runs = [document for document in (*runs.broken, *runs.documents) if not document["judgement"]["green"]]
     pairs = [
-        (excess, _own_problem(red, excess.objective and excess.objective.id))
+        (excess, _own_problem(red_runs, excess.objective and excess.objective.id))
         for excess in excesses
         if excess.kind != "error"
     ]
@@ -136,9 +137,9 @@ def misses(
     pairs.sort(key=lambda pair: not (pair[0].objective and pair[0].objective.id in pair[1].objectives[:1]))
     for (kind, base, new, objective), problem in pairs:
         names = [objective.id] if objective else problem.objectives
-        if not covered.isdisjoint(names):
+        if not covered_ids.isdisjoint(names):
             continue
-        covered.update(problem.objectives)
+        covered_ids.update(problem.objectives)
         subject = f"{'the' if size else 'The'} " + (f'check "{objective.label}"' if objective else "load test")
         title = f"{subject} {_PREDICATES[kind]} in {new} of {pluralize(runs.attempts, f'{side} run'.strip())}"
         if side == "new" and not size:
@@ -164,16 +165,16 @@ def missing_values(measures: Sequence[Measure], size: str = "") -> list[Block]:
 
 def all_failures(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
     """Describe every failure, regardless of the other side. At a large size, only exact objectives count."""
-    failed = [
+    excesses = [
         Excess("fail", 0, count, objective)
         for objective, count in failed_objectives(runs).items()
         if objective.exact or not size
     ]
-    red = 0 if size else sum(not document["judgement"]["green"] for document in runs.documents)
-    if red:
-        failed.append(Excess("red", 0, red))
-    ended = endings(runs, side, size)
-    return [*ended, *misses(runs, failed, ended, side, size)]
+    red_count = 0 if size else sum(not document["judgement"]["green"] for document in runs.documents)
+    if red_count:
+        excesses.append(Excess("red", 0, red_count))
+    ending_blocks = endings(runs, side, size)
+    return [*ending_blocks, *misses(runs, excesses, ending_blocks, side, size)]
 
 
 def _own_problem(documents: Sequence[Results], name: str | None) -> Problem:

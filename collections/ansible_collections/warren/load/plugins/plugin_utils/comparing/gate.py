@@ -54,16 +54,16 @@ class Gate:
         return FASTER if self.gains_at_scale or any(change.verdict == FASTER for change in self.changes) else NO_CHANGE
 
 
-def parse_threshold(given: object) -> float:
+def parse_threshold(raw: object) -> float:
     """Parse a threshold such as ``5`` or ``5%`` as a percentage. Raises ResultsError."""
-    if given in (None, ""):
+    if raw in (None, ""):
         return THRESHOLD
     try:
-        value = float(str(given).strip().removesuffix("%"))
+        value = float(str(raw).strip().removesuffix("%"))
     except ValueError:
         value = math.nan
     if not 0.5 <= value <= 1000:  # a value such as 0.05 was probably meant as 5 %
-        raise ResultsError(f"threshold is {str(given)[:40]!r}: give a percentage from 0.5 to 1000, such as 5 for 5 %.")
+        raise ResultsError(f"threshold is {str(raw)[:40]!r}: give a percentage from 0.5 to 1000, such as 5 for 5 %.")
     return value
 
 
@@ -105,8 +105,8 @@ def conclude(changes: Sequence[Change]) -> tuple[ComparisonVerdict, bool, list[C
     ]
     if unknown or not deciding:
         return UNKNOWN, False, unknown
-    if likely := [change for change in changes if is_likely_loss(change)]:
-        return UNKNOWN, not any(map(_is_large_loss, likely)), likely
+    if likely_losses := [change for change in changes if is_likely_loss(change)]:
+        return UNKNOWN, not any(map(_is_large_loss, likely_losses)), likely_losses
     return FASTER if any(change.verdict == FASTER for change in changes) else NO_CHANGE, True, []
 
 
@@ -123,5 +123,5 @@ def _is_large_loss(change: Change) -> bool:
     if change.masked_loss:
         return True
     worst = max(change.base)
-    beyond = change.measure.higher_is_better or min(change.new) > worst or max(change.new) >= _STALL_FACTOR * worst
-    return beyond and round(change.loss) >= max(_LARGE_LOSS, 2 * change.tolerance)
+    consistent = change.measure.higher_is_better or min(change.new) > worst or max(change.new) >= _STALL_FACTOR * worst
+    return consistent and round(change.loss) >= max(_LARGE_LOSS, 2 * change.tolerance)

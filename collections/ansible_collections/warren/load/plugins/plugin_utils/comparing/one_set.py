@@ -62,9 +62,9 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
     if runs.errors or error or not judgements:
         verdicts.append("error")
     verdict = min(verdicts, key=_WORST_FIRST.index)
-    passed = sum(bool(judgement["green"]) for judgement in judgements)
-    green = verdict != "error" and passed == runs.attempts
-    sentence = error or f"{passed} of {pluralize(runs.attempts, 'run')} passed."
+    passed_count = sum(bool(judgement["green"]) for judgement in judgements)
+    green = verdict != "error" and passed_count == runs.attempts
+    sentence = error or f"{passed_count} of {pluralize(runs.attempts, 'run')} passed."
     if green and verdict == "inconclusive":
         sentence = f"No run failed, but {verdicts.count(verdict)} of {runs.attempts} had too few samples to be sure."
     values = runs.values()
@@ -77,8 +77,8 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
         numeric=(1, 2, 3),
         plots=[{"run": row["values"]} for row in rows],
     )
-    differing = condition_differences(runs.documents)
-    story = Story(sentence, merged(all_failures(runs)), caveats=differing)
+    differences = condition_differences(runs.documents)
+    story = Story(sentence, merged(all_failures(runs)), caveats=differences)
     story.sections = [Section("measurements", "Measurements", tables=[table])] if rows else []
     if error and story.problems:
         story.sentence = f"{named(story.problems[:1])} {error}"
@@ -88,7 +88,7 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
         story,
         {"run": runs},
         [dataclasses.replace(section, footnote=METHOD) for section in story.sections],
-        notes=[*differing, *remarks({"": runs})],
+        notes=[*differences, *remarks({"": runs})],
         cases=[*_objective_cases(runs), Case(GATE, "Every run passes", state, kind=verdict)],
         data={"measurements": rows},
     )
@@ -96,8 +96,8 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
 
 def _row(measure: Measure, values: Sequence[float]) -> _Row:
     low = high = spread = None
-    ratios = is_ratio_comparable(measure, values)
-    if len(values) > 1 and ratios:
+    as_ratios = is_ratio_comparable(measure, values)
+    if len(values) > 1 and as_ratios:
         low, high = map(math.exp, mean([math.log(value) for value in values]).interval(0.05))
         spread = 100 * statistics.stdev(values) / statistics.fmean(values)
     elif len(values) > 1:
@@ -106,7 +106,7 @@ def _row(measure: Measure, values: Sequence[float]) -> _Row:
         id=measure.id,
         label=measure.label,
         unit=measure.unit,
-        value=statistics.geometric_mean(values) if ratios else statistics.fmean(values),
+        value=statistics.geometric_mean(values) if as_ratios else statistics.fmean(values),
         low=low,
         high=high,
         spread_percent=spread,

@@ -66,8 +66,8 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[Excess]:
     if fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _DOUBT_P_VALUE:
         yield Excess("error", len(base.errors), len(new.errors))
 
-    def more_often(earlier: int, count: int) -> bool:
-        return count * _judged(base) > earlier * _judged(new)
+    def more_often(base_count: int, new_count: int) -> bool:
+        return new_count * _judged(base) > base_count * _judged(new)
 
     before = failed_objectives(base)
     for objective, count in failed_objectives(new).items():
@@ -78,9 +78,9 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[Excess]:
     for objective, count in (_count(new, _lacks_evidence) | lost_verdicts(base, new)).items():
         if count == _judged(new) or more_often(before[objective], count):
             yield Excess("not judged", before[objective], count, objective)
-    red = [sum(not document["judgement"]["green"] for document in runs.documents) for runs in (base, new)]
-    if fisher(red[0], len(base.documents), red[1], len(new.documents)) <= _SIGNIFICANCE:
-        yield Excess("red", red[0], red[1])
+    red_counts = [sum(not document["judgement"]["green"] for document in runs.documents) for runs in (base, new)]
+    if fisher(red_counts[0], len(base.documents), red_counts[1], len(new.documents)) <= _SIGNIFICANCE:
+        yield Excess("red", red_counts[0], red_counts[1])
 
 
 def lost_verdicts(base: RunSet, new: RunSet) -> collections.Counter[Objective]:
@@ -93,22 +93,24 @@ def lost_verdicts(base: RunSet, new: RunSet) -> collections.Counter[Objective]:
         return entry["direction"] == "equal" and entry["verdict"] != "not judged"
 
     owed = [
-        objective for objective, runs in _count(RunSet(base.documents), is_owed).items() if runs == len(base.documents)
+        objective
+        for objective, count in _count(RunSet(base.documents), is_owed).items()
+        if count == len(base.documents)
     ]
-    judged = ({entry["id"] for entry in compared_objectives(run) if is_judged(entry)} for run in new.documents)
-    return collections.Counter(objective for ids in judged for objective in owed if objective.id not in ids)
+    judged_ids = ({entry["id"] for entry in compared_objectives(run) if is_judged(entry)} for run in new.documents)
+    return collections.Counter(objective for ids in judged_ids for objective in owed if objective.id not in ids)
 
 
 def missing_measures(base: RunSet, new: RunSet, changes: Sequence[Change]) -> list[Measure]:
     """Return the measures that new runs lack significantly more often than base runs, or while the rest look worse."""
-    after, runs = new.values(), (len(base.documents), len(new.documents))
+    new_values, run_counts = new.values(), (len(base.documents), len(new.documents))
     suspect = {change.measure for change in changes if change.looks_worse and not change.measure.part_of}
     missing = []
-    for measure, values in base.values().items() if min(runs) >= MIN_RUNS else ():
-        have = len(after.get(measure, ()))
-        chance = fisher(runs[0] - len(values), runs[0], runs[1] - have, runs[1])
-        needed = runs[1] if measure in suspect else MIN_RUNS
-        if measure != SEND_LAG and (chance <= _DOUBT_P_VALUE or (have < needed and len(values) == runs[0])):
+    for measure, values in base.values().items() if min(run_counts) >= MIN_RUNS else ():
+        new_count = len(new_values.get(measure, ()))
+        chance = fisher(run_counts[0] - len(values), run_counts[0], run_counts[1] - new_count, run_counts[1])
+        needed = run_counts[1] if measure in suspect else MIN_RUNS
+        if measure != SEND_LAG and (chance <= _DOUBT_P_VALUE or (new_count < needed and len(values) == run_counts[0])):
             missing.append(measure)
     return missing
 
@@ -138,10 +140,10 @@ def _lacks_evidence(entry: Judgement) -> bool:
     return bool(entry.get("required")) and entry["verdict"] == "not judged"
 
 
-def _count(runs: RunSet, wanted: Callable[[Judgement], bool]) -> collections.Counter[Objective]:
+def _count(runs: RunSet, matches: Callable[[Judgement], bool]) -> collections.Counter[Objective]:
     entries = (entry for document in (*runs.documents, *runs.broken) for entry in compared_objectives(document))
     return collections.Counter(
-        Objective(entry["id"], _label(entry), entry["direction"] == "equal") for entry in entries if wanted(entry)
+        Objective(entry["id"], _label(entry), entry["direction"] == "equal") for entry in entries if matches(entry)
     )
 
 

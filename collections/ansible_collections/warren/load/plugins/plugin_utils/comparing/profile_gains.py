@@ -73,9 +73,9 @@ class Gains:
         return replace(self, gains=_joined(gains, self.gains), savings=_joined(savings, self.savings))
 
 
-def _joined(first: Sequence[Gain], rest: Sequence[Gain]) -> list[Gain]:
-    named = {(gain.kind, gain.function) for gain in first}
-    return [*first, *(gain for gain in rest if (gain.kind, gain.function) not in named)]
+def _joined(leading: Sequence[Gain], trailing: Sequence[Gain]) -> list[Gain]:
+    leading_keys = {(gain.kind, gain.function) for gain in leading}
+    return [*leading, *(gain for gain in trailing if (gain.kind, gain.function) not in leading_keys)]
 
 
 class _Candidate(t.NamedTuple):
@@ -92,24 +92,24 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = Fal
     set ``corrected`` to false, which leaves out the correction for the number of functions.
     """
     notes: list[str] = []
-    old, now = _read(base, "base", notes, heap=heap), _read(new, "new", notes, heap=heap)
-    seen = [function_names(usage for runs in side.values() for usage in runs) for side in (old, now)]
-    shared = seen[0] & seen[1]
+    base_usages, new_usages = _read(base, "base", notes, heap=heap), _read(new, "new", notes, heap=heap)
+    names = [function_names(usage for runs in side.values() for usage in runs) for side in (base_usages, new_usages)]
+    common_functions = names[0] & names[1]
     pages: dict[str, str] = {}
     candidates: list[_Candidate] = []
-    swapped: list[_Candidate] = []
-    for subject in sorted(old.keys() | now.keys()):
-        sides = _comparable_runs(subject, old.get(subject, []), now.get(subject, []), notes)
+    saving_candidates: list[_Candidate] = []
+    for subject in sorted(base_usages.keys() | new_usages.keys()):
+        sides = _comparable_runs(subject, base_usages.get(subject, []), new_usages.get(subject, []), notes)
         if all(sides):
-            shares = UsageBreakdown(*sides, shared)
-            pages[f"{subject[1]}-{subject[0].lower()}-change.html"] = _page(subject, shares)
+            breakdown = UsageBreakdown(*sides, common_functions)
+            pages[f"{subject[1]}-{subject[0].lower()}-change.html"] = _page(subject, breakdown)
             if min(map(len, sides)) > 1:
-                total, usages = shares.total(), shares.by_function()
-                candidates += _candidates(subject, usages, total, seen[1], notes)
+                total, usages = breakdown.total(), breakdown.by_function()
+                candidates += _candidates(subject, usages, total, names[1], notes)
                 mirrored = [usage._replace(base=usage.new, new=usage.base) for usage in usages]
-                swapped += _candidates(subject, mirrored, total, seen[0], notes)
+                saving_candidates += _candidates(subject, mirrored, total, names[0], notes)
     alpha = ALPHA / max(1, len(candidates)) if corrected else ALPHA
-    gains, savings = _certain(candidates, alpha, saving=False), _certain(swapped, alpha, saving=True)
+    gains, savings = _certain(candidates, alpha, saving=False), _certain(saving_candidates, alpha, saving=True)
     explained = {gain.process for gain in gains if gain.function}
     notes += [
         f"{gain.sentence} See the flame graph of the {gain.process}." for gain in gains if gain.process not in explained
@@ -133,16 +133,18 @@ def _certain(candidates: Sequence[_Candidate], alpha: float, *, saving: bool) ->
 
 def _read(folders: Sequence[Path], side: str, notes: list[str], *, heap: bool) -> dict[Subject, list[Usage]]:
     usages: dict[Subject, list[Usage]] = {}
-    runs: dict[str, list[str]] = {}
+    runs_by_problem: dict[str, list[str]] = {}
     for folder in folders:
         by_subject, problems = read_usage(folder, heap=heap)
         for subject, usage in by_subject.items():
             usages.setdefault(subject, []).append(usage)
         for problem in dict.fromkeys(problems):
-            runs.setdefault(problem, []).append(folder.name)
-    for problem, names in runs.items():
-        which = f"{side} run {names[0]}" if len(names) == 1 else f"{len(names)} {side} runs ({truncate_list(names, 2)})"
-        notes.append(f"In {which}, {problem}.")
+            runs_by_problem.setdefault(problem, []).append(folder.name)
+    for problem, names in runs_by_problem.items():
+        runs_text = (
+            f"{side} run {names[0]}" if len(names) == 1 else f"{len(names)} {side} runs ({truncate_list(names, 2)})"
+        )
+        notes.append(f"In {runs_text}, {problem}.")
     return usages
 
 
@@ -155,10 +157,10 @@ def _comparable_runs(
     """
     kind, process = subject
     runs = [*base, *new]
-    most = max(run.processes for run in runs)
-    base, new = ([run for run in side if run.processes == most] for side in (base, new))
-    if partial := len(runs) - len(base) - len(new):
-        notes.append(f"Skipped {pluralize(partial, 'run')} in which not all {most} {process} were profiled.")
+    process_count = max(run.processes for run in runs)
+    base, new = ([run for run in side if run.processes == process_count] for side in (base, new))
+    if skipped := len(runs) - len(base) - len(new):
+        notes.append(f"Skipped {pluralize(skipped, 'run')} in which not all {process_count} {process} were profiled.")
     if not base or not new:
         notes.append(f"No comparison of the {process}' {kind}: the {'new' if base else 'base'} runs have no profiles.")
     elif min(len(base), len(new)) < 2:
@@ -168,18 +170,18 @@ def _comparable_runs(
         )
     elif min(len(base), len(new)) < FEW_RUNS:
         notes.append(f"With fewer than {FEW_RUNS} runs per side, profiles can detect only very large increases.")
-    if subject == (CPU, "managers") and (missing := sum(run.misses_latency for run in runs)):
+    if subject == (CPU, "managers") and (uncovered := sum(run.misses_latency for run in runs)):
         notes.append(
-            f"In {missing} of {pluralize(len(runs), 'run')}, the CPU profile covers little or none of the latency "
+            f"In {uncovered} of {pluralize(len(runs), 'run')}, the CPU profile covers little or none of the latency "
             "step: raise warren_load_profile_seconds."
         )
     return base, new
 
 
-def _page(subject: Subject, shares: UsageBreakdown) -> str:
+def _page(subject: Subject, breakdown: UsageBreakdown) -> str:
     kind, process = subject
-    base, new = shares.by_stack()
-    period = max(run.period for side in shares.sides for run in side)
+    base, new = breakdown.by_stack()
+    period = max(run.period for side in breakdown.sides for run in side)
     title = (
         f"{process.capitalize()}: {kind} per run, {pluralize(len(new), 'new run')} against "
         f"{pluralize(len(base), 'base run')}"
@@ -188,94 +190,94 @@ def _page(subject: Subject, shares: UsageBreakdown) -> str:
 
 
 def _candidates(
-    subject: Subject, usages: Sequence[FunctionUsage], total: float, in_new: set[str], notes: list[str]
+    subject: Subject, usages: Sequence[FunctionUsage], total: float, new_functions: set[str], notes: list[str]
 ) -> Iterator[_Candidate]:
     """Yield the functions whose usage is large enough to test for an increase.
 
     The usage is averaged over both the base and the new runs, to avoid selection bias.
     """
-    gone = [share for share in usages if share.function and share.function not in in_new and share.base]
-    for share in usages:
-        parts = [*share.base, *share.new]
+    removed = [usage for usage in usages if usage.function and usage.function not in new_functions and usage.base]
+    for usage in usages:
+        parts = [*usage.base, *usage.new]
         if not parts or statistics.fmean(part.amount for part in parts) <= total * MIN_SHARE_OF_TOTAL / 2:
             continue
-        if min(len(share.base), len(share.new)) < 2:
+        if min(len(usage.base), len(usage.new)) < 2:
             notes.append(
-                f"The {subject[0]} of {share.method} calls cannot be compared, because too few profiles contain such "
+                f"The {subject[0]} of {usage.method} calls cannot be compared, because too few profiles contain such "
                 "calls."
             )
             continue
-        replaced = sum(_rate(other.base) for other in gone if other.method == share.method)
-        yield _Candidate(subject, share, total, 0.0 if _rate(share.base) else replaced)
+        replaced = sum(_rate(other.base) for other in removed if other.method == usage.method)
+        yield _Candidate(subject, usage, total, 0.0 if _rate(usage.base) else replaced)
 
 
 def _rate(parts: Sequence[RunUsage]) -> float:
     return statistics.fmean(part.amount / part.work for part in parts)
 
 
-def _test_usage_change(usage: FunctionUsage, work: Callable[[RunUsage], float], offset: float = 0.0) -> Shift:
+def _test_usage_change(usage: FunctionUsage, work_of: Callable[[RunUsage], float], offset: float = 0.0) -> Shift:
     """Run Welch's t-test on a function's usage rates, with the profiler's sampling error as the minimum spread."""
     parts = [*usage.base, *usage.new]
-    sampling = math.sqrt(statistics.fmean(part.amount * part.period / work(part) ** 2 for part in parts))
-    base, new = ([part.amount / work(part) for part in side] for side in (usage.base, usage.new))
-    return welch([value + offset for value in base], new, sampling)
+    sampling_error = math.sqrt(statistics.fmean(part.amount * part.period / work_of(part) ** 2 for part in parts))
+    base, new = ([part.amount / work_of(part) for part in side] for side in (usage.base, usage.new))
+    return welch([value + offset for value in base], new, sampling_error)
 
 
 def _gain(candidate: _Candidate, alpha: float, *, saving: bool) -> Gain | None:
-    (kind, process), share, total, replaced = candidate
-    base, new = _rate(share.base) + replaced, _rate(share.new)
-    work = statistics.fmean(part.work for part in (*share.base, *share.new))
-    shift = _test_usage_change(share, lambda part: part.work, replaced)
-    if shift.estimate < max(MIN_RELATIVE_INCREASE * base, MIN_SHARE_OF_TOTAL * total / work) or shift.p > alpha:
+    (kind, process), usage, total, replaced = candidate
+    base, new = _rate(usage.base) + replaced, _rate(usage.new)
+    mean_work = statistics.fmean(part.work for part in (*usage.base, *usage.new))
+    shift = _test_usage_change(usage, lambda part: part.work, replaced)
+    if shift.estimate < max(MIN_RELATIVE_INCREASE * base, MIN_SHARE_OF_TOTAL * total / mean_work) or shift.p > alpha:
         return None
-    if not share.method:
+    if not usage.method:
         # Also require the total usage to rise, because a run that finishes sooner has a higher usage per second.
-        whole = _test_usage_change(share, lambda _part: 1.0)
-        if whole.estimate < MIN_SHARE_OF_TOTAL * total or whole.p > ALPHA:
+        total_shift = _test_usage_change(usage, lambda _part: 1.0)
+        if total_shift.estimate < MIN_SHARE_OF_TOTAL * total or total_shift.p > ALPHA:
             return None
-    sentence = _sentence(kind, share, base, new, saving=saving)
-    return Gain(kind, process, display_name(share.function), sentence, shift.estimate * work / total)
+    sentence = _sentence(kind, usage, base, new, saving=saving)
+    return Gain(kind, process, display_name(usage.function), sentence, shift.estimate * mean_work / total)
 
 
-def _main_contributor(share: FunctionUsage, key: Callable[[Owner], str]) -> str:
+def _main_contributor(usage: FunctionUsage, key: Callable[[Owner], str]) -> str:
     """Return the caller or callee that accounts for more than half of the increase, or "" if there is none."""
-    base, new = mean_rates(share.base, key), mean_rates(share.new, key)
+    base, new = mean_rates(usage.base, key), mean_rates(usage.new, key)
     gained = {name: rate - base.get(name, 0) for name, rate in new.items()}
     name = max(gained, key=gained.__getitem__)
-    return name if gained[name] > (_rate(share.new) - _rate(share.base)) / 2 else ""
+    return name if gained[name] > (_rate(usage.new) - _rate(usage.base)) / 2 else ""
 
 
 def _call_sites(parts: Sequence[RunUsage], callee: str) -> list[int]:
-    lines = mean_rates(parts, lambda owner: owner.location if owner.callee == callee else "")
-    lines.pop("", None)
-    least = MIN_CALL_SITE_SHARE * sum(lines.values())
-    return sorted(int(location.rpartition(":")[2]) for location, rate in lines.items() if rate >= least)
+    rate_by_location = mean_rates(parts, lambda owner: owner.location if owner.callee == callee else "")
+    rate_by_location.pop("", None)
+    min_rate = MIN_CALL_SITE_SHARE * sum(rate_by_location.values())
+    return sorted(int(location.rpartition(":")[2]) for location, rate in rate_by_location.items() if rate >= min_rate)
 
 
-def _sentence(kind: str, share: FunctionUsage, base: float, new: float, *, saving: bool) -> str:
+def _sentence(kind: str, usage: FunctionUsage, base: float, new: float, *, saving: bool) -> str:
     """Describe an increase from ``base`` to ``new``. For a saving, the sides are swapped."""
     amount = VALUES[kind].text(new - base)
     text = (
-        display_name(share.function) or "Code outside Warren's functions, such as gRPC, Raft or the garbage collector,"
+        display_name(usage.function) or "Code outside Warren's functions, such as gRPC, Raft or the garbage collector,"
     )
     text += " " + _PHRASES[kind].format(amount, "less" if saving else "more")
-    own_call = share.function.endswith(f".(*Server).{share.method}")
+    own_call = usage.function.endswith(f".(*Server).{usage.method}")
     if own_call:
         text += " per call"
-    elif share.method:
-        text += f" per {share.method} call"
+    elif usage.method:
+        text += f" per {usage.method} call"
     elif kind != HEAP:
         text += " per second"
     text += f" ({round(100 * (base / new - 1))} %)" if saving else f" ({_growth_text(base, new)})"
-    if caller := _main_contributor(share, lambda owner: owner.caller):
+    if caller := _main_contributor(usage, lambda owner: owner.caller):
         text += f" when called by {display_name(caller)}"
-    if callee := _main_contributor(share, lambda owner: owner.callee):
+    if callee := _main_contributor(usage, lambda owner: owner.callee):
         text += f", most of it in {display_name(callee)}"
-        before, now = _call_sites(share.base, callee), _call_sites(share.new, callee)
-        if 0 < len(before) < len(now) and not saving:
+        base_lines, new_lines = _call_sites(usage.base, callee), _call_sites(usage.new, callee)
+        if 0 < len(base_lines) < len(new_lines) and not saving:
             text += (
-                f", which it reaches from lines {all_of(list(map(str, now)))} (before: "
-                f"{pluralize(len(before), 'line')})"
+                f", which it reaches from lines {all_of(list(map(str, new_lines)))} (before: "
+                f"{pluralize(len(base_lines), 'line')})"
             )
     return f"{text}."
 

@@ -56,22 +56,25 @@ def owner(stack: Stack, common_functions: Collection[str]) -> Owner:
     caller, so that renaming or extracting a function does not appear as a change.
     """
     names = [stable_name(frame.function) for frame in stack]
-    ours = [index for index, name in enumerate(names) if _is_ours(name)]
+    warren_indexes = [index for index, name in enumerate(names) if _is_ours(name)]
     method = next(filter(None, (_method(name) for name in names)), "")
     # Only usage outside the handler is attributed to an interceptor.
-    ours = ours or [index for index, name in enumerate(names) if name.startswith(MODULE) and "Interceptor" in name][-1:]
-    if not ours:
+    warren_indexes = (
+        warren_indexes
+        or [index for index, name in enumerate(names) if name.startswith(MODULE) and "Interceptor" in name][-1:]
+    )
+    if not warren_indexes:
         return Owner("", "")
-    deciding = [index for index in ours if _WARREN_LOGIC.search(names[index])] or ours[:1]
-    at = max((index for index in deciding if names[index] in common_functions), default=deciding[0])
-    name = names[at]
-    callers = [names[index] for index in ours if index < at and names[index] != name]
-    callees = [names[index] for index in ours if index > at and names[index] != name]
+    logic_indexes = [index for index in warren_indexes if _WARREN_LOGIC.search(names[index])] or warren_indexes[:1]
+    owner_index = max((index for index in logic_indexes if names[index] in common_functions), default=logic_indexes[0])
+    name = names[owner_index]
+    callers = [names[index] for index in warren_indexes if index < owner_index and names[index] != name]
+    callees = [names[index] for index in warren_indexes if index > owner_index and names[index] != name]
     # The library function that Warren calls directly, such as json.Unmarshal, is more informative than its callees.
-    library = [callee for callee in names[at + 1 : at + 2] if views.origin(callee) != "runtime"]
+    library = [callee for callee in names[owner_index + 1 : owner_index + 2] if views.origin(callee) != "runtime"]
     folder = views.package(name).removeprefix(MODULE) if name.startswith(MODULE) else ""
-    file = posixpath.join(folder, posixpath.basename(stack[at].file))
-    location = f"{file}:{stack[at].line}" if stack[at].file and stack[at].line else ""
+    file = posixpath.join(folder, posixpath.basename(stack[owner_index].file))
+    location = f"{file}:{stack[owner_index].line}" if stack[owner_index].file and stack[owner_index].line else ""
     return Owner(name, method, "".join(callers[-1:]), "".join(callees[-1:] or library), location)
 
 

@@ -57,12 +57,12 @@ class UsageBreakdown:
     def __init__(self, base: Sequence[Usage], new: Sequence[Usage], shared: Collection[str]) -> None:
         self.sides = (base, new)
         self._runs = [*base, *new]
-        most: dict[str, float] = {}
+        max_calls: dict[str, float] = {}
         for run in self._runs:
             for method, calls in run.calls.items():
-                most[method] = max(calls, most.get(method, 0))
+                max_calls[method] = max(calls, max_calls.get(method, 0))
         self._needed = {
-            method: max(MIN_CALLS, MIN_COVERAGE * calls) for method, calls in most.items() if calls >= MIN_CALLS
+            method: max(MIN_CALLS, MIN_COVERAGE * calls) for method, calls in max_calls.items() if calls >= MIN_CALLS
         }
         self._busiest = max(self._needed, key=self._needed.__getitem__, default="")
         self._owners: dict[Stack, Owner] = {}
@@ -84,7 +84,7 @@ class UsageBreakdown:
         A run is left out for a method if its profile covers too few calls of that method.
         """
         split = [[(run, self._split(run)) for run in side] for side in self.sides]
-        shares = []
+        usages = []
         for key in sorted({key for side in split for _run, amounts in side for key in amounts}):
             base, new = (
                 [
@@ -94,18 +94,18 @@ class UsageBreakdown:
                 ]
                 for side in split
             )
-            shares.append(FunctionUsage(*key, base, new))
-        return shares
+            usages.append(FunctionUsage(*key, base, new))
+        return usages
 
     def by_stack(self) -> list[list[dict[tuple[str, ...], float]]]:
         """Return the usage by stack for each run of each side, normalized to the mean call count or duration."""
         sides = [[run for run in side if self._work(run, self._busiest)] or side for side in self.sides]
-        usual = {
+        mean_work = {
             method: statistics.fmean([work for side in sides for run in side if (work := self._work(run, method))])
             for method in ("", *self._needed)
             if any(self._work(run, method) for side in sides for run in side)
         }
-        return [[self._scaled(run, usual) for run in side] for side in sides]
+        return [[self._scaled(run, mean_work) for run in side] for side in sides]
 
     def _work(self, run: Usage, method: str) -> float:
         if not method:
@@ -121,13 +121,13 @@ class UsageBreakdown:
             amounts[stack_owner] = amounts.get(stack_owner, 0) + value
         return split
 
-    def _scaled(self, run: Usage, usual: dict[str, float]) -> dict[tuple[str, ...], float]:
+    def _scaled(self, run: Usage, mean_work: dict[str, float]) -> dict[tuple[str, ...], float]:
         scaled: dict[tuple[str, ...], float] = collections.defaultdict(float)
         for stack, value in run.stacks.items():
             method = self._owners[stack].method
             work = self._work(run, method)
             scaled[tuple(stable_name(frame.function) for frame in stack)] += value * (
-                usual[method] / work if work else 1
+                mean_work[method] / work if work else 1
             )
         return scaled
 

@@ -75,31 +75,34 @@ def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str
         document = load(folder / "results.json", masked=False)
         if lookup(document, "environment.program.simulator"):
             return {}, ["the simulator has no profiles"]
-        rows: dict[str, dict[str, list[Capture]]] = {}
+        rows_by_kind: dict[str, dict[str, list[Capture]]] = {}
         for row in t.cast("list[Capture]", rows_at(document, "measurements.profiles.captures")):
             if row["kind"] in PROCESSES:
-                rows.setdefault(PROCESSES[row["kind"]], {}).setdefault(str(row["process"]), []).append(row)
+                rows_by_kind.setdefault(PROCESSES[row["kind"]], {}).setdefault(str(row["process"]), []).append(row)
     except (ResultsError, *_DAMAGE):
         return {}, ["results.json is missing or damaged"]
-    if not rows:
+    if not rows_by_kind:
         return {}, ["no profiles were taken (-e profile=true takes them)"]
     try:
-        times = answered_calls(folder, document["measurements"])
+        call_times = answered_calls(folder, document["measurements"])
     except ValueError as error:
         return {}, [str(error)]
     readers = [(CPU, _cpu), (ALLOCATIONS, _allocations)]
     if heap:
         readers.append((HEAP, _heap))
     usages, problems = {}, []
-    for processes, by_name in rows.items():
-        for kind, capture in readers:
-            profiled = any(row["profile"] == "cpu" for process_rows in by_name.values() for row in process_rows)
-            if (kind, processes) == (CPU, "workers") and not profiled:  # expected in large clusters and in release 0.2
+    for processes, by_name in rows_by_kind.items():
+        for kind, reader in readers:
+            has_cpu_profile = any(row["profile"] == "cpu" for process_rows in by_name.values() for row in process_rows)
+            if (kind, processes) == (
+                CPU,
+                "workers",
+            ) and not has_cpu_profile:  # expected in large clusters and in release 0.2
                 continue
             try:
-                counted = processes == "managers" and kind != HEAP
-                captures = [capture(folder / "profiles", process_rows) for process_rows in by_name.values()]
-                usages[kind, processes] = _combine(captures, times if counted else {}, document)
+                counts_calls = processes == "managers" and kind != HEAP
+                captures = [reader(folder / "profiles", process_rows) for process_rows in by_name.values()]
+                usages[kind, processes] = _combine(captures, call_times if counts_calls else {}, document)
             except _UnusableError as error:
                 problems.append(str(error))
             except _DAMAGE:
@@ -124,17 +127,17 @@ def _heap(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
 
 def _allocations(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
     """Return the allocations during the run. The baseline is subtracted, because Go's counts are cumulative."""
-    last = _row(rows, "after", "allocs")
-    if last.get("from_start"):  # a side-by-side round has a new manager, and needs no baseline
+    final = _row(rows, "after", "allocs")
+    if final.get("from_start"):  # a side-by-side round has a new manager, and needs no baseline
         began = float(_row(rows, "load", "cpu")["began"])
-        return _ProcessUsage(*_stacks(folder, last, "alloc_space"), began, float(last["began"]))
-    first = _row(rows, "baseline", "allocs")
-    if first.get("pid") != last.get("pid"):
-        raise _UnusableError(f"{first['process']} was restarted, so its allocations are unknown")
-    before, _period = _stacks(folder, first, "alloc_space")
-    after, period = _stacks(folder, last, "alloc_space")
+        return _ProcessUsage(*_stacks(folder, final, "alloc_space"), began, float(final["began"]))
+    baseline = _row(rows, "baseline", "allocs")
+    if baseline.get("pid") != final.get("pid"):
+        raise _UnusableError(f"{baseline['process']} was restarted, so its allocations are unknown")
+    before, _period = _stacks(folder, baseline, "alloc_space")
+    after, period = _stacks(folder, final, "alloc_space")
     stacks = {stack: value - before.get(stack, 0) for stack, value in after.items() if value > before.get(stack, 0)}
-    return _ProcessUsage(stacks, period, float(first["began"]), float(last["began"]))
+    return _ProcessUsage(stacks, period, float(baseline["began"]), float(final["began"]))
 
 
 def _row(rows: Sequence[Capture], moment: str, profile: str) -> Capture:
@@ -178,14 +181,14 @@ def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]]
     for capture in captures:
         for stack, value in capture.stacks.items():
             stacks[stack] += value
-    first, last = (value_at(document, f"measurements.latency.{end}") for end in ("started", "ended"))
+    step_began, step_ended = (value_at(document, f"measurements.latency.{end}") for end in ("started", "ended"))
     return Usage(
         stacks=dict(stacks),
         period=max(capture.period for capture in captures),
         processes=len(captures),
         seconds=ended - began,
         calls={method: sum(began <= time <= ended for time in call_times) for method, call_times in times.items()},
-        misses_latency=first is not None
-        and last is not None
-        and min(ended, last) - max(began, first) < min(MIN_OVERLAP_SECONDS, (last - first) / 2),
+        misses_latency=step_began is not None
+        and step_ended is not None
+        and min(ended, step_ended) - max(began, step_began) < min(MIN_OVERLAP_SECONDS, (step_ended - step_began) / 2),
     )

@@ -39,8 +39,8 @@ class Program(t.NamedTuple):
     sha256: str
 
     def __str__(self) -> str:
-        named = " ".join(filter(None, (self.name, self.version))) or "unknown program"
-        return f"{named} ({self.sha256[:12]})" if self.sha256 else named
+        label = " ".join(filter(None, (self.name, self.version))) or "unknown program"
+        return f"{label} ({self.sha256[:12]})" if self.sha256 else label
 
     @property
     def identity(self) -> str:
@@ -103,19 +103,19 @@ def merge_equivalent_hosts(records: t.Iterable[Record]) -> t.Iterator[Record]:
 
     Each record takes its "hosts" condition from the first run that had equivalent hosts.
     """
-    firsts: list[Record] = []
+    earliest_runs: list[Record] = []
     for run in records:
-        alike = (
+        equivalent_runs = (
             old
-            for old in firsts
+            for old in earliest_runs
             if len(old.hosts) == len(run.hosts) and all(map(Machine.is_equivalent, old.hosts, run.hosts))
         )
-        if run.hosts and (first := next(alike, None)):
-            merged = run.conditions | {"hosts": first.conditions["hosts"]}
+        if run.hosts and (earliest := next(equivalent_runs, None)):
+            merged = run.conditions | {"hosts": earliest.conditions["hosts"]}
             yield dataclasses.replace(run, conditions=merged, group=_digest(merged))
         else:
             if run.hosts:
-                firsts.append(run)
+                earliest_runs.append(run)
             yield run
 
 

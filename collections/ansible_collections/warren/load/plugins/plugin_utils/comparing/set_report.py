@@ -102,15 +102,15 @@ def build_set_report(
     headline = headline or verdict
     doubtful = headline in ("not enough runs", "inconclusive")
     style = "fail" if not green else "inconclusive" if doubtful else "pass"
-    listed = [Section("notes", "Notes", items=[Note(text) for text in notes], folded=True)] if notes else []
+    appendix = [Section("notes", "Notes", items=[Note(text) for text in notes], folded=True)] if notes else []
     head = {"schema": SCHEMA, "verdict": verdict, "green": green, "summary": sentence}
     ids = {side: [document["run"]["id"] for document in runs.documents] for side, runs in sides.items()}
     if stacks := crashes.stacks([*sides.items(), *large]):
         data = {**data, "crashes": stacks}
     cases = [with_blocks(case, story.sentence, story.problems) if case.classname == GATE else case for case in cases]
     story_sections = [section for section in story.sections if all(section.id != full.id for full in sections)]
-    news = [_block_section(f"news-{at}", block) for at, block in enumerate(story.news, 1)]
-    tolerated = [_block_section(f"tolerated-{at}", problem) for at, problem in enumerate(story.tolerated, 1)]
+    news = [_block_section(f"news-{index}", block) for index, block in enumerate(story.news, 1)]
+    tolerated = [_block_section(f"tolerated-{index}", problem) for index, problem in enumerate(story.tolerated, 1)]
     return SetReport(
         title=title,
         verdict=verdict,
@@ -121,7 +121,7 @@ def build_set_report(
         problems=tuple(story.problems),
         story=story,
         sides=sides,
-        sections=[*news, *sections[:1], *story_sections, *sections[1:], *tolerated, _runs_section(sides), *listed],
+        sections=[*news, *sections[:1], *story_sections, *sections[1:], *tolerated, _runs_section(sides), *appendix],
         suite=current_suite(cases, verdict=verdict),
         summary={**head, **data, "notes": notes, "runs": ids},
         documents=[document for runs in sides.values() for document in runs.documents],
@@ -181,9 +181,10 @@ def write_all(report: SetReport, folder: Path) -> None:
 
 def _runs_section(sides: Mapping[str, RunSet], *, verdicts: bool = True) -> Section:
     """Return the section with the programs, the load, and a link to each run."""
-    two = len(sides) > 1
+    two_sides = len(sides) > 1
     facts = [
-        Fact(side.capitalize() if two else "Runs", _describe(runs, verdicts=verdicts)) for side, runs in sides.items()
+        Fact(side.capitalize() if two_sides else "Runs", _describe(runs, verdicts=verdicts))
+        for side, runs in sides.items()
     ]
     if run := next((document["run"] for runs in sides.values() for document in (*runs.documents, *runs.broken)), None):
         size = f"{run.get('services')} services of {run.get('replicas')} replicas"
@@ -192,13 +193,13 @@ def _runs_section(sides: Mapping[str, RunSet], *, verdicts: bool = True) -> Sect
         Note(
             str(document["run"]["id"]),
             link=folder,
-            detail=(f"{side}, " if two else "") + document["judgement"]["verdict"],
+            detail=(f"{side}, " if two_sides else "") + document["judgement"]["verdict"],
         )
         for side, runs in sides.items()
         for document, folder in zip(runs.documents, runs.folders, strict=True)
     ]
     details = [Section("each-run", "Each run", items=sorted(links, key=str))] if links else []
-    return Section("runs", "Runs" if two else "Series", facts, details=details, folded=True)
+    return Section("runs", "Runs" if two_sides else "Series", facts, details=details, folded=True)
 
 
 def describe_programs(runs: RunSet) -> list[str]:
@@ -210,11 +211,11 @@ def _describe(runs: RunSet, *, verdicts: bool) -> str:
     """Describe a set of runs, such as ``warren v1.6.0, sha256 9f86d081884c; 10 runs: 9 pass, 1 error``."""
     counts = collections.Counter(str(document["judgement"]["verdict"]) for document in runs.documents)
     counts.update(["error"] * len(runs.errors))
-    listed = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
+    verdict_counts = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
     programs = describe_programs(RunSet(runs.documents or runs.broken)) or filter(None, [runs.program])
     count = pluralize(runs.attempts, "run") if counts else "no run finished"
     if counts and verdicts:
-        count += f": {listed}"
+        count += f": {verdict_counts}"
     return "; ".join([*programs, count])
 
 
@@ -226,20 +227,20 @@ def condition_differences(documents: Sequence[Results]) -> list[str]:
 def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
     """Yield notes on aborted runs, on objectives that failed or were not judged, and on simulated components."""
     for side, runs in sides.items():
-        kind = f"{side} run".strip()
+        run_noun = f"{side} run".strip()
         if runs.errors:
             reasons = truncate_list([error.rstrip(".") for error in dict.fromkeys(runs.errors)], 2, "; ")
-            yield f"No values from {pluralize(len(runs.errors), kind)} that ended with an error: {reasons}."
+            yield f"No values from {pluralize(len(runs.errors), run_noun)} that ended with an error: {reasons}."
         if failed := [f"{objective.label} ({count})" for objective, count in failed_objectives(runs).most_common()]:
-            yield f"Objectives that failed in {kind}s, and how often: {truncate_list(failed)}."
+            yield f"Objectives that failed in {run_noun}s, and how often: {truncate_list(failed)}."
         entries = (entry for document in runs.documents for entry in compared_objectives(document))
         if missing := {
             str(entry["label"]) for entry in entries if entry.get("required") and entry["verdict"] == "not judged"
         }:
-            yield f"Required objectives that were not judged in some {kind}s: {truncate_list(sorted(missing))}."
+            yield f"Required objectives that were not judged in some {run_noun}s: {truncate_list(sorted(missing))}."
     yield from _mark_sentences([document for runs in sides.values() for document in runs.documents], MARK_SENTENCES)
 
 
-def _mark_sentences(documents: Sequence[Results], wanted: Iterable[str]) -> list[str]:
-    marks = {mark: document for document in documents for mark in document["run"].get("marks") or ()}
-    return [mark_sentence(mark, marks[mark]) for mark in wanted if mark in marks]
+def _mark_sentences(documents: Sequence[Results], mark_names: Iterable[str]) -> list[str]:
+    document_by_mark = {mark: document for document in documents for mark in document["run"].get("marks") or ()}
+    return [mark_sentence(mark, document_by_mark[mark]) for mark in mark_names if mark in document_by_mark]

@@ -78,7 +78,9 @@ def paired_values(base: RunSet, new: RunSet) -> dict[Measure, tuple[list[float],
         for runs in (base, new)
     )
     rounds = [
-        (readings(document), readings(after[name])) for name, document in before.items() if name and name in after
+        (readings(document), readings(after[round_id]))
+        for round_id, document in before.items()
+        if round_id and round_id in after
     ]
     if len(base.documents) - len(rounds) > len(new.errors) or len(new.documents) - len(rounds) > len(base.errors):
         return {}
@@ -91,15 +93,15 @@ def paired_values(base: RunSet, new: RunSet) -> dict[Measure, tuple[list[float],
     return paired
 
 
-def find_set(results_dir: str, wanted: str) -> list[Path]:
-    """Return the results.json path of each run in ``wanted``, ignoring duplicate copies of a run.
+def find_set(results_dir: str, selection: str) -> list[Path]:
+    """Return the results.json path of each run in ``selection``, ignoring duplicate copies of a run.
 
-    ``wanted`` is a comma-separated list, in which each item names a run or a folder of runs.
+    ``selection`` is a comma-separated list, in which each item names a run or a folder of runs.
     """
-    exists = os.path.exists(os.path.expanduser(wanted))  # a path may hold a comma
-    names = [wanted] if exists else [name.strip() for name in wanted.split(",") if name.strip()]
+    exists = os.path.exists(os.path.expanduser(selection))  # a path may hold a comma
+    names = [selection] if exists else [name.strip() for name in selection.split(",") if name.strip()]
     by_id: dict[str, Path] = {}
-    for path in (path for name in names or [wanted] for path in _runs(results_dir, name)):
+    for path in (path for name in names or [selection] for path in _runs(results_dir, name)):
         by_id.setdefault(stored_id(path.parent), path)
     return list(by_id.values())
 

@@ -24,18 +24,18 @@ TAKE_PROFILES = "To find the function, run both programs with -e profile=true.",
 
 
 def problems(size: SizeOutcome) -> list[Block]:
-    rounds, step = size.rounds, TAKE_PROFILES
+    rounds, next_step = size.rounds, TAKE_PROFILES
     if size.green:
         return []
     if any(document["run"].get("profiling") for document in rounds.new.documents):
         sides = {side: display_path(rounds.traces.parent / side) for side in ("base", "new")}
         command = follow_up("compare").setting(**sides).text()
-        step = "Draw the flame graphs of these rounds", command
+        next_step = "Draw the flame graphs of these rounds", command
     failures = failed_runs.all_failures(rounds.new, "new", rounds.label) if size.verdict == BROKEN else []
     if size.verdict == INVALID:
         failures += failed_runs.misses(rounds.new, rounds.unjudged, [], "new", rounds.label)
         failures += failed_runs.missing_values(missing_measures(rounds.base, rounds.new, size.changes), rounds.label)
-    losses = change_text.moved(size.changes, SLOWER, size.gains, rounds.label, step)
+    losses = change_text.moved(size.changes, SLOWER, size.gains, rounds.label, next_step)
     return [*failures, *defect_report.relapses(rounds.defects, rounds.label), *losses]
 
 
@@ -54,11 +54,11 @@ def doubts(size: SizeOutcome) -> Iterator[str]:
     if size.verdict == SKIPPED:
         reason = "the base program fails" if size.rounds.base_failures else "the rounds did not finish"
         yield f"With {size.rounds.label}, nothing was compared, because {reason}."
-    likely = [
+    likely_losses = [
         change for change in size.changes if change.looks_worse and not (change.measure.tail or change.measure.part_of)
     ]
-    if likely and size.green:
-        yield f"With {size.rounds.label}, this may be a loss or noise: {change_text.listed(likely)}."
+    if likely_losses and size.green:
+        yield f"With {size.rounds.label}, this may be a loss or noise: {change_text.listed(likely_losses)}."
 
 
 def sentence(size: SizeOutcome) -> str:

@@ -83,16 +83,16 @@ class SizeRounds:
     @property
     def unjudged(self) -> list[Excess]:
         """The objectives that new runs did not judge, if missing them would fail this size."""
-        lost = lost_verdicts(self.base, self.new)
+        unjudged_counts = lost_verdicts(self.base, self.new)
         return [
-            Excess("not judged", 0, runs, objective)
-            for objective, runs in lost.items()
-            if lost.total() + _failures(self.new) > 1 or derives_from(objective.id, CERTAIN_FAILURES)
+            Excess("not judged", 0, run_count, objective)
+            for objective, run_count in unjudged_counts.items()
+            if unjudged_counts.total() + _failures(self.new) > 1 or derives_from(objective.id, CERTAIN_FAILURES)
         ]
 
     def changes(self, threshold: float) -> list[Change]:
         paired = paired_values(self.base, self.new)
-        before, after = ({measure: values[at] for measure, values in paired.items()} for at in (0, 1))
+        before, after = ({measure: values[side] for measure, values in paired.items()} for side in (0, 1))
         return [] if self.has_failure else compute_changes(before, after, threshold, paired, tolerance_factor)
 
 
@@ -132,8 +132,8 @@ def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
         dataclasses.replace(change, verdict=SLOWER) if is_masked(change) else change
         for change in rounds.changes(threshold)
     ]
-    if first := main_loss(changes):
-        return SizeOutcome(rounds, SLOWER, changes, _gains(rounds, first))
+    if loss := main_loss(changes):
+        return SizeOutcome(rounds, SLOWER, changes, _gains(rounds, loss))
     defects_ruled_out = all(change.green for change in rounds.defects)
     if rounds.unjudged or missing_measures(rounds.base, rounds.new, changes) or not defects_ruled_out:
         return SizeOutcome(rounds, INVALID, changes)
@@ -163,9 +163,9 @@ def main_loss(changes: Sequence[Change]) -> Change | None:
 def is_close_call(changes: Sequence[Change]) -> bool:
     """Return whether a loss is masked, or an unproven gain of a primary measure exceeds its tolerance every time."""
     medians = [change for change in changes if not (change.measure.tail or change.measure.part_of or change.scale)]
-    loss = any(map(is_masked, changes))
-    gain = any(change.measure.primary and max(_percents(change)) < -change.tolerance for change in medians)
-    return not main_loss(changes) and (loss or (gain and not improvements(changes)))
+    masked_loss = any(map(is_masked, changes))
+    steady_gain = any(change.measure.primary and max(_percents(change)) < -change.tolerance for change in medians)
+    return not main_loss(changes) and (masked_loss or (steady_gain and not improvements(changes)))
 
 
 def is_masked(change: Change) -> bool:

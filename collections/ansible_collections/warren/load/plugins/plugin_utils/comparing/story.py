@@ -39,41 +39,43 @@ def tell(
 ) -> Story:
     """``profiles`` is None if the runs took none. ``error`` says why the comparison is incomplete."""
     base, new = sides["base"], sides["new"]
-    ended, tolerated = failed_runs.endings(new, "new"), failed_runs.endings(base, "base")
+    aborts, tolerated = failed_runs.endings(new, "new"), failed_runs.endings(base, "base")
     if gate.verdict == ERROR:
-        ended, tolerated = ended + tolerated, []
+        aborts, tolerated = aborts + tolerated, []
     elif not (crashes.crashed_at_start(new) or any(excess.kind == "error" for excess in gate.excesses)):
-        counted = {excess.objective.id for excess in gate.excesses if excess.objective}
-        tolerated += [block for block in ended if counted.isdisjoint(block.objectives)]
-        ended = [block for block in ended if block not in tolerated]
-    problems = [*ended, *defect_report.relapses(gate.defects), *failed_runs.misses(new, gate.excesses, ended, "new")]
-    large = [block for size in sizes for block in size_report.problems(size)]
+        counted_ids = {excess.objective.id for excess in gate.excesses if excess.objective}
+        tolerated += [block for block in aborts if counted_ids.isdisjoint(block.objectives)]
+        aborts = [block for block in aborts if block not in tolerated]
+    problems = [*aborts, *defect_report.relapses(gate.defects), *failed_runs.misses(new, gate.excesses, aborts, "new")]
+    large_problems = [block for size in sizes for block in size_report.problems(size)]
     tolerated = merged([*tolerated, *(block for size in sizes for block in size_report.tolerated(size))])
     if gate.verdict == ERROR:
-        problems = merged(problems + large)
+        problems = merged(problems + large_problems)
         return Story(f"{named(problems[:1])} {error}".strip(), problems, tolerated=tolerated)
 
-    step = size_report.TAKE_PROFILES
+    next_step = size_report.TAKE_PROFILES
     if profiles and profiles.pages:
-        step = "No function stands out, so look at the flame graphs in the report.", ""
+        next_step = "No function stands out, so look at the flame graphs in the report.", ""
     elif profiles:
-        step = "The profiles could not be compared. The report's notes say why.", ""
-    problems += change_text.moved(gate.changes, SLOWER, profiles.gains if profiles else [], step=step) + large
-    if not ended:
+        next_step = "The profiles could not be compared. The report's notes say why.", ""
+    problems += (
+        change_text.moved(gate.changes, SLOWER, profiles.gains if profiles else [], step=next_step) + large_problems
+    )
+    if not aborts:
         problems += failed_runs.missing_values(missing_measures(base, new, gate.changes))
     doubts = [change_text.undecided(gate.undecided, series)] if gate.verdict == UNKNOWN else []
     problems = merged(problems if gate.green else problems + doubts)
 
-    small = f"{base.documents[0]['run'].get('services')} services" if sizes and base.documents else ""
+    small_label = f"{base.documents[0]['run'].get('services')} services" if sizes and base.documents else ""
     # The last size is the heaviest, so its gain comes first.
     gains = [block for size in reversed(sizes) for block in size_report.gains(size)]
-    gains = merged(gains + change_text.moved(gate.changes, FASTER, profiles.savings if profiles else [], small))
+    gains = merged(gains + change_text.moved(gate.changes, FASTER, profiles.savings if profiles else [], small_label))
     repairs = defect_report.repairs(defects)
     reason = named(problems or gains[:1]) or "Nothing got clearly worse or better."
     doubts = doubts if gate.green else []
-    reported = {name for block in (*problems, *tolerated) for name in block.objectives}
+    reported_ids = {name for block in (*problems, *tolerated) for name in block.objectives}
     caveats = [text for size in sizes for text in size_report.doubts(size)]
-    if failed := [objective.label for objective in failed_objectives(new) if objective.id not in reported]:
+    if failed := [objective.label for objective in failed_objectives(new) if objective.id not in reported_ids]:
         caveats.append(
             f"These checks failed in new runs, but not clearly more often than in the base: {truncate_list(failed)}."
         )
@@ -81,26 +83,26 @@ def tell(
         " ".join([reason, *(block.title for block in (*repairs, *doubts))]),
         problems,
         [*gains, *repairs, *doubts],
-        list(_unchanged(gate, sizes, small, defects)),
+        list(_unchanged(gate, sizes, small_label, defects)),
         tolerated,
         caveats,
     )
 
 
 def _unchanged(
-    gate: Gate, sizes: Sequence[SizeOutcome], small: str, defects: Sequence[DefectChange]
+    gate: Gate, sizes: Sequence[SizeOutcome], small_label: str, defects: Sequence[DefectChange]
 ) -> Iterator[Section]:
-    scopes = {small: [change for change in gate.changes if change not in gate.undecided]}
-    scopes |= {size.rounds.label: list(size.changes) for size in sizes}
+    changes_by_size = {small_label: [change for change in gate.changes if change not in gate.undecided]}
+    changes_by_size |= {size.rounds.label: list(size.changes) for size in sizes}
     # The few rounds of a large size leave wide bounds, of which only the main ones are worth reading.
     bounds = {
-        size: change_text.ruled_out([change for change in changes if change.measure.primary or size == small])
-        for size, changes in scopes.items()
+        size: change_text.ruled_out([change for change in changes if change.measure.primary or size == small_label])
+        for size, changes in changes_by_size.items()
     }
     if any(bounds.values()):
         items = [Note(sentence(at_size(size, text), capital=True)) for size, text in bounds.items() if text]
-        noisy = sum(map(change_text.too_noisy, scopes.values()))
-        footnote = f"{pluralize(noisy, 'more measurement')} varied too much to tell." if noisy else ""
+        noisy_count = sum(map(change_text.too_noisy, changes_by_size.values()))
+        footnote = f"{pluralize(noisy_count, 'more measurement')} varied too much to tell." if noisy_count else ""
         yield Section("ruled-out", "Larger losses are ruled out", items=items, footnote=footnote)
     if remarks := defect_report.remarks(defects):
         yield Section("defects", "Known defects", items=remarks)

@@ -95,12 +95,12 @@ def compare(base: Results, new: Results) -> Comparison:
 
 def report(comparison: Comparison) -> Report:
     """Return the report on two runs, which has no verdict."""
-    runs = []
+    facts = []
     for name, document in (("Base", comparison.base), ("New", comparison.new)):
         verdict = document["judgement"]["verdict"]
-        runs.append(Fact(name, f"{document['run']['id']}, {SIGNS[verdict]} {verdict}", verdict))
-        runs.append(Fact("  Program", program_text(document["environment"])))
-    differing = [Note(sentence, "warning") for sentence in comparison.differences]
+        facts.append(Fact(name, f"{document['run']['id']}, {SIGNS[verdict]} {verdict}", verdict))
+        facts.append(Fact("  Program", program_text(document["environment"])))
+    warnings = [Note(sentence, "warning") for sentence in comparison.differences]
     rows = [
         (row.label, row.base, row.new, row.change, row.percent, Note(row.verdicts, row.style))
         for row in comparison.rows
@@ -110,8 +110,8 @@ def report(comparison: Comparison) -> Report:
         title=f"Warren load test: {comparison.base['run']['id']} and {comparison.new['run']['id']}",
         terminal_title="Warren Load Test Comparison",
         sections=[
-            Section("runs", "Runs", runs),
-            *([Section("differences", UNLIKE, items=differing)] if differing else []),
+            Section("runs", "Runs", facts),
+            *([Section("differences", UNLIKE, items=warnings)] if warnings else []),
             Section("measurements", "Measurements", tables=[table], footnote=f"Verdicts: {LEGEND}."),
             *_defects(comparison.base, comparison.new),
             Section("notes", "Notes", items=[Note(text) for text in (comparison.program, *comparison.remarks, CHANCE)]),
@@ -131,19 +131,19 @@ def _objectives(base: Results, new: Results) -> Iterator[Row]:
     after = {entry["id"]: entry for entry in compared_objectives(new)}
     for name in dict.fromkeys((*after, *before)):
         pair = (before.get(name), after.get(name))
-        shown = after.get(name) or before[name]
+        objective = after.get(name) or before[name]
         verdicts = [entry["verdict"] if entry else _ABSENT_SYMBOL for entry in pair]
         style = ""
         if verdicts[0] != verdicts[1] and "fail" in verdicts:
             style = verdicts[1] if verdicts[1] in ("fail", "pass") else ""
-        old, now = (_value(entry, str(shown["unit"])) for entry in pair)
+        old, now = (_value(entry, str(objective["unit"])) for entry in pair)
         signs = " → ".join(SIGNS.get(verdict, _ABSENT_SYMBOL) for verdict in verdicts)
         texts = [
-            value_text(shown | {"value": value, "at_least": bool(entry and entry.get("at_least"))})
+            value_text(objective | {"value": value, "at_least": bool(entry and entry.get("at_least"))})
             for entry, value in zip(pair, (old, now), strict=True)
         ]
         percent = "≈" if _within_intervals(*pair) else _percent(old, now)
-        yield Row(clean(shown["label"]), texts[0], texts[1], _change(old, now), percent, signs, style)
+        yield Row(clean(objective["label"]), texts[0], texts[1], _change(old, now), percent, signs, style)
 
 
 def _value(entry: Judgement | None, unit: str) -> float | None:
@@ -213,13 +213,13 @@ def _audits(base: Results, new: Results) -> Iterator[str]:
 def _remarks(base: Results, new: Results) -> Iterator[str]:
     """Yield caveats for comparing two throughput tests: different call rates, or a bottleneck outside the server."""
     runs = [("base", base["measurements"]), ("new run", new["measurements"])]
-    rates = [value_of(lookup(measured, "throughput.planned.rate_planned")) for _name, measured in runs]
+    rates = [value_of(lookup(measurements, "throughput.planned.rate_planned")) for _name, measurements in runs]
     if rates[0] and rates[1]:
         yield (
             f"Latency was measured at {number(rates[0])} calls a second in the base run, and at {number(rates[1])} in "
             "the new run. Each run used half of its own highest rate."
         )
-    for name, measured in runs:
-        if lookup(measured, "throughput.limit.of") not in (None, "server"):
-            because = lookup(measured, "throughput.limit.because")
-            yield f"The highest call rate of the {name} may not be the server's limit: {clean(because)}."
+    for name, measurements in runs:
+        if lookup(measurements, "throughput.limit.of") not in (None, "server"):
+            reason = lookup(measurements, "throughput.limit.because")
+            yield f"The highest call rate of the {name} may not be the server's limit: {clean(reason)}."

@@ -105,14 +105,14 @@ def report(
     ``new_program`` has the variables that name the new build, if this playbook started its runs.
     """
     documents = [*base.documents, *new.documents]
-    differing = condition_differences(documents)
+    differences = condition_differences(documents)
     sides = {"base": base, "new": new}
-    differing += [
+    differences += [
         f"The {side} runs tested several programs." for side, runs in sides.items() if len(describe_programs(runs)) > 1
     ]
-    unlike: list[str] = []
-    if differing and not (same_settings or error):
-        error, unlike = UNLIKE, differing
+    fatal_differences: list[str] = []
+    if differences and not (same_settings or error):
+        error, fatal_differences = UNLIKE, differences
     # The runs of a round have the same settings, so it does not matter if those of the rounds differ.
     error = error or (changed_settings_error(documents) if same_settings and not paired_values(base, new) else "")
     gate = _with_sizes(decide(base, new, threshold, error), sizes)
@@ -125,13 +125,13 @@ def report(
     notes = [f"The programs ran {method}."] if method else []
     if paired:
         notes.append(PAIRED)
-    notes += [*differing, *remarks(sides), *caveats]
+    notes += [*differences, *remarks(sides), *caveats]
     shown = [change for change in gate.changes if _deserves_row(change, gate.changes)]
     hidden = [change for change in gate.changes if change not in shown]
     if noisy := [change.measure.label for change in hidden if change.verdict == UNKNOWN and not change.measure.part_of]:
         notes.append(f"Not decided: {truncate_list(noisy, 6)}.")
     sections = [_measurements(shown, hidden, threshold)] if gate.changes else []
-    data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
+    data = {"threshold": threshold, "differences": differences, "changes": list(map(_data, gate.changes))}
     data |= {"method": method} if method else {}
     gains = None
     if any(document["run"].get("profiling") for document in documents):
@@ -146,12 +146,12 @@ def report(
         data["sizes"] = list(map(_size_data, sizes))
     defects = defect_report.most_telling([*gate.defects, *(change for size in sizes for change in size.rounds.defects)])
     data["defects"] = list(map(defect_report.data, defects))
-    if unlike:
+    if fatal_differences:
         advice = "Repeat one side under the conditions of the other, or use ab.yml."
-        story = Story(UNLIKE, [Block("error", UNLIKE, evidence=unlike, advice=advice)])
+        story = Story(UNLIKE, [Block("error", UNLIKE, evidence=fatal_differences, advice=advice)])
     else:
         story = tell(gate, sides, sizes, gains, defects, error=error, series=series)
-        story.caveats += [*differing, *caveats]
+        story.caveats += [*differences, *caveats]
     if gate.verdict == FASTER:
         offer = Note(f"  {qualify_command(new.documents[0]['run'], new_program or {})}")
         story.sections = [
@@ -202,9 +202,13 @@ def _profile_changes(base: RunSet, new: RunSet, changes: Sequence[Change], trace
     gains = profile_gains(base.folders, new.folders, heap=any(change.measure.id.endswith("memory") for change in moved))
     if not any(change.verdict == FASTER for change in moved):
         gains = dataclasses.replace(gains, savings=[])
-    traced = worth_tracing(changes)
-    named = trace_gains(traces, traced) if traces else []
-    return gains.after(named, []) if any(change.verdict == SLOWER for change in traced) else gains.after([], named)
+    traced_changes = worth_tracing(changes)
+    traced_gains = trace_gains(traces, traced_changes) if traces else []
+    return (
+        gains.after(traced_gains, [])
+        if any(change.verdict == SLOWER for change in traced_changes)
+        else gains.after([], traced_gains)
+    )
 
 
 def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
@@ -220,8 +224,8 @@ def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
         for size in sizes
         if size.changes
     ]
-    tail = TOLERANCE_FACTOR * max(threshold, TAIL_TOLERANCE)
-    tolerances = map(number, (TOLERANCE_FACTOR * threshold, WRITE_FACTOR * threshold, tail))
+    tail_tolerance = TOLERANCE_FACTOR * max(threshold, TAIL_TOLERANCE)
+    tolerances = map(number, (TOLERANCE_FACTOR * threshold, WRITE_FACTOR * threshold, tail_tolerance))
     items = [Note(size_report.sentence(size), styles.get(size.verdict, "")) for size in sizes]
     return Section("sizes", "Large clusters", items=items, footnote=LARGE.format(*tolerances), details=details)
 
@@ -238,9 +242,9 @@ def _deserves_row(change: Change, changes: Sequence[Change]) -> bool:
 def _measurements(shown: Sequence[Change], hidden: Sequence[Change], threshold: float) -> Section:
     """Return the table of ``shown``. Only the page also has a table of ``hidden``."""
     method = METHOD.format(number(threshold), number(max(threshold, TAIL_TOLERANCE)))
-    if tails := [change.worst_loss for change in hidden if change.verdict == NO_CHANGE and change.measure.tail]:
-        count = pluralize(len(tails), "more measurement")
-        method = f"For {count}, more than {percent_text(max(0.0, *tails))} % is ruled out. {method}"
+    if tail_bounds := [change.worst_loss for change in hidden if change.verdict == NO_CHANGE and change.measure.tail]:
+        count = pluralize(len(tail_bounds), "more measurement")
+        method = f"For {count}, more than {percent_text(max(0.0, *tail_bounds))} % is ruled out. {method}"
     details = [Section("other-measurements", "Other measurements", tables=[_table(hidden)])] if hidden else []
     tables = [_table(shown)] if shown else []
     return Section("measurements", "Measurements", tables=tables, footnote=method, details=details)
@@ -256,16 +260,16 @@ def _table(changes: Sequence[Change]) -> Table:
     )
 
 
-def _functions(gains: Gains, where: str) -> Iterator[Section]:
+def _functions(gains: Gains, suffix: str) -> Iterator[Section]:
     """Yield the functions that cost more, and those that cost less."""
     links = [Note(name, link=name) for name in gains.pages]
     details = [Section("flame-graphs", "Differential flame graphs", items=links)]
     if gains.gains or (gains.pages and not gains.savings):
         texts = [gain.sentence for gain in gains.gains] or [NO_GAIN]
-        yield Section("functions", f"Functions that cost more{where}", items=list(map(Note, texts)), details=details)
+        yield Section("functions", f"Functions that cost more{suffix}", items=list(map(Note, texts)), details=details)
         details = []
     if items := [Note(saving.sentence) for saving in gains.savings]:
-        yield Section("cheaper-functions", f"Functions that cost less{where}", items=items, details=details)
+        yield Section("cheaper-functions", f"Functions that cost less{suffix}", items=items, details=details)
 
 
 def _function_data(gains: Sequence[Gain], savings: Sequence[Gain]) -> dict[str, object]:
@@ -308,9 +312,9 @@ def _row(change: Change) -> tuple[str | Note, ...]:
 
 
 def _case(change: Change, problems: Sequence[Problem]) -> Case:
-    label, base, new, moved, _verdict = _row(change)
-    moved = moved and (f", {moved}" if change.scale else f", change in % {moved}")
-    text = f"{label}: {base}, now {new}{moved}: {verdict_text(change)}"
+    label, base, new, change_phrase, _verdict = _row(change)
+    change_phrase = change_phrase and (f", {change_phrase}" if change.scale else f", change in % {change_phrase}")
+    text = f"{label}: {base}, now {new}{change_phrase}: {verdict_text(change)}"
     state: CaseState = "failure" if change.verdict == SLOWER else "skipped" if change.verdict == UNKNOWN else "passed"
     name = f"{change.measure.id}: not worse than the base"
     related = [problem for problem in problems if state == "failure" and change.measure.id in problem.objectives]

@@ -64,11 +64,11 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
             "an idle CPU.",
             advice="Give the generator a host with an idle CPU.",
         )
-    if less := shortfalls(evidence.audit):
+    if shortfall_texts := shortfalls(evidence.audit):
         yield Finding(
             "less-offered",
             "warning",
-            f"The generator sent less than planned: {'; '.join(less)}",
+            f"The generator sent less than planned: {'; '.join(shortfall_texts)}",
             objective="calls-answered",
         )
     disturbance = lookup(evidence.audit, "managers.disturbance")
@@ -99,8 +99,8 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
 def latency(evidence: Evidence) -> Iterator[Finding]:
     calls = evidence.read("latency.calls")
     if errors := evidence.count("latency.error_count"):
-        kinds = evidence.counts("latency.errors")
-        causes = f' with "{min(kinds)}"' if list(kinds.values()) == [errors] else format_counts(kinds)
+        by_error = evidence.counts("latency.errors")
+        causes = f' with "{min(by_error)}"' if list(by_error.values()) == [errors] else format_counts(by_error)
         yield Finding(
             "latency-errors",
             "problem",
@@ -108,8 +108,8 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
             objective="calls-answered",
         )
     withheld = evidence.count("latency.withheld")
-    if silent := evidence.count("latency.unsent") - withheld:
-        sentence = f"{silent} of {calls} planned calls were not sent, because the server had not answered earlier ones"
+    if unsent := evidence.count("latency.unsent") - withheld:
+        sentence = f"{unsent} of {calls} planned calls were not sent, because the server had not answered earlier ones"
         yield Finding("latency-unanswered", "problem", sentence)
     planned, achieved = evidence.value("latency.rate_planned"), evidence.value("latency.rate_achieved")
     if planned:
@@ -129,25 +129,25 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
     lag, response = evidence.value(f"latency.send_lag.{tail}"), evidence.value(f"latency.response_time.{tail}")
     if lag is not None and response and lag > 1.0 and lag > 0.5 * response:
         generator_lag = value_at(evidence.audit, "generator.send_lag_p99_ms")
-        whose = "the generator's own send lag"
+        source = "the generator's own send lag"
         if generator_lag is not None and generator_lag < 0.5 * lag:
-            whose = "send lag: calls waited for a new connection, or for the server to accept more concurrent calls"
+            source = "send lag: calls waited for a new connection, or for the server to accept more concurrent calls"
         yield Finding(
             "send-lag",
             "warning",
-            f"{number(lag)} of the {number(response)} ms response time at {tail} is {whose}",
+            f"{number(lag)} of the {number(response)} ms response time at {tail} is {source}",
             role=BUSY,
         )
 
 
 @about("replies")
 def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
-    if wrong := evidence.count("replies.wrong"):
+    if wrong_count := evidence.count("replies.wrong"):
         yield Finding(
             "wrong-replies",
             "problem",
-            f"{wrong} of {evidence.format_count('replies.checked', 'checked reply', 'checked replies')} "
-            f"{'was' if wrong == 1 else 'were'} wrong",
+            f"{wrong_count} of {evidence.format_count('replies.checked', 'checked reply', 'checked replies')} "
+            f"{'was' if wrong_count == 1 else 'were'} wrong",
             " ".join(f"{str(example).rstrip('.')}." for example in evidence.rows("replies.examples")[:3]),
             objective="wrong-replies",
         )
@@ -156,7 +156,7 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
 @about("reads")
 def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
     """Report list calls that failed or slowed down sharply while services were being created or deleted."""
-    idle = evidence.value("latency.response_time.p50")
+    idle_median = evidence.value("latency.response_time.p50")
     for phase in (name for name in evidence.measurements if name != "steps" and evidence.get(f"{name}.reads")):
         verb = "deleted" if "services_left" in tree_at(evidence.measurements, phase) else "created"
         calls, median = (
@@ -167,8 +167,8 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
             causes = format_counts(evidence.counts(f"{phase}.reads.errors"))
             sentence = f"{errors} of {calls} failed while services were {verb}{causes}"
             yield Finding(f"reads-failed-{phase}", "note" if evidence.get("faults.faults") else "problem", sentence)
-        elif median and median > max(SLOW_READ, SLOWDOWN_FACTOR * (idle or 0.0)):
-            when_idle = f", and {number(idle)} ms in the latency phase" if idle else ""
+        elif median and median > max(SLOW_READ, SLOWDOWN_FACTOR * (idle_median or 0.0)):
+            when_idle = f", and {number(idle_median)} ms in the latency phase" if idle_median else ""
             yield Finding(
                 f"reads-slow-{phase}",
                 "warning",
@@ -180,15 +180,15 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
 @about(role=BUSY)
 def generator_overhead(evidence: Evidence) -> Iterator[Finding]:
     """Warn if most of the measured latency is overhead on the load generator's host rather than time in Warren."""
-    for name in (tail_of(evidence.get("latency.response_time")), "p50"):
-        alone = evidence.value(f"latency.calibration.response_time.{name}")
-        response = evidence.value(f"latency.response_time.{name}")
-        if alone is not None and response and response > 1.0 and alone > 0.5 * response:
+    for percentile in (tail_of(evidence.get("latency.response_time")), "p50"):
+        overhead = evidence.value(f"latency.calibration.response_time.{percentile}")
+        response = evidence.value(f"latency.response_time.{percentile}")
+        if overhead is not None and response and response > 1.0 and overhead > 0.5 * response:
             yield Finding(
                 "host-floor",
                 "warning",
-                f"Most of the {name} of {number(response)} ms comes from the generator's host: during calibration, "
-                f"calls to a dummy server on that host took {number(alone)} ms",
+                f"Most of the {percentile} of {number(response)} ms comes from the generator's host: during calibration, "
+                f"calls to a dummy server on that host took {number(overhead)} ms",
             )
             return
 
@@ -199,13 +199,13 @@ def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
     stalls = evidence.get("latency.stalls")
     if not isinstance(stalls, dict):
         return
-    period, slower = float(stalls["period"]), value_at(stalls, "slower")
-    took = f"took {number(slower)} times longer" if slower else "had to wait"
-    sentence = f"Every {number(period)} s, for about {quantity(1e3 * float(stalls['length']), 'ms')}, calls {took}"
+    period, slowdown = float(stalls["period"]), value_at(stalls, "slower")
+    effect = f"took {number(slowdown)} times longer" if slowdown else "had to wait"
+    sentence = f"Every {number(period)} s, for about {quantity(1e3 * float(stalls['length']), 'ms')}, calls {effect}"
     because = _describe_matching_timers(evidence, period)
-    started, first = evidence.value("latency.started"), value_at(stalls, "first")
-    if started is not None and first is not None:
-        began = datetime.datetime.fromtimestamp(started + first, datetime.UTC)
+    started, first_offset = evidence.value("latency.started"), value_at(stalls, "first")
+    if started is not None and first_offset is not None:
+        began = datetime.datetime.fromtimestamp(started + first_offset, datetime.UTC)
         because += f" The first stall was at {began:%H:%M:%S}.{began.microsecond // 100_000} UTC."
     yield Finding("periodic-stall", "warning", f"{sentence}, in {stalls['seen']} of {stalls['cycles']} cycles", because)
 
@@ -213,18 +213,18 @@ def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
 def _describe_matching_timers(evidence: Evidence, period: float) -> str:
     """Return a message that names, as possible causes of a periodic stall, the Warren timers with the same period."""
 
-    def matches(other: float) -> bool:
-        return abs(other - period) < 0.03 * period
+    def matches(seconds: float) -> bool:
+        return abs(seconds - period) < 0.03 * period
 
-    measured = evidence.scheduler_period
-    assumed = [
+    measured_period = evidence.scheduler_period
+    assumed_timers = [
         name
-        for every, name in TIMERS
-        if matches(every / evidence.clock_factor) and not (measured and name == "the scheduler")
+        for timer_period, name in TIMERS
+        if matches(timer_period / evidence.clock_factor) and not (measured_period and name == "the scheduler")
     ]
-    names = ["the scheduler, as measured"] if measured and matches(measured) else []
-    if assumed:
-        names.append(f"{' and '.join(assumed)} (assumed)")
+    names = ["the scheduler, as measured"] if measured_period and matches(measured_period) else []
+    if assumed_timers:
+        names.append(f"{' and '.join(assumed_timers)} (assumed)")
     if names:
         return f"The stalls match the period of {', and of '.join(names)}; a period alone does not prove the cause."
     hint = "every minute, such as cron jobs" if matches(MINUTE) else "at that interval"
@@ -233,11 +233,11 @@ def _describe_matching_timers(evidence: Evidence, period: float) -> str:
 
 @about("calls")
 def throughput(evidence: Evidence) -> Iterator[Finding]:
-    for part, what in (("ab", "sent concurrently"), ("parallel", "by parallel clients")):
+    for part, manner in (("ab", "sent concurrently"), ("parallel", "by parallel clients")):
         if errors := evidence.count(f"throughput.{part}.error_count"):
             causes = format_counts(evidence.counts(f"throughput.{part}.errors"))
             calls = evidence.read(f"throughput.{part}.calls")
-            yield Finding(f"throughput-errors-{part}", "problem", f"{errors} of {calls} calls {what} failed{causes}")
+            yield Finding(f"throughput-errors-{part}", "problem", f"{errors} of {calls} calls {manner} failed{causes}")
     if evidence.value("throughput.highest_rate"):
         limit = evidence.get("throughput.limit.of")
         yield Finding(
@@ -251,32 +251,36 @@ def throughput(evidence: Evidence) -> Iterator[Finding]:
 @about("calls", "crash")
 def retried(evidence: Evidence) -> Iterator[Finding]:
     """Report calls that failed and were retried: as a warning, or as a note if the run injected a fault."""
-    phases = {str(phase.get("name")): counts_at(phase, "retries") for phase in evidence.phases}
-    counts = {name: sum(texts.values()) for name, texts in phases.items() if texts}
+    retries_by_phase = {str(phase.get("name")): counts_at(phase, "retries") for phase in evidence.phases}
+    counts = {name: sum(texts.values()) for name, texts in retries_by_phase.items() if texts}
     if scrapes := sum(count_at(row, "scrapes_failed") or 0 for row in evidence.table("resources.sampler")):
         counts["the collection of metrics"] = scrapes
     if not counts:
         return
-    texts: Counter[str] = sum((Counter(retries) for retries in phases.values()), Counter())
+    texts: Counter[str] = sum((Counter(retries) for retries in retries_by_phase.values()), Counter())
     total = sum(counts.values())
-    where = ": " + ", ".join(f"{count} in {name}" for name, count in counts.items())
+    by_phase = ": " + ", ".join(f"{count} in {name}" for name, count in counts.items())
     if len(counts) == 1:
-        where = f" during {min(counts)}"
+        by_phase = f" during {min(counts)}"
     yield Finding(
         "retries",
         "note" if evidence.get("faults.faults") else "warning",
-        f"{pluralize(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated{where}"
+        f"{pluralize(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated{by_phase}"
         f"{format_counts(dict(texts.most_common()))}",
     )
 
 
 def generator(evidence: Evidence) -> Iterator[Finding]:
-    shared: list[str] = []
+    neighbours: list[str] = []
     for part in [evidence.audit, *evidence.audit.values()]:
         if isinstance(part, dict) and isinstance(part.get("shares_host_with"), list):
-            shared += [str(name) for name in part["shares_host_with"] if str(name) not in shared]
-    if shared:
-        names = shared[0] if len(shared) == 1 else f"{', '.join(shared[:3])}{' and more' if len(shared) > 3 else ''}"
+            neighbours += [str(name) for name in part["shares_host_with"] if str(name) not in neighbours]
+    if neighbours:
+        names = (
+            neighbours[0]
+            if len(neighbours) == 1
+            else f"{', '.join(neighbours[:3])}{' and more' if len(neighbours) > 3 else ''}"
+        )
         yield Finding("shared-host", "warning", f"The generator shared the CPU of its host with {names}")
 
 

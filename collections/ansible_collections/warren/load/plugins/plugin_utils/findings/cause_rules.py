@@ -64,30 +64,30 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
     container. It therefore applies only if the workers were late, and the manager made enough commits to spend half
     of its time syncing, for two heartbeat intervals.
     """
-    syncing = {text_at(site, "process"): site for site in evidence.table("sites") if site["kind"] == "disk"}
-    slow: list[tuple[float, str]] = []
+    sync_sites = {text_at(site, "process"): site for site in evidence.table("sites") if site["kind"] == "disk"}
+    slow_disks: list[tuple[float, str]] = []
     containers, nodes, fullest = _load_with_late_heartbeats(evidence)
     for row in evidence.processes("managers"):
-        name, sync, apply = (
+        name, sync_ms, apply_ms = (
             row.get("name"),
             value_at(row, "disk.sync_p50"),
             raft_times.histogram_mean_ms(row, raft_times.APPLY),
         )
-        share = value_at(syncing.get(str(name)), "share") or 0.0
+        share = value_at(sync_sites.get(str(name)), "share") or 0.0
         busy = (value_at(row, "seconds_syncing") or 0.0) >= 2 * HEARTBEAT
         limit = raft_times.sync_limit_ms(containers, nodes, fullest) if busy else SLOW_SYNC
-        if sync and sync > min(SLOW_SYNC, limit):
-            why = (
+        if sync_ms and sync_ms > min(SLOW_SYNC, limit):
+            limit_text = (
                 f"for {pluralize(containers, 'container')} and {pluralize(nodes, 'worker')}, "
                 if limit < SLOW_SYNC
                 else ""
             )
-            why += f"limit {quantity(min(SLOW_SYNC, limit), 'ms')}"
-            measured = f"a sync took {quantity(sync, 'ms')} before the load ({why})"
-            slow.append((sync, f"The disk of {name} is slow: {measured}{_commit_time(row)}"))
-        elif apply and apply > SLOW_APPLY and share >= 50:
-            measured = f"Warren was syncing in {share:.0f} % of the samples"
-            slow.append((apply / 2, f"The disk of {name} was slow under load: {measured}{_commit_time(row)}"))
+            limit_text += f"limit {quantity(min(SLOW_SYNC, limit), 'ms')}"
+            detail = f"a sync took {quantity(sync_ms, 'ms')} before the load ({limit_text})"
+            slow_disks.append((sync_ms, f"The disk of {name} is slow: {detail}{_commit_time(row)}"))
+        elif apply_ms and apply_ms > SLOW_APPLY and share >= 50:
+            detail = f"Warren was syncing in {share:.0f} % of the samples"
+            slow_disks.append((apply_ms / 2, f"The disk of {name} was slow under load: {detail}{_commit_time(row)}"))
         if (
             (free := value_at(row, "disk.free")) is not None
             and free < MIN_FREE_DISK_MB
@@ -95,15 +95,17 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
         ):
             sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
             yield Finding("disk-full", "warning", sentence, advice="Free space in the manager's data directory.")
-    if slow:
-        yield _hardware(evidence, "slow-disk", *max(slow), f"Put the managers' data on a faster disk. {KEEP_SYNCS}")
+    if slow_disks:
+        yield _hardware(
+            evidence, "slow-disk", *max(slow_disks), f"Put the managers' data on a faster disk. {KEEP_SYNCS}"
+        )
 
 
 def _hardware(evidence: Evidence, name: str, delay_ms: float, sentence: str, advice: str) -> Finding:
     commits = (raft_times.histogram_mean_ms(row, raft_times.COMMIT) for row in evidence.processes("managers"))
-    seen = {"delay": delay_ms, "commit": max(filter(None, commits), default=None)}
+    facts = {"delay": delay_ms, "commit": max(filter(None, commits), default=None)}
     finding = Finding(name, "warning", sentence, advice=advice, role=HARDWARE)
-    return explaining(finding, evidence.explained_by(HARDWARE, seen))
+    return explaining(finding, evidence.explained_by(HARDWARE, facts))
 
 
 def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
@@ -112,20 +114,20 @@ def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
     The limit for a sync assumes a commit for each container of a heartbeat, so the counted commits must confirm it.
     """
     if sizes := evidence.table("capacity.sizes"):
-        failed = bracketing_rows(sizes)[1]
-        if not (failed and any(failure["cause"] in (*WORKER_CAUSES, "scheduler") for failure in failed["failures"])):
+        size = bracketing_rows(sizes)[1]
+        if not (size and any(failure["cause"] in (*WORKER_CAUSES, "scheduler") for failure in size["failures"])):
             return 0, 0, 0
-        containers, nodes = failed["containers"], failed["nodes"]
+        containers, nodes = size["containers"], size["nodes"]
         # At worst, the replicas of all other services are on one worker.
-        return containers, nodes, containers - failed.get("per_node", 0) * max(0, nodes - 1)
-    late = (
+        return containers, nodes, containers - size.get("per_node", 0) * max(0, nodes - 1)
+    were_late = (
         evidence.count("hollow.missed_deadlines")
         or any(value_at(row, "log.heartbeats_failed") for row in evidence.processes())
         or "containers" in evidence.missed_families
     )
-    if not (late and (placed := evidence.counts("await.placement").values())):
+    if not (were_late and (per_worker := evidence.counts("await.placement").values())):
         return 0, 0, 0
-    return sum(placed), max(len(placed), count_at(evidence.environment, "workers_ready") or 0), max(placed)
+    return sum(per_worker), max(len(per_worker), count_at(evidence.environment, "workers_ready") or 0), max(per_worker)
 
 
 def network(evidence: Evidence) -> Iterator[Finding]:
@@ -134,8 +136,8 @@ def network(evidence: Evidence) -> Iterator[Finding]:
     if trips and (slowest := max(trips, key=lambda trip: trip[0]))[0] > SLOW_ROUND_TRIP:
         ms, row, peer = slowest
         leader = max(managers, key=lambda manager: raft_times.histogram_mean_ms(manager, raft_times.COMMIT) or 0.0)
-        measured = f"a round trip from {row['name']} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
-        sentence = f"The network between the managers is slow: {measured}{_commit_time(leader)}"
+        detail = f"a round trip from {row['name']} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
+        sentence = f"The network between the managers is slow: {detail}{_commit_time(leader)}"
         yield _hardware(
             evidence, "slow-network", ms, sentence, "Put the managers closer together, such as in one region."
         )
@@ -148,31 +150,31 @@ def _commit_time(manager: Measurements) -> str:
 
 def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
     """Report the functions in Warren's code that explain a failed objective, strongest evidence first."""
-    missed = evidence.missed_families
-    best: dict[tuple[object, ...], tuple[float, Measurements, set[Miss]]] = {}
+    missed_families = evidence.missed_families
+    suspects: dict[tuple[object, ...], tuple[float, Measurements, set[Miss]]] = {}
     for site in evidence.table("sites"):
         if weights := _weights(site, evidence):
             key = (site["kind"], site["function"], site.get("rpc"))
-            known = best.get(key, (0.0, site, set()))
+            previous = suspects.get(key, (0.0, site, set()))
             weight = max(weights.values())
-            better = (weight, amount(site)) >= (known[0], amount(known[1]))
-            best[key] = (max(weight, known[0]), site if better else known[1], known[2].union(weights))
-    ranked = sorted(best.values(), key=lambda suspect: -suspect[0])
-    for place, (weight, site, misses) in enumerate(ranked):
+            better = (weight, amount(site)) >= (previous[0], amount(previous[1]))
+            suspects[key] = (max(weight, previous[0]), site if better else previous[1], previous[2].union(weights))
+    ranked = sorted(suspects.values(), key=lambda suspect: -suspect[0])
+    for rank, (weight, site, misses) in enumerate(ranked):
         families = {miss.family for miss in misses}
-        rivals = [[other[0] for other in ranked[:place] if miss in other[2]] for miss in misses]
+        rivals = [[other[0] for other in ranked[:rank] if miss in other[2]] for miss in misses]
         if all(len(better) >= MAX_CAUSES or weight < MIN_SCORE_FRACTION * max(better, default=0) for better in rivals):
             continue
-        if site.get("state") == "running" and ("cpu", site["function"], None) in best:
+        if site.get("state") == "running" and ("cpu", site["function"], None) in suspects:
             continue
-        severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
+        severity = "problem" if families & missed_families else "warning" if families & {"memory", "leaks"} else "note"
         state = _state(site)
         name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
         finding = Finding(
             name, severity, _sentence(site), KEEP_SYNCS if state == "disk" else "", role=_ROLES.get(state, PROFILE)
         )
         yield with_profile_view(explaining(finding, misses), site)
-    for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed else ():
+    for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed_families else ():
         yield Finding("capture-failed", "note", error)
 
 
@@ -184,8 +186,8 @@ def _state(site: Measurements) -> str:
 def scheduler_stalls(evidence: Evidence) -> Iterator[Finding]:
     if "scheduler-latency" in evidence.missed and (waits := cause_evidence.scheduling_outlier(evidence.measurements)):
         median, longest = (quantity(seconds, "s") for seconds in waits)
-        measured = f"half of the probe services were placed within {median}, but the slowest took {longest}"
-        yield Finding("scheduler-stalls", "warning", f"The scheduler stalls at times: {measured}")
+        detail = f"half of the probe services were placed within {median}, but the slowest took {longest}"
+        yield Finding("scheduler-stalls", "warning", f"The scheduler stalls at times: {detail}")
 
 
 def amount(site: Measurements) -> float:
@@ -201,31 +203,33 @@ def _weights(site: Measurements, evidence: Evidence) -> dict[Miss, float]:
     misses = [miss for miss in evidence.misses if miss.family in families and AMOUNT in miss.traits]
     # A profile is also taken for a value that later recovers, or for growth that no objective limits.
     misses += [Miss("", family, frozenset({AMOUNT})) for family in families - {miss.family for miss in misses}]
-    seen = site | {"mapped_peak": text_at(evidence.manager_with_mapped_peak(), "name") == site["process"]}
+    facts = site | {"mapped_peak": text_at(evidence.manager_with_mapped_peak(), "name") == site["process"]}
     return {
-        miss: weight for miss in misses if (weight := evidence.causes.weight(f"profile {site['kind']}", miss, seen))
+        miss: weight for miss in misses if (weight := evidence.causes.weight(f"profile {site['kind']}", miss, facts))
     }
 
 
 def _sentence(site: Measurements) -> str:
-    process, total, place = site["process"], value_at(site, "total") or 0.0, where(site)
+    process, total, location = site["process"], value_at(site, "total") or 0.0, where(site)
     share, state = f"{value_at(site, 'share') or 0:.0f} %", _STATES.get(text_at(site, "state"), "")
     if site["kind"] == "cpu":
-        used = f"{number(total)} cores while profiled"
-        return f"{share} of the CPU time of {process}, which used {used}, is spent in {place}"
+        cores = f"{number(total)} cores while profiled"
+        return f"{share} of the CPU time of {process}, which used {cores}, is spent in {location}"
     if site["kind"] == "heap":
-        return f"{share} of the {quantity(total, 'MB')} heap of {process} was allocated in {place}"
+        return f"{share} of the {quantity(total, 'MB')} heap of {process} was allocated in {location}"
     if site["kind"] == "goroutines":
-        return f"{share} of the {pluralize(round(total), 'goroutine')} of {process} are in {place}"
-    sentence = f"{share} of the {site.get('rpc')} calls in progress on {process} were {state} in {place}"
+        return f"{share} of the {pluralize(round(total), 'goroutine')} of {process} are in {location}"
+    sentence = f"{share} of the {site.get('rpc')} calls in progress on {process} were {state} in {location}"
     if site["kind"] == "scheduler":
-        sentence = f"In {share} of the samples, the scheduler of {process} was {state} in {place}"
+        sentence = f"In {share} of the samples, the scheduler of {process} was {state} in {location}"
     elif site["kind"] == "worker":
-        sentence = f"{share} of the active goroutines of {process} were {state} in {place}"
+        sentence = f"{share} of the active goroutines of {process} were {state} in {location}"
     if holder := tree_at(site, "holder"):
-        doing = _STATES.get(text_at(holder, "state"), "")
-        role = "The commits were waiting for" if site.get("state") == "raft" else "The likely holder is"
-        sentence += f". {role} a goroutine that was {doing} in {', called by '.join(texts_at(holder, 'frames')[:2])}"
+        holder_state = _STATES.get(text_at(holder, "state"), "")
+        lead_in = "The commits were waiting for" if site.get("state") == "raft" else "The likely holder is"
+        sentence += (
+            f". {lead_in} a goroutine that was {holder_state} in {', called by '.join(texts_at(holder, 'frames')[:2])}"
+        )
     return sentence
 
 

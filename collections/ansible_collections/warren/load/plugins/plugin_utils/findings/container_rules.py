@@ -52,12 +52,12 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "create-failed", severity, f"{failed} of {services} creates failed{causes}", objective="failed-creations"
         )
-    if probes := evidence.count("create.probes_failed"):
+    if failed_probes := evidence.count("create.probes_failed"):
         causes = format_counts(evidence.counts("latency.probes.errors") or evidence.counts("await.probes.errors"))
         yield Finding(
             "create-probes",
             "problem",
-            f"{pluralize(probes, 'probe service')} could not be created{causes}",
+            f"{pluralize(failed_probes, 'probe service')} could not be created{causes}",
             objective="failed-creations",
         )
     if ambiguous:
@@ -99,35 +99,37 @@ def running(evidence: Evidence) -> Iterator[Finding]:
     if missing := evidence.count("await.unscheduled"):
         states["without a record"] = missing
     duration = evidence.value("await.duration")
-    after = f" after {number(duration)} s" if duration is not None else ""
-    seen, late, advice = list(map(str, evidence.rows("await.missing"))), "", ""
+    after_text = f" after {number(duration)} s" if duration is not None else ""
+    details, caveat, advice = list(map(str, evidence.rows("await.missing"))), "", ""
     if evidence.count("hollow.missed_deadlines"):
-        late = "Workers missed heartbeat deadlines, so the managers may not know which containers are running."
+        caveat = "Workers missed heartbeat deadlines, so the managers may not know which containers are running."
     elif evidence.value("await.nodes_ready") == 0:
-        seen = seen or ["No node was ready to run the containers."]
+        details = details or ["No node was ready to run the containers."]
     elif evidence.stuck_on_workers() and not evidence.get("failed_starts.is_cause"):
-        placed, started = evidence.read("await.scheduling_latency.max"), evidence.read("containers.started")
-        seen.insert(0, f"All were placed within {placed} s, but containerd had started {started} of them by the end.")
+        longest, started = (evidence.read("await.scheduling_latency.max"), evidence.read("containers.started"))
+        details.insert(
+            0, f"All were placed within {longest} s, but containerd had started {started} of them by the end."
+        )
     if not at_end and states.keys() == {"pending"} and _may_be_pulling(evidence):
         advice = (
             "The workers may still be pulling the image: -e warren_load_image_pull=before pulls it before the load."
         )
-    because = " ".join(filter(None, (advice, *seen, late)))
+    because = " ".join(filter(None, (advice, *details, caveat)))
     yield Finding(
         "not-running",
         "problem",
-        f"{int(at_end)} of {int(expected)} containers ran{after}{format_counts(states, 'the others')}",
+        f"{int(at_end)} of {int(expected)} containers ran{after_text}{format_counts(states, 'the others')}",
         because,
         objective="containers-running",
-        details=seen,
+        details=details,
         advice=advice,
     )
     if evidence.get("failed_starts.reasons"):
         return
     # Only a worker's log shows why a container does not start.
     workers = worker_rows(tree_at(evidence.measurements, "resources"))
-    complaints = {row.get("name"): lookup(row, "log.first_error") for row in workers}
-    for name, line in [(name, line) for name, line in complaints.items() if line][:MAX_HOSTS_NAMED]:
+    first_errors = {row.get("name"): lookup(row, "log.first_error") for row in workers}
+    for name, line in [(name, line) for name, line in first_errors.items() if line][:MAX_HOSTS_NAMED]:
         yield Finding(f"not-running-{name}", "problem", f"First error logged by {name}: {line}")
 
 
@@ -135,17 +137,17 @@ def running(evidence: Evidence) -> Iterator[Finding]:
 def containers_died(evidence: Evidence) -> Iterator[Finding]:
     """Report containers that died, and deaths that Warren failed to notice."""
     for row in evidence.table("containers.deaths")[:MAX_HOSTS_NAMED]:
-        how = "out of memory" if row["out_of_memory"] else f"with exit code {row['exit_code']}"
-        how = "with an unknown exit code" if row["exit_code"] is None else how
+        manner = "out of memory" if row["out_of_memory"] else f"with exit code {row['exit_code']}"
+        manner = "with an unknown exit code" if row["exit_code"] is None else manner
         single = row["count"] == 1
         age = f", {read(row, 'age')} s after {'it' if single else 'they'} began" if row["age"] is not None else ""
         because = f"Warren did not replace {'it' if single else 'them'}."
         if row["replaced"]:
-            which = "it after" if single else f"{row['replaced']} of them after a median of"
-            because = f"Warren replaced {which} {read(row, 'replaced_after')} s."
+            replacement = "it after" if single else f"{row['replaced']} of them after a median of"
+            because = f"Warren replaced {replacement} {read(row, 'replaced_after')} s."
         if row["noticed"]:
             because += f" Warren's records showed the exit after {read(row, 'noticed_after')} s."
-        sentence = f"{pluralize(int(require(row, 'count')), 'container')} on {row['host']} ended {how}{age}"
+        sentence = f"{pluralize(int(require(row, 'count')), 'container')} on {row['host']} ended {manner}{age}"
         yield Finding(
             f"containers-died-{row['host']}-{row['exit_code']}",
             "problem",
@@ -176,14 +178,16 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
 def unreplaced(evidence: Evidence) -> Iterator[Finding]:
     for key, step in kills(evidence.measurements).items():
         if step["unreplaced"]:
-            listed = int(require(step, "still_running"))
-            noticed = f"Warren still listed {listed} as running." if listed else "Warren had noticed their end."
+            still_running = int(require(step, "still_running"))
+            notice = (
+                f"Warren still listed {still_running} as running." if still_running else "Warren had noticed their end."
+            )
             yield Finding(
                 f"unreplaced-{key}",
                 "problem",
                 f"Step {key}: {step['unreplaced']} of {pluralize(int(require(step, 'killed')), 'killed container')} "
                 f"had no running replacement after {read(step, 'time')} s",
-                " ".join([noticed, *_describe_unreplaced(step)]),
+                " ".join([notice, *_describe_unreplaced(step)]),
                 objective="containers-replaced",
             )
 
@@ -215,45 +219,45 @@ def untested_exit(evidence: Evidence) -> Iterator[Finding]:
 
 @about("placement")
 def placement(evidence: Evidence) -> Iterator[Finding]:
-    nodes = evidence.counts("await.placement")
-    total = sum(nodes.values())
-    ready = max(evidence.count("await.nodes_ready"), len(nodes))
+    count_by_node = evidence.counts("await.placement")
+    total = sum(count_by_node.values())
+    ready = max(evidence.count("await.nodes_ready"), len(count_by_node))
     if total < 2 or ready < 2:
         return
-    name = max(nodes, key=lambda node: nodes[node])
-    most = nodes[name]
-    if most == total:
+    fullest_node = max(count_by_node, key=lambda node: count_by_node[node])
+    largest = count_by_node[fullest_node]
+    if largest == total:
         sentence = f"{total} of {total} containers were placed on one of {ready} nodes"
         yield Finding(
             "placement", "warning", sentence, PLACEMENT.link, objective="worker-spread", defects=[PLACEMENT.id]
         )
-    elif most > math.ceil(total / ready) and (most >= 2 * total / ready or most > 0.6 * total):
-        sentence = f"{most} of {total} containers were placed on {name}, one of {ready} nodes"
+    elif largest > math.ceil(total / ready) and (largest >= 2 * total / ready or largest > 0.6 * total):
+        sentence = f"{largest} of {total} containers were placed on {fullest_node}, one of {ready} nodes"
         yield Finding("placement", "warning", sentence)
-    elif len(nodes) < min(ready, total):
-        yield Finding("placement", "note", f"{total} containers were placed on {len(nodes)} of {ready} nodes")
+    elif len(count_by_node) < min(ready, total):
+        yield Finding("placement", "note", f"{total} containers were placed on {len(count_by_node)} of {ready} nodes")
 
 
 def _scheduler_period(evidence: Evidence) -> tuple[float, str]:
     """Return the scheduler's period in seconds, and whether it was measured or assumed."""
-    if measured := evidence.scheduler_period:
-        return measured, "as measured"
+    if period := evidence.scheduler_period:
+        return period, "as measured"
     return SCHEDULER_TICK / evidence.clock_factor, "assumed"
 
 
 @about("containers")
 def scheduling(evidence: Evidence) -> Iterator[Finding]:
-    measured, usual = evidence.scheduler_period, SCHEDULER_TICK / evidence.clock_factor
+    measured, assumed = evidence.scheduler_period, SCHEDULER_TICK / evidence.clock_factor
     if measured:
-        changed = abs(measured - usual) > 0.1 * usual
+        changed = abs(measured - assumed) > 0.1 * assumed
         yield Finding(
             "scheduler-period",
-            "warning" if changed and measured > usual else "note",
+            "warning" if changed and measured > assumed else "note",
             f"The scheduler ran every {number(measured)} s",
-            f"The plan assumed {number(usual)} s." if changed and evidence.clock_factor == 1 else "",
+            f"The plan assumed {number(assumed)} s." if changed and evidence.clock_factor == 1 else "",
         )
-    if (rate := evidence.value("await.scheduler.rate")) and (took := evidence.value("await.scheduler.duration")):
-        sentence = f"The scheduler placed the load in {number(took)} s, at {number(rate / 60)} containers a second"
+    if (rate := evidence.value("await.scheduler.rate")) and (duration := evidence.value("await.scheduler.duration")):
+        sentence = f"The scheduler placed the load in {number(duration)} s, at {number(rate / 60)} containers a second"
         because = "This includes the time of the creates, and the wait for the scheduler's first pass."
         yield Finding("scheduling", "note", sentence, because)
 
@@ -318,11 +322,11 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
 
 @about("containers")
 def polling(evidence: Evidence) -> Iterator[Finding]:
-    spent, duration = evidence.value("await.poll_time"), evidence.value("await.duration")
-    if evidence.count("await.polls") > 1 and spent is not None and duration and spent > 0.1 * duration:
+    poll_time, duration = evidence.value("await.poll_time"), evidence.value("await.duration")
+    if evidence.count("await.polls") > 1 and poll_time is not None and duration and poll_time > 0.1 * duration:
         yield Finding(
             "polling",
             "warning",
-            f"Polling for running containers took {number(spent)} of {number(duration)} s, so the polling itself "
+            f"Polling for running containers took {number(poll_time)} of {number(duration)} s, so the polling itself "
             "added load",
         )

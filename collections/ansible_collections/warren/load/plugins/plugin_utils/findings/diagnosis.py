@@ -63,8 +63,8 @@ class ClusterSnapshot:
 
     def expected_processes(self, kind: str = "") -> t.Iterator[tuple[str, Process]]:
         """Yield (host, process) for every expected process, or only for those of the given kind."""
-        for host, seen in self.hosts.items():
-            for row in seen.get("processes", []):
+        for host, evidence in self.hosts.items():
+            for row in evidence.get("processes", []):
                 if not kind or row["kind"] == kind:
                     yield host, row
 
@@ -85,9 +85,9 @@ class ClusterSnapshot:
 Check = t.Callable[[ClusterSnapshot], t.Iterator[Finding]]
 
 
-def _restart(picture: ClusterSnapshot, advice: str, *, manager: bool = False, anew: bool = False) -> str:
+def _restart(snapshot: ClusterSnapshot, advice: str, *, manager: bool = False, anew: bool = False) -> str:
     """Complete advice to start nodes: workers, a ``manager``, or the whole cluster ``anew``."""
-    if not picture.ours:
+    if not snapshot.ours:
         empty = " on empty data directories" if anew else ""
         return (
             f"{advice}{empty}. Do that yourself: these playbooks start nodes only with warren_load_binary "
@@ -95,7 +95,7 @@ def _restart(picture: ClusterSnapshot, advice: str, *, manager: bool = False, an
         )
     if anew:
         return advise(f"{advice} with cluster-up, after you have deleted its data", "cluster-down", wipe="true")
-    if manager and not picture.embedded:  # only the sandbox's managers always start on empty folders
+    if manager and not snapshot.embedded:  # only the sandbox's managers always start on empty folders
         return advise(
             f"{advice} with cluster-up, which must delete a stopped manager's data", "cluster-up", wipe="true"
         )
@@ -117,12 +117,12 @@ def _grouped_finding(
     """
     if not evidence_by_name:
         return
-    (first, how), *_rest = evidence_by_name.items()
+    (first_name, first_evidence), *_rest = evidence_by_name.items()
     sentence = singular if len(evidence_by_name) == 1 else plural
     yield Finding(
         check,
         sentence.format(who=_names(evidence_by_name), count=len(evidence_by_name)),
-        how if len(evidence_by_name) == 1 else f"{first}: {how}",
+        first_evidence if len(evidence_by_name) == 1 else f"{first_name}: {first_evidence}",
         remedy,
     )
 
@@ -147,33 +147,33 @@ def _is_are(names: t.Sequence[str]) -> str:
     return "is" if len(set(names)) == 1 else "are"
 
 
-def check_hosts_reachable(picture: ClusterSnapshot) -> t.Iterator[Finding]:
+def check_hosts_reachable(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that all hosts are reachable. Covers "Manager VM not running" in Warren's guide."""
-    for trouble in _troubles(picture):
+    for trouble in _troubles(snapshot):
         if not trouble.unreachable:
             remedy = "Check that Ansible can run modules on the host: they need Python, and sudo if you use it."
-        elif picture.provider:
+        elif snapshot.provider:
             remedy = "Run hosts-up to start or repair the hosts."
         else:
             remedy = "Check that the host is running and that you can log in."
         yield Finding("hosts", f"{folded(trouble.hosts)} {trouble.predicate}.", f"{trouble.cause}.", remedy)
 
 
-def _troubles(picture: ClusterSnapshot) -> list[Trouble]:
+def _troubles(snapshot: ClusterSnapshot) -> list[Trouble]:
     return by_reason(
-        (host, {"msg": seen["error"], "unreachable": not seen.get("reached")})
-        for host, seen in picture.hosts.items()
-        if seen.get("error")
+        (host, {"msg": evidence["error"], "unreachable": not evidence.get("reached")})
+        for host, evidence in snapshot.hosts.items()
+        if evidence.get("error")
     )
 
 
-def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
+def check_managers_running(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the managers are running, and search their logs for the cause if not.
 
     Covers "Warren manager process not running" in Warren's guide.
     """
-    stopped: dict[str, dict[str, str]] = {}
-    for host, row in picture.expected_processes("manager"):
+    stopped_by_remedy: dict[str, dict[str, str]] = {}
+    for host, row in snapshot.expected_processes("manager"):
         if row["pid"]:
             continue
         signs = row.get("signs", {})
@@ -186,55 +186,62 @@ def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             advice = "Free disk space on the host, and start the manager again"
         elif "panic" in signs:
             advice = "The manager's log has the stack trace. Start the manager again"
-        remedy = _restart(picture, advice, manager=True, anew="bootstrap" in signs)
-        stopped.setdefault(remedy, {})[host] = _exit_evidence(row)
-    for remedy, known in stopped.items():
-        several = "{count} managers are not running: {who}."
-        yield from _grouped_finding("managers", known, "The manager on {who} is not running.", several, remedy)
+        remedy = _restart(snapshot, advice, manager=True, anew="bootstrap" in signs)
+        stopped_by_remedy.setdefault(remedy, {})[host] = _exit_evidence(row)
+    for remedy, by_host in stopped_by_remedy.items():
+        plural = "{count} managers are not running: {who}."
+        yield from _grouped_finding("managers", by_host, "The manager on {who} is not running.", plural, remedy)
 
 
-def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
+def check_workers_running(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the workers are running and registered. Covers "No workers registered" in Warren's guide."""
-    dead = [
-        host for host in picture.workers for _h, row in picture.expected_processes() if _h == host and not row["pid"]
+    dead_hosts = [
+        host
+        for host in snapshot.workers
+        for process_host, row in snapshot.expected_processes()
+        if process_host == host and not row["pid"]
     ]
-    stopped: dict[str, dict[str, str]] = {}
+    stopped_by_remedy: dict[str, dict[str, str]] = {}
     for name, row in (
-        (host, row) for host, row in picture.expected_processes() if host in dead and row["name"] in dead
+        (host, row) for host, row in snapshot.expected_processes() if host in dead_hosts and row["name"] in dead_hosts
     ):
-        remedy = _restart(picture, "Start it")
+        remedy = _restart(snapshot, "Start it")
         signs = row.get("signs", {})
         if "containerd" in signs:
-            remedy = _restart(picture, "The worker needs containerd and runc: install them on its host, then start it")
+            remedy = _restart(snapshot, "The worker needs containerd and runc: install them on its host, then start it")
         elif "certificate" in signs:
             remedy = _restart(
-                picture, "The worker has another cluster's certificates, so start the cluster again", anew=True
+                snapshot, "The worker has another cluster's certificates, so start the cluster again", anew=True
             )
         elif "not_leader" in signs:
-            remedy = _restart(picture, "The worker's manager is not the leader: connect the worker to the leader")
-        stopped.setdefault(remedy, {})[name] = _exit_evidence(row)
-    for remedy, known in stopped.items():
-        several = "{count} workers are not running: {who}."
-        yield from _grouped_finding("workers", known, "The worker on {who} is not running.", several, remedy)
-    if "node_list" not in picture.cluster:
+            remedy = _restart(snapshot, "The worker's manager is not the leader: connect the worker to the leader")
+        stopped_by_remedy.setdefault(remedy, {})[name] = _exit_evidence(row)
+    for remedy, by_host in stopped_by_remedy.items():
+        plural = "{count} workers are not running: {who}."
+        yield from _grouped_finding("workers", by_host, "The worker on {who} is not running.", plural, remedy)
+    if "node_list" not in snapshot.cluster:
         return
-    nodes = {node["name"]: node["status"] for node in picture.cluster["node_list"]}
-    missing = [host for host in picture.workers if nodes.keys().isdisjoint(picture.node_ids(host)) and host not in dead]
+    status_by_node = {node["name"]: node["status"] for node in snapshot.cluster["node_list"]}
+    missing = [
+        host
+        for host in snapshot.workers
+        if status_by_node.keys().isdisjoint(snapshot.node_ids(host)) and host not in dead_hosts
+    ]
     # A ready node that was found on no host may be that of a host that could not be inspected.
-    located = {node for host in (*picture.workers, *picture.hosts) for node in picture.node_ids(host)}
-    renamed = [name for name, status in nodes.items() if status == "ready" and name not in located]
-    if len(missing) > len(renamed):
+    located_ids = {node for host in (*snapshot.workers, *snapshot.hosts) for node in snapshot.node_ids(host)}
+    unlocated = [name for name, status in status_by_node.items() if status == "ready" and name not in located_ids]
+    if len(missing) > len(unlocated):
         yield Finding(
             "workers",
             f"{_names(missing)} {_is_are(missing)} not registered.",
-            f"The cluster knows {len(nodes)} nodes.",
+            f"The cluster knows {len(status_by_node)} nodes.",
             _restart(
-                picture,
+                snapshot,
                 "See the worker's log in the archive. To register all workers, start the cluster again",
                 anew=True,
             ),
         )
-    if not nodes:
+    if not status_by_node:
         yield Finding(
             "workers",
             "No worker is registered.",
@@ -244,42 +251,42 @@ def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         )
 
 
-def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
+def check_leader(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the cluster has a stable leader. Covers "hangs during service creation" in Warren's guide."""
-    if picture.cluster.get("msg"):
+    if snapshot.cluster.get("msg"):
         remedy = "Check the state of the managers above."
-        if picture.uninspected:
+        if snapshot.uninspected:
             remedy = "Check that a manager runs at warren_load_endpoint, and that the generator can reach it."
-        yield Finding("leader", "The cluster does not answer.", str(picture.cluster["msg"]), remedy)
+        yield Finding("leader", "The cluster does not answer.", str(snapshot.cluster["msg"]), remedy)
         return
-    managers = picture.cluster.get("managers", [])
-    voters = picture.cluster.get("voters", [])
+    managers = snapshot.cluster.get("managers", [])
+    voters = snapshot.cluster.get("voters", [])
     answering = [row["name"] for row in managers if row["reachable"]]
-    if picture.cluster.get("leader") is None:
+    if snapshot.cluster.get("leader") is None:
         yield Finding(
             "leader",
             "The cluster has no leader, so it cannot create or delete anything.",
             f"{len(answering)} of {len(voters)} voters answer, and none leads.",
             _restart(
-                picture,
+                snapshot,
                 "A majority of the voters must run and reach each other on port 7946; if the majority is lost for "
                 "good, start the cluster again",
                 anew=True,
             ),
         )
-    down = [row["name"] for row in managers if not row["reachable"]]
-    if down and picture.cluster.get("leader"):
+    unreachable = [row["name"] for row in managers if not row["reachable"]]
+    if unreachable and snapshot.cluster.get("leader"):
         yield Finding(
             "leader",
-            f"{_names(down)} {_is_are(down)} not reachable on the API port.",
+            f"{_names(unreachable)} {_is_are(unreachable)} not reachable on the API port.",
             f"{len(answering)} of {len(managers)} managers answer; dead managers still count as Raft voters.",
-            _restart(picture, "Rejoin them", manager=True),
+            _restart(snapshot, "Rejoin them", manager=True),
         )
     yield from _grouped_finding(
         "leader",
         {
             name: f"Logged {sign['count']} times: {_format_symptom(sign)}"
-            for name, sign in picture.symptom_matches("leader_changes", "manager")
+            for name, sign in snapshot.symptom_matches("leader_changes", "manager")
             if sign["count"] > MAX_NAMES
         },
         "{who} lost and regained the leadership repeatedly.",
@@ -288,20 +295,20 @@ def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     )
 
 
-def check_cpu_and_disk(picture: ClusterSnapshot) -> t.Iterator[Finding]:
+def check_cpu_and_disk(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check the managers' CPU use and the hosts' disk space.
 
     Covers "hangs during service creation" in Warren's guide.
     """
-    busy = {
-        row["name"]: share for _host, row in picture.expected_processes("manager") if (share := row.get("cpu_share"))
+    cpu_by_manager = {
+        row["name"]: share for _host, row in snapshot.expected_processes("manager") if (share := row.get("cpu_share"))
     }
     yield from _grouped_finding(
         "load",
         {
-            name: f"The process is using {used:.0f} % of a core."
-            for name, used in busy.items()
-            if used >= BUSY_CPU_PERCENT
+            name: f"The process is using {percent:.0f} % of a core."
+            for name, percent in cpu_by_manager.items()
+            if percent >= BUSY_CPU_PERCENT
         },
         "{who} is short of CPU.",
         "{count} managers are short of CPU: {who}.",
@@ -310,31 +317,31 @@ def check_cpu_and_disk(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     yield from _grouped_finding(
         "disk",
         {
-            host: f"{free / (1 << 20):.0f} MB are left, and {seen.get('disk_used', 0):g} % are used."
-            for host, seen in picture.hosts.items()
-            if (free := seen.get("disk_free")) is not None and free < MIN_FREE_DISK_BYTES
+            host: f"{free / (1 << 20):.0f} MB are left, and {evidence.get('disk_used', 0):g} % are used."
+            for host, evidence in snapshot.hosts.items()
+            if (free := evidence.get("disk_free")) is not None and free < MIN_FREE_DISK_BYTES
         },
         "The disk of {who} is nearly full.",
         "The disks of {count} hosts are nearly full: {who}.",
-        _restart(picture, "Raft stops when the disk is full: free some space, or start the cluster again", anew=True),
+        _restart(snapshot, "Raft stops when the disk is full: free some space, or start the cluster again", anew=True),
     )
     yield from _grouped_finding(
         "disk",
-        {name: f"Its log: {_format_symptom(sign)}" for name, sign in picture.symptom_matches("disk")},
+        {name: f"Its log: {_format_symptom(sign)}" for name, sign in snapshot.symptom_matches("disk")},
         "The disk of {who} was full.",
         "The disks of {count} processes were full: {who}.",
         "Free some disk space.",
     )
 
 
-def check_memory(picture: ClusterSnapshot) -> t.Iterator[Finding]:
+def check_memory(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check each process's memory use against the limits under "High memory usage during test" in Warren's guide."""
     for kind, limit in MEMORY_LIMITS.items():
         yield from _grouped_finding(
             "memory",
             {
                 row["name"]: f"The process uses {rss / (1 << 20):.0f} MB."
-                for _host, row in picture.expected_processes(kind)
+                for _host, row in snapshot.expected_processes(kind)
                 if (rss := row.get("rss") or 0) > limit
             },
             f"{{who}} uses more memory than the load testing guide's {limit >> 20} MB for a {kind}.",
@@ -343,32 +350,32 @@ def check_memory(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         )
 
 
-def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
+def check_scheduling(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that containers are scheduled and keep running.
 
     Covers "Services created but tasks not scheduled" in Warren's guide.
     """
-    cluster = picture.cluster
+    cluster = snapshot.cluster
     if "node_list" not in cluster:
         return
     ready = cluster.get("workers_ready", [])
-    late = [
+    silent_nodes = [
         node
         for node in cluster["node_list"]
         if (node["heartbeat_age"] or 0) > HEARTBEAT_TIMEOUT or node["status"] == "down"
     ]
-    if late:
-        ages = [node["heartbeat_age"] for node in late if node["heartbeat_age"] is not None]
+    if silent_nodes:
+        ages = [node["heartbeat_age"] for node in silent_nodes if node["heartbeat_age"] is not None]
         yield Finding(
             "nodes",
-            f"{_names(node['name'] for node in late)} sent no heartbeat for too long.",
+            f"{_names(node['name'] for node in silent_nodes)} sent no heartbeat for too long.",
             f"The oldest heartbeat is {max(ages, default=0):.0f} s old, and Warren lists "
-            f"{pluralize(sum(node['status'] == 'down' for node in late), 'node')} as down.",
-            _heartbeat_remedy(picture),
+            f"{pluralize(sum(node['status'] == 'down' for node in silent_nodes), 'node')} as down.",
+            _heartbeat_remedy(snapshot),
         )
-    limit = cluster.get("_leader_ahead", 0.0) - MAX_CLOCK_SKEW
+    min_age = cluster.get("_leader_ahead", 0.0) - MAX_CLOCK_SKEW
     ahead = [
-        node["name"] for node in cluster["node_list"] if (age := node["heartbeat_age"]) is not None and age < limit
+        node["name"] for node in cluster["node_list"] if (age := node["heartbeat_age"]) is not None and age < min_age
     ]
     if ahead:
         yield Finding(
@@ -399,9 +406,9 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "ListContainers still returns them.",
             f"Warren may still be removing them. If they stay, the playbook `cleanup` removes them. {RECORDS.link}",
         )
-    ended = cluster.get("ended", {})
+    ended_ages = cluster.get("ended", {})
     explained = False
-    for sign, what, remedy in (
+    for symptom, predicate, remedy in (
         (
             "pull",
             "cannot pull its image",
@@ -410,69 +417,69 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         ("start", "cannot start containers", "Test containerd and runc on the host with ctr run"),
     ):
         # Ignore log lines about containers that belong to no existing service, because those are from earlier runs.
-        lines = [
-            (name, observed["last"], _container_age(observed["last"], ended))
-            for name, observed in picture.symptom_matches(sign)
+        hits = [
+            (name, match["last"], _container_age(match["last"], ended_ages))
+            for name, match in snapshot.symptom_matches(symptom)
         ]
-        seen = [hit for hit in lines if hit[2] is not None]
-        if seen:
+        current_hits = [hit for hit in hits if hit[2] is not None]
+        if current_hits:
             explained = True
-            name, line, age = seen[0]
+            name, line, age = current_hits[0]
             yield Finding(
                 "containers",
-                f"{_names(hit[0] for hit in seen)} {what}; {_many(ended)} exited or never started.",
+                f"{_names(hit[0] for hit in current_hits)} {predicate}; {_many(ended_ages)} exited or never started.",
                 f"{name}, for a container created {age:.0f} s ago: {line}",
                 f"{remedy}.",
             )
-    young = [age for age in ended.values() if age < CRASH_LOOP_AGE]
-    if len(young) >= CRASH_LOOP_COUNT and not explained:
+    recent = [age for age in ended_ages.values() if age < CRASH_LOOP_AGE]
+    if len(recent) >= CRASH_LOOP_COUNT and not explained:
         yield Finding(
             "containers",
-            f"Containers keep ending: {len(young)} containers that were created in the last {CRASH_LOOP_AGE:.0f} s "
+            f"Containers keep ending: {len(recent)} containers that were created in the last {CRASH_LOOP_AGE:.0f} s "
             "have already ended.",
-            f"The latest was created {min(young):.0f} s ago.",
+            f"The latest was created {min(recent):.0f} s ago.",
             "Test the image with ctr run: its default command must keep running.",
         )
-    fine = {node["name"] for node in cluster["node_list"] if node not in late}
-    beats = [
-        (name, observed)
-        for name, observed in picture.symptom_matches("heartbeat")
-        if fine.isdisjoint(picture.node_ids(name))
+    healthy_nodes = {node["name"] for node in cluster["node_list"] if node not in silent_nodes}
+    heartbeat_errors = [
+        (name, match)
+        for name, match in snapshot.symptom_matches("heartbeat")
+        if healthy_nodes.isdisjoint(snapshot.node_ids(name))
     ]
-    if beats:
+    if heartbeat_errors:
         yield Finding(
             "workers",
-            f"Heartbeats of {_names(name for name, _sign in beats)} failed.",
-            f"{beats[0][0]}, {beats[0][1]['count']} times: {_format_symptom(beats[0][1])}",
-            _heartbeat_remedy(picture),
+            f"Heartbeats of {_names(name for name, _sign in heartbeat_errors)} failed.",
+            f"{heartbeat_errors[0][0]}, {heartbeat_errors[0][1]['count']} times: {_format_symptom(heartbeat_errors[0][1])}",
+            _heartbeat_remedy(snapshot),
         )
 
 
-def _heartbeat_remedy(picture: ClusterSnapshot) -> str:
-    if picture.symptom_matches("not_leader", "worker"):
-        return _restart(picture, "Workers logged that their manager is not the leader: connect them to the leader")
+def _heartbeat_remedy(snapshot: ClusterSnapshot) -> str:
+    if snapshot.symptom_matches("not_leader", "worker"):
+        return _restart(snapshot, "Workers logged that their manager is not the leader: connect them to the leader")
     return (
         "Look for heartbeat errors in the workers' logs. If the workers cannot reach the leader, cluster-up reconnects "
         "them; if their calls time out, the leader may be slow."
     )
 
 
-def _container_age(line: str, ended: dict[str, float]) -> float | None:
+def _container_age(line: str, ended_ages: dict[str, float]) -> float | None:
     """Return the age in seconds of the container that a log line names, or None if Warren has no record of it."""
-    return next((age for container, age in ended.items() if container in line), None)
+    return next((age for container, age in ended_ages.items() if container in line), None)
 
 
-def _many(ended: dict[str, float]) -> str:
-    return f"{pluralize(len(ended), 'container')} of existing services"
+def _many(ended_ages: dict[str, float]) -> str:
+    return f"{pluralize(len(ended_ages), 'container')} of existing services"
 
 
-def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
+def check_container_records(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that containerd on each worker host reports the same containers as Warren's records."""
-    nodes = {node["name"]: node for node in picture.cluster.get("node_list", [])}
-    seen = {host: evidence["containers"] for host, evidence in picture.hosts.items() if evidence.get("containers")}
+    nodes = {node["name"]: node for node in snapshot.cluster.get("node_list", [])}
+    listings = {host: evidence["containers"] for host, evidence in snapshot.hosts.items() if evidence.get("containers")}
     yield from _grouped_finding(
         "containerd",
-        {host: f"{containers['silent']}." for host, containers in seen.items() if containers.get("silent")},
+        {host: f"{containers['silent']}." for host, containers in listings.items() if containers.get("silent")},
         "containerd on {who} does not answer.",
         "containerd does not answer on {count} hosts: {who}.",
         "Start containerd on the host.",
@@ -481,19 +488,19 @@ def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         "containerd",
         {
             host: f"ctr printed: {containers['unreadable']}"
-            for host, containers in seen.items()
+            for host, containers in listings.items()
             if containers.get("unreadable")
         },
         "The output of ctr on {who} cannot be parsed.",
         "The output of ctr cannot be parsed on {count} hosts: {who}.",
         "Report this as a bug, with the output of ctr version.",
     )
-    observed = {host: containers for host, containers in seen.items() if "running" in containers}
+    host_counts = {host: containers for host, containers in listings.items() if "running" in containers}
     yield from _grouped_finding(
         "containers",
         {
             host: f"containerd has {containers['stopped']}."
-            for host, containers in observed.items()
+            for host, containers in host_counts.items()
             if containers["stopped"] >= MANY_STOPPED_CONTAINERS
         },
         "Stopped containers pile up on {who}.",
@@ -501,23 +508,25 @@ def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         f"The playbook `cleanup` removes the containers of load tests. {FORGOTTEN_CONTAINERS.link}",
     )
     unknown, missing = {}, {}
-    nodes_by_host = {host: [nodes[name] for name in picture.node_ids(host) if name in nodes] for host in seen}
-    groups = [([host], nodes_by_host[host]) for host in sorted(observed) if nodes_by_host[host]]
+    nodes_by_host = {host: [nodes[name] for name in snapshot.node_ids(host) if name in nodes] for host in listings}
+    groups = [([host], nodes_by_host[host]) for host in sorted(host_counts) if nodes_by_host[host]]
     # For hosts whose node was not found, only the totals can be compared.
-    if "node_list" in picture.cluster and (others := sorted(host for host in observed if not nodes_by_host[host])):
+    if "node_list" in snapshot.cluster and (
+        unmatched := sorted(host for host in host_counts if not nodes_by_host[host])
+    ):
         located = [node for host_nodes in nodes_by_host.values() for node in host_nodes]
-        groups.append((others, [node for node in nodes.values() if node not in located]))
+        groups.append((unmatched, [node for node in nodes.values() if node not in located]))
     for hosts, group_nodes in groups:
-        runs = sum(observed[host]["running"] for host in hosts)
+        running = sum(host_counts[host]["running"] for host in hosts)
         reported, pending = (
             sum(node["containers"].get(state, 0) for node in group_nodes) for state in ("running", "pending")
         )
-        who = hosts[0] if len(hosts) == 1 else f"The group of {_names(hosts)}"
-        how = f"containerd runs {runs} containers, and Warren reports {reported}."
-        if runs > reported + pending:
-            unknown[who] = how
-        elif len(group_nodes) <= len(hosts) and any(node["held"] for node in group_nodes) and runs < reported:
-            missing[who] = how
+        subject = hosts[0] if len(hosts) == 1 else f"The group of {_names(hosts)}"
+        counts_text = f"containerd runs {running} containers, and Warren reports {reported}."
+        if running > reported + pending:
+            unknown[subject] = counts_text
+        elif len(group_nodes) <= len(hosts) and any(node["held"] for node in group_nodes) and running < reported:
+            missing[subject] = counts_text
     yield from _grouped_finding(
         "orphans",
         unknown,
@@ -536,7 +545,7 @@ def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     )
 
 
-def check_endpoints(picture: ClusterSnapshot) -> t.Iterator[Finding]:
+def check_endpoints(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the profiling and metrics ports respond, and that the workers have containerd.
 
     Covers "Failed to capture profiles" in Warren's guide.
@@ -546,33 +555,33 @@ def check_endpoints(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "profiles",
             {
                 row["name"]: f"Result of a request from the same host: {row['page']}"
-                for _h, row in picture.expected_processes(kind)
+                for _host, row in snapshot.expected_processes(kind)
                 if row["pid"] and row["page"]
             },
             f"{{who}} serves no profiles or metrics on port {port}.",
             f"{{count}} {kind}s serve no profiles or metrics on port {port}: {{who}}.",
             "Another program may be using the port. Workers need --enable-pprof; cluster-up sets that flag.",
         )
-    managing = {host for host, _row in picture.expected_processes("manager")}
+    manager_hosts = {host for host, _row in snapshot.expected_processes("manager")}
     yield from _grouped_finding(
         "ports",
         {
             host: "The process that listens on 127.0.0.1 is not the manager."
-            for host, seen in picture.hosts.items()
-            if host in managing and seen.get("ports", {}).get("9090") == "other"
+            for host, evidence in snapshot.hosts.items()
+            if host in manager_hosts and evidence.get("ports", {}).get("9090") == "other"
         },
         "Port 9090 of {who} belongs to another program.",
         "Port 9090 of {count} hosts belongs to another program: {who}.",
         _restart(
-            picture, "Stop that program (Prometheus also uses this port), then start the cluster again", anew=True
+            snapshot, "Stop that program (Prometheus also uses this port), then start the cluster again", anew=True
         ),
     )
-    if picture.real_workers:
-        bare = [host for host in picture.workers if picture.hosts.get(host, {}).get("containerd") is False]
-        if bare:
+    if snapshot.real_workers:
+        lacking = [host for host in snapshot.workers if snapshot.hosts.get(host, {}).get("containerd") is False]
+        if lacking:
             yield Finding(
                 "containerd",
-                f"{_names(bare)} {_is_are(bare)} without containerd.",
+                f"{_names(lacking)} {_is_are(lacking)} without containerd.",
                 "There is no containerd.sock in /run/containerd or /run/warren-containerd.",
                 "Install and start containerd and runc, or use hollow workers (warren_load_worker_kind=hollow).",
             )
@@ -592,34 +601,36 @@ CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
 }
 
 
-def diagnose(picture: ClusterSnapshot) -> dict[str, list[Finding]]:
+def diagnose(snapshot: ClusterSnapshot) -> dict[str, list[Finding]]:
     """Run all checks, and return their findings by the check's title."""
-    return {name: list(check(picture)) for name, (check, _needs) in CHECKS.items()}
+    return {name: list(check(snapshot)) for name, (check, _needs) in CHECKS.items()}
 
 
-def missing_data(picture: ClusterSnapshot) -> dict[str, str]:
+def missing_data(snapshot: ClusterSnapshot) -> dict[str, str]:
     """Map each kind of data that could not be collected ("hosts", "processes" or "cluster") to the reason."""
-    unseen: dict[str, list[str]] = {}
-    for trouble in _troubles(picture):
-        unseen.setdefault(trouble.predicate, []).extend(trouble.hosts)
-    if picture.uninspected:
-        unseen[f"{_is_are(picture.uninspected)} not inspected with warren_load_endpoint"] = list(picture.uninspected)
-    ended = [row["name"] for _host, row in picture.expected_processes() if not row["pid"]]
+    by_predicate: dict[str, list[str]] = {}
+    for trouble in _troubles(snapshot):
+        by_predicate.setdefault(trouble.predicate, []).extend(trouble.hosts)
+    if snapshot.uninspected:
+        by_predicate[f"{_is_are(snapshot.uninspected)} not inspected with warren_load_endpoint"] = list(
+            snapshot.uninspected
+        )
+    stopped = [row["name"] for _host, row in snapshot.expected_processes() if not row["pid"]]
     reasons = {
-        "hosts": " and ".join(f"{folded(hosts, MAX_NAMES)} {what}" for what, hosts in unseen.items()),
-        "processes": f"{_names(ended)} {'does' if len(ended) == 1 else 'do'} not run" if ended else "",
-        "cluster": "the cluster does not answer" if picture.cluster.get("msg") else "",
+        "hosts": " and ".join(f"{folded(hosts, MAX_NAMES)} {predicate}" for predicate, hosts in by_predicate.items()),
+        "processes": f"{_names(stopped)} {'does' if len(stopped) == 1 else 'do'} not run" if stopped else "",
+        "cluster": "the cluster does not answer" if snapshot.cluster.get("msg") else "",
     }
-    return {what: why for what, why in reasons.items() if why}
+    return {kind: reason for kind, reason in reasons.items() if reason}
 
 
 def format_diagnosis(by_check: dict[str, list[Finding]], missing: dict[str, str]) -> str:
     """Format the results of diagnose() and missing_data() for the terminal."""
     lines = []
     for name, findings in by_check.items():
-        why = [missing[need] for need in CHECKS[name][1] if need in missing]
-        if why and not findings:
-            lines.append(f"? {name}: unknown, because {' and '.join(why)}")
+        reasons = [missing[need] for need in CHECKS[name][1] if need in missing]
+        if reasons and not findings:
+            lines.append(f"? {name}: unknown, because {' and '.join(reasons)}")
             continue
         lines.append(f"{'✗' if findings else '✓'} {name}")
         for finding in findings:
@@ -627,10 +638,10 @@ def format_diagnosis(by_check: dict[str, list[Finding]], missing: dict[str, str]
     return "\n".join(lines)
 
 
-def journald_notes(picture: ClusterSnapshot) -> list[str]:
+def journald_notes(snapshot: ClusterSnapshot) -> list[str]:
     """Return a report line for each systemd service whose log was read from journald."""
-    readers: dict[str, list[str]] = {}
-    for _host, row in picture.expected_processes():
+    by_command: dict[str, list[str]] = {}
+    for _host, row in snapshot.expected_processes():
         if (log_file := row.get("log_file") or "").startswith(journald.PREFIX):
-            readers.setdefault(journald.format_location(log_file), []).append(row["name"])
-    return [f"- The log of {_names(names)} came from the journal: {command}" for command, names in readers.items()]
+            by_command.setdefault(journald.format_location(log_file), []).append(row["name"])
+    return [f"- The log of {_names(names)} came from the journal: {command}" for command, names in by_command.items()]

@@ -104,17 +104,17 @@ class Finding:
 
     @classmethod
     def from_row(cls, row: FindingRow) -> Finding:
-        known = undeclared.finding(row)
-        return cls(**{field.name: known[field.name] for field in dataclasses.fields(cls) if field.name in known})
+        values = undeclared.finding(row)
+        return cls(**{field.name: values[field.name] for field in dataclasses.fields(cls) if field.name in values})
 
     def row(self) -> FindingRow:
         """Return the finding as results.json stores it."""
-        kept = {name: value for name, value in vars(self).items() if value or name in ("because", "families")}
+        stored = {name: value for name, value in vars(self).items() if value or name in ("because", "families")}
         if self.explains is not None:
-            kept["explains"] = self.explains
+            stored["explains"] = self.explains
         return t.cast(
             "FindingRow",
-            {name: value if isinstance(value, (str, dict)) else list(value) for name, value in kept.items()},
+            {name: value if isinstance(value, (str, dict)) else list(value) for name, value in stored.items()},
         )
 
 
@@ -230,9 +230,9 @@ class Evidence:
         """Return whether most containers that missed the wait's deadline were placed early, but not started."""
         return cause_evidence.stuck_on_workers(self.measurements)
 
-    def explained_by(self, cause: str, seen: t.Mapping[str, object] | None = None) -> list[cause_evidence.Miss]:
+    def explained_by(self, cause: str, facts: t.Mapping[str, object] | None = None) -> list[cause_evidence.Miss]:
         """Return the failed and undecided objectives that a cause in the table explains."""
-        return [miss for miss in self.misses if self.causes.explains(cause, miss, seen)]
+        return [miss for miss in self.misses if self.causes.explains(cause, miss, facts)]
 
     def timed_methods(self) -> set[str]:
         """Return the RPCs that the latency and throughput steps timed."""
@@ -248,9 +248,9 @@ def format_counts(counts: dict[str, int], what: str = "") -> str:
     """Format up to three counts as a suffix such as `` (3 x no leader, 1 x timed out)``, or "" if there are none."""
     if not counts:
         return ""
-    shown = [f"{count} {name}" if what else f"{count} x {name}" for name, count in list(counts.items())[:3]]
-    more = f", {len(counts) - 3} more kinds" if len(counts) > 3 else ""
-    return f" ({what + ': ' if what else ''}{', '.join(shown)}{more})"
+    parts = [f"{count} {name}" if what else f"{count} x {name}" for name, count in list(counts.items())[:3]]
+    overflow = f", {len(counts) - 3} more kinds" if len(counts) > 3 else ""
+    return f" ({what + ': ' if what else ''}{', '.join(parts)}{overflow})"
 
 
 # Deprecated aliases

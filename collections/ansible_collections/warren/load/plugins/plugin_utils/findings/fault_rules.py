@@ -83,16 +83,16 @@ def bystanders(evidence: Evidence) -> Iterator[Finding]:
     count = evidence.count("loss.bystanders")
     if not count or not evidence.count("loss.ready_end"):  # if all workers were lost, lost_workers() says so
         return
-    names, stopped = " and ".join(map(str, evidence.rows("loss.targets"))), pluralize(count, "healthy container")
+    names, stopped_text = " and ".join(map(str, evidence.rows("loss.targets"))), pluralize(count, "healthy container")
     if starting := evidence.count("recovery.bystanders_starting"):
-        stopped += f" (and {starting} still starting)"
+        stopped_text += f" (and {starting} still starting)"
     if not evidence.get("failover.imposed"):
-        sentence = f"Warren stopped {stopped} on workers that the fault on {names} did not hit"
+        sentence = f"Warren stopped {stopped_text} on workers that the fault on {names} did not hit"
         yield _if_stranded(
             evidence, Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
         )
         return
-    sentence = f"After {names} came back, Warren stopped {stopped}"
+    sentence = f"After {names} came back, Warren stopped {stopped_text}"
     finding = Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
     if down := evidence.count("loss.down"):
         why = f"It marked {down} of {evidence.format_count('loss.workers', 'worker')} down after its own outage."
@@ -104,19 +104,19 @@ def bystanders(evidence: Evidence) -> Iterator[Finding]:
 
 @about("writes")
 def writes_kept(evidence: Evidence) -> Iterator[Finding]:
-    for defect, text in (
+    for anomaly, text in (
         ("lost", "missing after the fault, although the create was acknowledged"),
         ("undeleted", "present after the fault, although the delete was acknowledged"),
         ("doubled", "duplicated after the fault"),
         ("resurrected", "present after the fault, although the create was refused"),
         ("unasked", "present after the fault, although no create was sent"),
     ):
-        if count := evidence.count(f"audit_writes.{defect}"):
-            by_manager = counts_at(evidence.measurements, f"audit_writes.canaries.{defect}_by")
+        if count := evidence.count(f"audit_writes.{anomaly}"):
+            by_manager = counts_at(evidence.measurements, f"audit_writes.canaries.{anomaly}_by")
             managers = ", ".join(f"{writes} by {name}" for name, writes in sorted(by_manager.items()))
             verb = "is" if count == 1 else "are"
             yield Finding(
-                f"writes-{defect}",
+                f"writes-{anomaly}",
                 "problem",
                 f"{pluralize(count, 'service')} {verb} {text}" + (f" ({managers})" if managers else ""),
                 "Each write in the journal was checked against the leader; measurements.audit_writes in results.json "
@@ -135,16 +135,16 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
     election = evidence.value("failover.election")
     if evidence.get("failover.imposed"):
         if seconds is not None and evidence.get("probe.writes.recovered"):
-            since = "the start-up of" if evidence.get("loss.restart") else "the end of the fault on"
-            sentence = f"Writes were back {seconds:.2f} s after {since} {evidence.get('failover.was')}"
+            start_event = "the start-up of" if evidence.get("loss.restart") else "the end of the fault on"
+            sentence = f"Writes were back {seconds:.2f} s after {start_event} {evidence.get('failover.was')}"
             yield Finding("write-outage", "note", sentence)
     elif seconds:
         elected = "" if election is None else f"; a new leader was elected after {election:.2f} s"
         sentence = f"After the loss of {evidence.get('failover.was')} nothing was written for {seconds:.2f} s{elected}"
         yield Finding("write-outage", "note", sentence)
-    later = evidence.value("failover.later_outage")
-    if later and later >= 1:
-        sentence = f"A later write outage of {later:.2f} s cannot be attributed to the fault itself"
+    later_outage = evidence.value("failover.later_outage")
+    if later_outage and later_outage >= 1:
+        sentence = f"A later write outage of {later_outage:.2f} s cannot be attributed to the fault itself"
         yield Finding("later-outage", "warning", sentence)
     if evidence.count("failover.wrong_target"):
         yield Finding(
@@ -161,20 +161,20 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
 def unexpected_leader_changes(evidence: Evidence) -> Iterator[Finding]:
     """Warn about leader changes that the injected fault does not explain."""
     terms = evidence.table("probe.terms")
-    was, rows = evidence.get("failover.was"), evidence.table("faults.faults")
-    hit = min((require(fault, "start") for fault in rows if fault.get("target") == was), default=0.0)
-    before = [term for term in terms if not was or require(term, "start") <= hit]
+    old_leader, faults = evidence.get("failover.was"), evidence.table("faults.faults")
+    hit_time = min((require(fault, "start") for fault in faults if fault.get("target") == old_leader), default=0.0)
+    terms_before = [term for term in terms if not old_leader or require(term, "start") <= hit_time]
     # Check for leader changes before and after the failover separately, so that the failover itself is not reported.
-    parts = {"before the fault": before, "after the failover": terms[len(before) :]}
-    if not before or before[-1]["leader"] != was:
+    parts = {"before the fault": terms_before, "after the failover": terms[len(terms_before) :]}
+    if not terms_before or terms_before[-1]["leader"] != old_leader:
         parts = {"though the fault did not hit the leader": terms}
-    for when, part in parts.items():
+    for timing, part in parts.items():
         leaders = [str(term["leader"]) for term in part]
         if len(leaders) > 1:
             yield Finding(
                 "leader-moved",
                 "warning",
-                f"The leader changed unexpectedly, from {' to '.join(leaders[:5])}, {when}",
+                f"The leader changed unexpectedly, from {' to '.join(leaders[:5])}, {timing}",
                 "Any worker that went down may have done so because of this election, not the fault.",
             )
 
@@ -185,16 +185,16 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
     """Report the workers and containers that a fault took down."""
     down, workers = evidence.count("loss.down"), evidence.format_count("loss.workers", "worker")
     detection, restored = evidence.read("loss.detection"), evidence.value("loss.restored")
-    hit = evidence.rows("loss.targets")
-    names = " and ".join(map(str, hit))
+    targets = evidence.rows("loss.targets")
+    names = " and ".join(map(str, targets))
     if down and evidence.value("loss.ready_end") == 0:
         replaced = evidence.count("loss.replaced")
-        again = f", and {replaced} were rescheduled to workers that went down as well" if replaced else ""
-        who = {1: "the only worker", 2: "both workers"}.get(evidence.count("loss.workers"), f"all {workers}")
+        recovery = f", and {replaced} were rescheduled to workers that went down as well" if replaced else ""
+        subject = {1: "the only worker", 2: "both workers"}.get(evidence.count("loss.workers"), f"all {workers}")
         sentence = (
-            f"After the loss of {names} {who} went down, the first after "
+            f"After the loss of {names} {subject} went down, the first after "
             f"{detection} s, and none came back: {evidence.format_count('loss.missing', 'container')} did "
-            f"not run again{again}"
+            f"not run again{recovery}"
         )
         yield _if_stranded(evidence, Finding("workers-lost", "problem", sentence, objective="replicas-missing"))
     elif down and evidence.get("failover.was"):
@@ -204,16 +204,16 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
             )
             yield _if_stranded(evidence, Finding("workers-down", "note", sentence))
     elif down:
-        single = len(hit) < 2
-        again = f", and all {'its' if single else 'their'} replicas ran elsewhere " if restored is not None else ""
-        again += f"after {number(restored)} s" if restored is not None else ""
-        when = f"was marked down {detection} s after the fault"
+        single = len(targets) < 2
+        recovery = f", and all {'its' if single else 'their'} replicas ran elsewhere " if restored is not None else ""
+        recovery += f"after {number(restored)} s" if restored is not None else ""
+        predicate = f"was marked down {detection} s after the fault"
         if not single:
-            when = (
+            predicate = (
                 f"were hit, and Warren marked {pluralize(down, 'worker')} down, each within {detection} s of its fault"
             )
-            again += ", counted from the first fault" if again else ""
-        yield Finding("workers-down", "note", f"{names} {when}{again}")
+            recovery += ", counted from the first fault" if recovery else ""
+        yield Finding("workers-down", "note", f"{names} {predicate}{recovery}")
     if (missing := evidence.count("loss.missing")) and down and evidence.count("loss.ready_end"):
         sentence = f"{pluralize(missing, 'container')} did not run again ({evidence.get('loss.why') or 'in time'})"
         yield Finding("containers-missing", "problem", sentence, objective="replicas-missing")

@@ -52,13 +52,13 @@ def disagreements(evidence: Evidence) -> Iterator[Finding]:
         record = (
             f"service {row['service']}" if row["kind"] == "service" else f"container {row['id']} of {row['service']}"
         )
-        how = (
+        difference = (
             f"is missing on {row['missing_on']}"
             if row["missing_on"]
             else f"differs in {all_of(texts_at(row, 'fields'))}"
         )
         records = pluralize(count_at(row, "records") or 0, "record")
-        sentence = f"{row['manager']} differs from the leader {leader} in {records}; for example, {record} {how}"
+        sentence = f"{row['manager']} differs from the leader {leader} in {records}; for example, {record} {difference}"
         yield Finding("managers-disagree", "problem", sentence, objective="managers-agree")
 
 
@@ -154,13 +154,13 @@ def writes(evidence: Evidence) -> Iterator[Finding]:
 
 def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
     """Report the RPCs that refused calls or were slow, except those that an objective already covers."""
-    judged = evidence.timed_methods()
+    timed = evidence.timed_methods()
     overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # overload and faults make calls slow
     for row in evidence.table("rpcs.rows"):
         method, from_generator = text_at(row, "method"), row["caller"] == GENERATOR
         caller = "" if from_generator else " from hollow workers"
         calls = pluralize(count_at(row, "calls") or 0, "call") + caller
-        unreported = from_generator and row["failed"] and not overloaded and method not in (*judged, "CreateService")
+        unreported = from_generator and row["failed"] and not overloaded and method not in (*timed, "CreateService")
         if row["refused"] or unreported:
             errors = format_counts(
                 {text.removeprefix(f"{method}: "): n for text, n in counts_at(row, "errors").items()}
@@ -177,21 +177,21 @@ def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
                 "calls-refused",
             )
         covered = (
-            method in judged if from_generator else method == "Heartbeat" and evidence.count("hollow.missed_deadlines")
+            method in timed if from_generator else method == "Heartbeat" and evidence.count("hollow.missed_deadlines")
         )
-        if not covered and (slow := _describe_slow_latency(row, tail=not overloaded)):
+        if not covered and (latency_text := _describe_slow_latency(row, tail=not overloaded)):
             answered = pluralize((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
-            sentence = f"{method} took {slow} of {answered + caller if row['failed'] else calls}"
+            sentence = f"{method} took {latency_text} of {answered + caller if row['failed'] else calls}"
             yield Finding(f"rpc-slow-{method}", "warning", sentence, families=("calls", "containers"))
 
 
 def _describe_slow_latency(row: Measurements, *, tail: bool) -> str:
     """Describe the RPC's median or tail latency if it is above the limit for a slow RPC, or else return ""."""
-    usual, worst = SLOW_WRITE if row["write"] else SLOW_READ
+    median_limit, tail_limit = SLOW_WRITE if row["write"] else SLOW_READ
     median, p99, largest = (value_at(row, name) or 0.0 for name in ("p50", "p99", "max"))
-    if median > usual:
+    if median > median_limit:
         return f"{quantity(median, 'ms')}, as the median"
-    if tail and (p99 or largest) > worst:
+    if tail and (p99 or largest) > tail_limit:
         return f"{quantity(p99 or largest, 'ms')}, as the {'p99' if p99 else 'slowest'}"
     return ""
 
@@ -202,17 +202,17 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
     calls = Counter[str]()
     for row in evidence.table("rpcs.rows"):
         calls[text_at(row, "method")] += count_at(row, "calls") or 0
-    most = " and ".join(f"{pluralize(count, 'call')} of {name}" for name, count in calls.most_common(2))
-    because = f"The run made {most}." if most else ""
-    hit = {text_at(fault, "target") for fault in evidence.table("faults.faults")}
+    top_calls = " and ".join(f"{pluralize(count, 'call')} of {name}" for name, count in calls.most_common(2))
+    because = f"The run made {top_calls}." if top_calls else ""
+    fault_targets = {text_at(fault, "target") for fault in evidence.table("faults.faults")}
     for row in evidence.processes("managers"):
-        if row["name"] in hit and (row.get("ended") or row.get("restarts")):
+        if row["name"] in fault_targets and (row.get("ended") or row.get("restarts")):
             continue  # a fault ended it under load, so it had no chance to release anything
         for name, label in _RISES.items():
             first, last = (value_at(row, f"rises.{name}.{end}") for end in ("first", "last"))
             if first is not None and last is not None:
-                when = " while the load was steady" if name == "memory" else " and kept them"
-                sentence = f"{row['name']} went from {number(first)} to {number(last)} {label}{when}"
+                suffix = " while the load was steady" if name == "memory" else " and kept them"
+                sentence = f"{row['name']} went from {number(first)} to {number(last)} {label}{suffix}"
                 yield Finding(f"rising-{name.replace('_', '-')}", "warning", sentence, because, ("memory", "leaks"))
 
 
@@ -220,9 +220,9 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
 def _leaked_records(evidence: Evidence) -> Iterator[Finding]:
     failing = tree_at(evidence.measurements, "failing")
     if leaked := count_at(failing, "leaked"):
-        did = "hollow workers left" if evidence.count("hollow.limits.forgotten_stops") >= leaked else "leaked"
+        leak_phrase = "hollow workers left" if evidence.count("hollow.limits.forgotten_stops") >= leaked else "leaked"
         sentence = (
-            f"Warren replaced {read(failing, 'replacements')} failing containers a minute, and {did} "
+            f"Warren replaced {read(failing, 'replacements')} failing containers a minute, and {leak_phrase} "
             f"{read(failing, 'leak_rate')} of their records a minute"
         )
         yield Finding("failed-records", "problem", sentence, describe_reply_limit(failing), objective="failed-records")

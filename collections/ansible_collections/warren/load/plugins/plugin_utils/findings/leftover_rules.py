@@ -44,14 +44,14 @@ _REMOVE = "If the cluster still runs, remove the leftovers"
 _WHY_DATABASE = "Leftover container records may explain the growth."
 
 
-def _defects(left: int, fates: Fates) -> list[str]:
-    return [RECORDS.id] if left > fates.marked + fates.forgotten else []
+def _defects(records_left: int, fates: Fates) -> list[str]:
+    return [RECORDS.id] if records_left > fates.marked + fates.forgotten else []
 
 
-def _why_left(left: int, fates: Fates) -> str:
-    """Explain ``left`` records of deleted services by what the run saw of them."""
+def _why_left(records_left: int, fates: Fates) -> str:
+    """Explain ``records_left`` records of deleted services by what the run saw of them."""
     reasons = (
-        (left - fates.marked - fates.forgotten, RECORDS.link),
+        (records_left - fates.marked - fates.forgotten, RECORDS.link),
         (fates.marked, f"Warren marked {fates.marked} for shutdown, but had not removed them when the wait ended."),
         (fates.forgotten, f"Warren marked {fates.forgotten} for shutdown, but hollow workers did not report the stop."),
     )
@@ -60,30 +60,32 @@ def _why_left(left: int, fates: Fates) -> str:
 
 def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
     """Report containers that were not running, and problems with service churn, while the load was held steady."""
-    if short := evidence.count("hold.short_looks"):
-        least = evidence.read("hold.running_least")
-        sentence = f"In {short} of {evidence.format_count('hold.looks', 'poll')}, some containers were not running"
+    if short_polls := evidence.count("hold.short_looks"):
+        lowest_percent = evidence.read("hold.running_least")
+        sentence = (
+            f"In {short_polls} of {evidence.format_count('hold.looks', 'poll')}, some containers were not running"
+        )
         yield Finding(
             "load-short",
             "problem",
-            f"{sentence}; at worst, only {least} % were running",
+            f"{sentence}; at worst, only {lowest_percent} % were running",
             families=("containers",),
             objective="load-held",
         )
     churn = evidence.get("hold.churn")
     if not isinstance(churn, dict):
         return
-    left, deleted = churn["records_left"], churn["deleted"]
-    if left:
+    records_left, deleted = churn["records_left"], churn["deleted"]
+    if records_left:
         fates = record_fates(evidence.measurements, "hold.churn")
-        rest = f"; the run removed {churn['records_purged']}" if churn["purge"] else ", still on the cluster"
+        fate = f"; the run removed {churn['records_purged']}" if churn["purge"] else ", still on the cluster"
         yield Finding(
             "churn-records",
             "warning",
             f"{pluralize(deleted, 'service')} that {'was' if deleted == 1 else 'were'} replaced left "
-            f"{pluralize(left, 'container record')} behind{rest}",
-            _why_left(left, fates),
-            defects=_defects(left, fates),
+            f"{pluralize(records_left, 'container record')} behind{fate}",
+            _why_left(records_left, fates),
+            defects=_defects(records_left, fates),
         )
     if churn["late"]:
         cycles = evidence.format_count("hold.churn.cycles", "churn cycle")
@@ -104,37 +106,37 @@ def service_leaks(evidence: Evidence) -> Iterator[Finding]:
         return
     if per_service:
         running = evidence.count("leaks.still_running")
-        still = f", and {running} of them still have the desired state running" if running else ""
-        left, fates = round(per_service * churned), record_fates(evidence.measurements, "settle")
-        who = "Hollow workers left" if fates.forgotten == left else "Warren leaks"
+        running_text = f", and {running} of them still have the desired state running" if running else ""
+        records_left, fates = round(per_service * churned), record_fates(evidence.measurements, "settle")
+        subject = "Hollow workers left" if fates.forgotten == records_left else "Warren leaks"
         yield Finding(
             "leaked-records",
             "problem",
-            f"{who} container records: {churned} services were deleted and {left} of their "
-            f"records remained, {number(per_service)} per service{still}",
-            _why_left(left, fates),
+            f"{subject} container records: {churned} services were deleted and {records_left} of their "
+            f"records remained, {number(per_service)} per service{running_text}",
+            _why_left(records_left, fates),
             objective="leaked-records",
-            defects=_defects(left, fates),
+            defects=_defects(records_left, fates),
         )
     elif per_service == 0:
         yield Finding("no-leaked-records", "note", f"{churned} deleted services left no container record behind")
     for row in evidence.table("leaks.held"):
-        what = text_at(row, "what")
-        if row["grew"] and what in _LEAKED:
+        resource = text_at(row, "what")
+        if row["grew"] and resource in _LEAKED:
             figure = tree_at(row, "per_service")
             span = f" ({read(figure, 'low')} to {read(figure, 'high')})" if figure["low"] != figure["high"] else ""
-            sentence = f"{row['process']} keeps {read(figure, 'value')} {row['unit']}{span} {_LEAKED[what]}"
-            because = _WHY_DATABASE if what == "database" and per_service else ""
+            sentence = f"{row['process']} keeps {read(figure, 'value')} {row['unit']}{span} {_LEAKED[resource]}"
+            because = _WHY_DATABASE if resource == "database" and per_service else ""
             yield Finding(
-                f"leaked-{what.replace('_', '-')}",
+                f"leaked-{resource.replace('_', '-')}",
                 "warning",
                 sentence,
                 because,
-                objective=f"leaked-{what.removeprefix('open_')}",
+                objective=f"leaked-{resource.removeprefix('open_')}",
             )
-        elif row.get("fills") and what in _LEAKED:
-            verb = "fills" if what in ("heap", "database") else "fill"
-            sentence = f"The {what.replace('_', ' ')} of {row['process']} {verb} up, which is not a leak"
+        elif row.get("fills") and resource in _LEAKED:
+            verb = "fills" if resource in ("heap", "database") else "fill"
+            sentence = f"The {resource.replace('_', ' ')} of {row['process']} {verb} up, which is not a leak"
             yield Finding("fills-up", "note", sentence, "The growth slowed from round to round.")
     for sentence in texts_at(evidence.measurements, "leaks.unavailable"):
         yield Finding("leaks-unavailable", "warning", sentence)
@@ -164,11 +166,11 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             role=CAUSE,
             objective="containerd-answers",
         )
-    if cold := texts_at(evidence.measurements, "containers.cold"):
+    if cold_hosts := texts_at(evidence.measurements, "containers.cold"):
         yield Finding(
             "image-cold",
             "note",
-            f"The image had not been pulled on {', '.join(cold[:MAX_HOSTS_NAMED])} before the load began",
+            f"The image had not been pulled on {', '.join(cold_hosts[:MAX_HOSTS_NAMED])} before the load began",
             "Start times include the pull, so the next run may be faster.",
         )
 
@@ -178,13 +180,13 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.keep:
         services = evidence.count("create.created") + evidence.count("create.found")
         lost = evidence.count("invariants.creates_lost") or evidence.count("cleanup.services_vanished")
-        stayed = pluralize(services - lost, "service")
+        kept_text = pluralize(services - lost, "service")
         if evidence.get("settle"):  # the settle step has deleted the created services
             records = evidence.format_count("settle.records_left", "container record")
-            stayed = f"{evidence.format_count('settle.services_left', 'service')} and {records} of deleted services"
-        yield Finding("kept", "note", f"{stayed} stayed on the cluster because warren_load_keep is set")
+            kept_text = f"{evidence.format_count('settle.services_left', 'service')} and {records} of deleted services"
+        yield Finding("kept", "note", f"{kept_text} stayed on the cluster because warren_load_keep is set")
         return
-    left = evidence.count("cleanup.containers_left")
+    records_left = evidence.count("cleanup.containers_left")
     if services := evidence.count("cleanup.services_left"):
         yield Finding(
             "services-left",
@@ -202,13 +204,13 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             REMOVED_NODES.link,
             defects=[REMOVED_NODES.id],
         )
-    if left > stuck:
-        why = "; ".join(texts_at(evidence.measurements, "cleanup.why_left"))
+    if records_left > stuck:
+        reasons = "; ".join(texts_at(evidence.measurements, "cleanup.why_left"))
         yield Finding(
             "records-left",
             "problem",
-            f"{pluralize(left - stuck, 'container record')} of the run {'was' if left - stuck == 1 else 'were'} left "
-            f"because the cleanup ended early{f' ({why})' if why else ''}",
+            f"{pluralize(records_left - stuck, 'container record')} of the run {'was' if records_left - stuck == 1 else 'were'} left "
+            f"because the cleanup ended early{f' ({reasons})' if reasons else ''}",
             "Run cleanup.yml to remove them.",
             objective="no-leftover",
             advice=_REMOVE,
@@ -224,16 +226,18 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
 def _cleaned_records(evidence: Evidence) -> Iterator[Finding]:
     """Report who removed the records of the services that the cleanup deleted."""
     purged, duration = evidence.count("cleanup.containers_purged"), evidence.value("cleanup.duration")
-    within = f" in {number(duration)} s" if duration is not None else ""
+    duration_text = f" in {number(duration)} s" if duration is not None else ""
     fates = record_fates(evidence.measurements, "cleanup")
-    if behind := evidence.count("cleanup.containers_left_behind"):
+    if left_behind := evidence.count("cleanup.containers_left_behind"):
         discarded = evidence.value("cleanup.containers_discarded") is not None
-        fate = "they went away with the cluster" if discarded else f"the run removed {purged}{within}"
-        who = "Hollow workers" if fates.forgotten == behind else "DeleteService"
-        sentence = f"{who} left {pluralize(behind, 'container record')} behind; {fate}"
-        yield Finding("records-purged", "note", sentence, _why_left(behind, fates))
+        fate = "they went away with the cluster" if discarded else f"the run removed {purged}{duration_text}"
+        subject = "Hollow workers" if fates.forgotten == left_behind else "DeleteService"
+        sentence = f"{subject} left {pluralize(left_behind, 'container record')} behind; {fate}"
+        yield Finding("records-purged", "note", sentence, _why_left(left_behind, fates))
     elif purged:
-        yield Finding("records-purged", "note", f"The cleanup removed {pluralize(purged, 'container record')}{within}")
+        yield Finding(
+            "records-purged", "note", f"The cleanup removed {pluralize(purged, 'container record')}{duration_text}"
+        )
     if removed := evidence.count("cleanup.containers_removed_by_warren"):
         sentence = f"Warren itself removed {pluralize(removed, 'container record')} of the deleted services"
         yield Finding("records-removed", "note", sentence)

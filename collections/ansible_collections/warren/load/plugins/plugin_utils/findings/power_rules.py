@@ -37,8 +37,8 @@ def unsynced_writes(evidence: Evidence) -> Iterator[Finding]:
 
 @about("writes", role=NOTICE)
 def untested_cut(evidence: Evidence) -> Iterator[Finding]:
-    spoiled = any(lookup(fault, "evidence.miss") for fault in evidence.table("faults.faults"))
-    if evidence.get("audit_writes.files.tested") is not False or spoiled:
+    fault_missed = any(lookup(fault, "evidence.miss") for fault in evidence.table("faults.faults"))
+    if evidence.get("audit_writes.files.tested") is not False or fault_missed:
         return
     if evidence.count("audit_writes.files.shown"):
         reason, advice = "no create was acknowledged in the last second before it", "Run again."

@@ -89,7 +89,7 @@ def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
     name, groups = text_at(row, "name"), rows_at(row, "log.error_groups")
     if not groups:
         yield _Lines(name, count_at(row, "log.error") or 0, text_at(row, "log.first_error"))
-    hit = {
+    fault_facts = {
         "nodes": [fault.get("target") for fault in evidence.table("faults.faults") if fault.get("kind") != "clock_step"]
     }
     managers = rows_at(evidence.environment, "managers")
@@ -99,22 +99,22 @@ def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
             for manager in managers
             if group["peer"] in (ANY_MANAGER, manager.get("raft_address"))
         ]
-        ends = [Miss(CONNECTION_ERRORS, nodes=frozenset({node})) for node in (name, *peers) if group["peer"]]
-        expected = any(evidence.causes.explains(FAULT, end, hit) for end in ends)
+        connection_ends = [Miss(CONNECTION_ERRORS, nodes=frozenset({node})) for node in (name, *peers) if group["peer"]]
+        expected = any(evidence.causes.explains(FAULT, end, fault_facts) for end in connection_ends)
         yield _Lines(name, count_at(group, "count") or 0, text_at(group, "first"), expected)
 
 
 def _logged(kind: str, severity: str, noun: str, groups: list[_Lines], because: str = "") -> Iterator[Finding]:
     totals = sum((Counter({lines.process: lines.total}) for lines in groups), Counter[str]())
-    for name, most in totals.most_common(1):
-        amount, first = (
+    for name, top_count in totals.most_common(1):
+        amount, first_line = (
             pluralize(totals.total(), noun),
             next((lines.first for lines in groups if lines.process == name), ""),
         )
-        who = f"{name} logged {amount}; the first was"
+        lead_in = f"{name} logged {amount}; the first was"
         if len(totals) > 1:
-            who = f"{len(totals)} processes logged {amount}; {name} logged the most ({most}), starting with"
-        yield Finding(f"log-{kind}", severity, f"{who}: {first}", because)
+            lead_in = f"{len(totals)} processes logged {amount}; {name} logged the most ({top_count}), starting with"
+        yield Finding(f"log-{kind}", severity, f"{lead_in}: {first_line}", because)
 
 
 @about("crash")
@@ -134,9 +134,9 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
         ]
         yield from _logged(level, "note", noun, groups, because)
     if journaled := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
-        first = f"For {journaled[0].get('name')}, see {lookup(journaled[0], 'log.place')}"
+        pointer = f"For {journaled[0].get('name')}, see {lookup(journaled[0], 'log.place')}"
         yield Finding(
-            "log-journal", "note", f"The sampler read {pluralize(len(journaled), 'log')} from the journal. {first}"
+            "log-journal", "note", f"The sampler read {pluralize(len(journaled), 'log')} from the journal. {pointer}"
         )
 
 
@@ -159,9 +159,9 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
                 "File-backed memory is not counted.",
             )
     # Suggest measuring memory growth for longer only if the run has a steady load (a latency or hold step).
-    steady = {"latency", "hold"} & evidence.measurements.keys()
-    asked = steady and {"memory-bounded", "memory-plateau"} & set(evidence.objectives)
-    if asked and evidence.get("resources.memory_growth") is None:
+    steady_steps = {"latency", "hold"} & evidence.measurements.keys()
+    trend_required = steady_steps and {"memory-bounded", "memory-plateau"} & set(evidence.objectives)
+    if trend_required and evidence.get("resources.memory_growth") is None:
         for reason, name in list(reasons.items())[:1]:
             sentence = f"The memory trend of {name} is unknown: {reason}"
             because = "To keep the load steady for longer, raise warren_load_latency_seconds or use soak.yml."
@@ -186,21 +186,21 @@ def mapped_files(evidence: Evidence) -> Iterator[Finding]:
 @about("memory")
 def measurement_memory_peak(evidence: Evidence) -> Iterator[Finding]:
     """Warn if the calls sent to measure latency or throughput may have caused the managers' memory peak."""
-    phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
+    phase, peak = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
     sends_calls = evidence.get(f"{phase}.method") or evidence.get(f"{phase}.planned")
     if (
         not sends_calls
         or "manager-memory" not in evidence.missed
-        or most is None
+        or peak is None
         or evidence.manager_with_mapped_peak()
     ):
         return
     rate = evidence.value("latency.rate_planned")
-    asked = f", at {number(rate)} calls a second of {evidence.get('latency.method')}" if rate else ""
+    rate_text = f", at {number(rate)} calls a second of {evidence.get('latency.method')}" if rate else ""
     yield Finding(
         "measuring-was-the-load",
         "warning",
-        f"The managers' peak of {number(most)} MB occurred during phase {phase}{asked}",
+        f"The managers' peak of {number(peak)} MB occurred during phase {phase}{rate_text}",
         advice="The measurement calls may have caused the peak: lower warren_load_latency_rate to see how much memory "
         "the services alone need.",
     )
@@ -208,26 +208,26 @@ def measurement_memory_peak(evidence: Evidence) -> Iterator[Finding]:
 
 def sampler_overhead(evidence: Evidence) -> Iterator[Finding]:
     """Warn if a sampler used more than 1 % of a core. The limit is scaled up on slow hosts."""
-    costly: dict[str, float] = {}
-    slowness: list[float] = []
+    shares: dict[str, float] = {}
+    slowdowns: list[float] = []
     for row in evidence.table("resources.sampler"):
         share = value_at(row, "cpu_share") or 0.0
-        slow = max(1.0, value_at(row, "slowness") or 1.0)
-        if share > slow:
-            costly[str(row.get("host"))] = share
-            slowness.append(slow)
-    if not costly:
+        slowdown = max(1.0, value_at(row, "slowness") or 1.0)
+        if share > slowdown:
+            shares[str(row.get("host"))] = share
+            slowdowns.append(slowdown)
+    if not shares:
         return
-    host = max(costly, key=lambda name: costly[name])
-    who = f"The sampler on {host} used" if len(costly) == 1 else f"The samplers on {len(costly)} hosts used up to"
-    where = "" if len(costly) == 1 else f" (on {host})"
+    host = max(shares, key=lambda name: shares[name])
+    lead_in = f"The sampler on {host} used" if len(shares) == 1 else f"The samplers on {len(shares)} hosts used up to"
+    host_text = "" if len(shares) == 1 else f" (on {host})"
     because = ""
-    if max(slowness) >= 2:
+    if max(slowdowns) >= 2:
         because = (
-            f"This overhead is high, even considering that the hosts are up to {number(max(slowness))} times slower "
+            f"This overhead is high, even considering that the hosts are up to {number(max(slowdowns))} times slower "
             "than usual."
         )
-    sentence = f"{who} {number(costly[host])} % of a core{where}, which adds load"
+    sentence = f"{lead_in} {number(shares[host])} % of a core{host_text}, which adds load"
     yield Finding("sampler-cost", "warning", sentence, because)
 
 
@@ -239,12 +239,14 @@ def processes_not_found(evidence: Evidence) -> Iterator[Finding]:
     if not rows:
         return
     names = [text_at(row, "name") for row in rows]
-    kinds = {"manager", "worker"} - {row["kind"] for row in rows}
-    spared = [f"{kind}-{what}" for kind in kinds for what in ("memory", "cpu")] + ["failed-records"]
-    lost = [
-        entry for entry in evidence.unjudged if causes.family(entry) in _NEED_PROCESSES and entry["id"] not in spared
+    found_kinds = {"manager", "worker"} - {row["kind"] for row in rows}
+    unaffected = [f"{kind}-{resource}" for kind in found_kinds for resource in ("memory", "cpu")] + ["failed-records"]
+    unjudged = [
+        entry
+        for entry in evidence.unjudged
+        if causes.family(entry) in _NEED_PROCESSES and entry["id"] not in unaffected
     ]
-    labels = [text_at(entry, "label") for entry in lost if not entry.keys() & {"advisory", "disabled"}]
+    labels = [text_at(entry, "label") for entry in unjudged if not entry.keys() & {"advisory", "disabled"}]
     why = text_at(rows[0], "why") if len(rows) == 1 else f"{names[0]}: {text_at(rows[0], 'why')}"
     yield Finding(
         "not-found-processes",

@@ -41,12 +41,12 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
                 "The image was the same as before, and this Warren may ignore such an update: set "
                 "warren_load_update_image."
             )
-        replaced = f", {step['updated']} of them new" if "images" in step else ""
+        updated_text = f", {step['updated']} of them new" if "images" in step else ""
         yield Finding(
             f"unconverged-{key}",
             "problem",
             f"Step {key}: {step['unconverged']} of {pluralize(int(require(step, 'services')), 'service')} had not "
-            f"converged after {read(step, 'time')} s; {step['running']} replicas were available{replaced}, and "
+            f"converged after {read(step, 'time')} s; {step['running']} replicas were available{updated_text}, and "
             f"{step['desired']} were requested",
             because,
             objective="update-finished" if "images" in step else "scale-converged",
@@ -56,26 +56,26 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
 @about("rollout")
 def downtime(evidence: Evidence) -> Iterator[Finding]:
     for key, step in rollouts(evidence.measurements).items():
-        seen, possible = value_at(step, "services_down"), value_at(step, "services_down.high")
+        seen_down, possibly_down = value_at(step, "services_down"), value_at(step, "services_down.high")
         services, resolution = pluralize(int(require(step, "services")), "service"), read(step, "resolution")
-        if seen:
-            known = f" {ROLLING_UPDATE.link}" if "images" in step else ""
+        if seen_down:
+            defect_link = f" {ROLLING_UPDATE.link}" if "images" in step else ""
             yield Finding(
                 f"downtime-{key}",
                 "problem",
-                f"Step {key}: all replicas were unavailable at once in {number(seen)} of {services}; the longest "
+                f"Step {key}: all replicas were unavailable at once in {number(seen_down)} of {services}; the longest "
                 f"outage lasted at least {read(step, 'downtime')} s",
                 f"The figures come from the leader's container records, polled at most {resolution} s apart. A "
                 "replica counts as available from when its worker reports it running until Warren marks it for "
-                f"shutdown.{known}",
-                objective="update-available" if known else "",
-                defects=[ROLLING_UPDATE.id] if known else [],
+                f"shutdown.{defect_link}",
+                objective="update-available" if defect_link else "",
+                defects=[ROLLING_UPDATE.id] if defect_link else [],
             )
-        elif possible:
+        elif possibly_down:
             yield Finding(
                 f"downtime-{key}",
                 "warning",
-                f"Step {key}: no poll saw a service without replicas, but {number(possible)} of {services} may have "
+                f"Step {key}: no poll saw a service without replicas, but {number(possibly_down)} of {services} may have "
                 "had none between two polls",
                 f"All their replicas changed between polls that were at most {resolution} s apart.",
             )

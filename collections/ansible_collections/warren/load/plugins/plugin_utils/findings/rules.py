@@ -71,7 +71,7 @@ def phases_failed(evidence: Evidence) -> Iterator[Finding]:
             reason = " ".join(error.split())
             name, family = str(phase.get("name")), causes.phase_family(phase)
             gave_up = family == "containers" and evidence.get("await.settled") is False
-            no_join = name == "bring-up" and evidence.count("manager_starts.failed_joins")
+            join_failed = name == "bring-up" and evidence.count("manager_starts.failed_joins")
             yield Finding(
                 f"phase-failed-{name}",
                 "problem",
@@ -79,7 +79,7 @@ def phases_failed(evidence: Evidence) -> Iterator[Finding]:
                 families=[family] if family else [],
                 objective="containers-running" if gave_up else "",
                 phase=name,
-                defects=[MANAGER_JOIN.id] if no_join else [],
+                defects=[MANAGER_JOIN.id] if join_failed else [],
                 advice="Run" if command else _LEFTOVER_ADVICE.get(name, ""),
                 command=command,
                 offer=FROM_ERROR if command else CLEANUP if name in _LEFTOVER_ADVICE else "",
@@ -96,12 +96,12 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
         # Count a damaged journal only once, although every measurement that reads the journal reports the damage.
         rows = source_rows[:1] if source == "journal.jsonl" else source_rows
         places = list(dict.fromkeys(filter(None, (text_at(row, "process") or text_at(row, "host") for row in rows))))
-        where = f" ({truncate_list(places, 1)})" if places else ""
+        place_text = f" ({truncate_list(places, 1)})" if places else ""
         yield Finding(
             "unreadable-records",
             "warning",
             f"{pluralize(sum(int(require(row, 'count')) for row in rows), 'record')} of {source} could not be "
-            f"parsed{where}; the first: {rows[0]['example'] or 'an empty line'}",
+            f"parsed{place_text}; the first: {rows[0]['example'] or 'an empty line'}",
             "An objective that depends on these records can fail but not pass. Unless a disk was full, report this as "
             "a bug, with the version of the program that wrote them.",
         )

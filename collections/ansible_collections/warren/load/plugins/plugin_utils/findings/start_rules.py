@@ -61,33 +61,35 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
     if is_cause:
         started, expected = (evidence.count(f"failed_starts.{name}") for name in ("started", "expected"))
         attempts = evidence.format_count("failed_starts.attempts", "failed attempt")
-        after = f", after {attempts}" if started >= expected else ""
-        missed = "containers-running" if "containers-running" in evidence.missed else "containers-stable"
+        attempts_text = f", after {attempts}" if started >= expected else ""
+        objective = "containers-running" if "containers-running" in evidence.missed else "containers-stable"
         yield Finding(
             HEADLINE,
             "problem",
-            f"{started} of {pluralize(expected, 'container')} started{after}",
-            objective=missed,
+            f"{started} of {pluralize(expected, 'container')} started{attempts_text}",
+            objective=objective,
         )
     reasons = evidence.table("failed_starts.reasons")
     remedy = "Remove the cause of this error on the worker's host, and run again."
     if evidence.get(f"defects.{DATA_FOLDER.id}.state") == SEEN:
         remedy = f"Start Warren with an absolute path for --data-dir. {DATA_FOLDER.link}"
     texts = [text_at(row, "text") for row in reasons]
-    remedy = next((advice for words, advice in _SHIM_REMEDIES.items() if any(words in text for text in texts)), remedy)
+    remedy = next(
+        (advice for phrase, advice in _SHIM_REMEDIES.items() if any(phrase in text for text in texts)), remedy
+    )
     for row in reasons:
-        who = f"{truncate_list(names, 2)} logged" if (names := texts_at(row, "processes")) else "Warren recorded"
+        lead_in = f"{truncate_list(names, 2)} logged" if (names := texts_at(row, "processes")) else "Warren recorded"
         times = "once" if row["count"] == 1 else f"{row['count']} times"
-        severity, sentence = "problem" if evidence.missed else "warning", f"{who} {times}: {row['text']}"
+        severity, sentence = "problem" if evidence.missed else "warning", f"{lead_in} {times}: {row['text']}"
         yield Finding(REASON, severity, sentence, role=CAUSE if is_cause else "", advice=remedy if is_cause else "")
     if is_cause and not reasons:
         nodes = truncate_list(list(evidence.counts("failed_starts.nodes")), 2)
-        failed = f"{evidence.format_count('failed_starts.attempts', 'attempt')} failed on {nodes}"
+        failure_text = f"{evidence.format_count('failed_starts.attempts', 'attempt')} failed on {nodes}"
         why, advice, command = _where_to_look(next(iter(evidence.table("failed_starts.logs")), {}))
         yield Finding(
             REASON,
             "problem",
-            f"{failed}. Warren's API gives no reason, and {why}",
+            f"{failure_text}. Warren's API gives no reason, and {why}",
             role=CAUSE,
             advice=advice,
             command=command,
@@ -98,10 +100,10 @@ def _where_to_look(log: Measurements) -> tuple[str, str, str]:
     """Return why a worker's log gave no reason, and the advice and the command that show that log."""
     name, output, place = (text_at(log, key) for key in ("name", "output", "place"))
     if output in _NOT_KEPT:
-        first = "Start" if output == "discarded" else "Look for the reason there. Or start"
+        lead_in = "Start" if output == "discarded" else "Look for the reason there. Or start"
         return (
             f"the output of {name} goes to {_NOT_KEPT[output].format(place)}, where this run cannot read it",
-            f"{first} Warren with its output in a file (add >warren.log 2>&1 to its command), and run again.",
+            f"{lead_in} Warren with its output in a file (add >warren.log 2>&1 to its command), and run again.",
             "",
         )
     if output in _COMMANDS:

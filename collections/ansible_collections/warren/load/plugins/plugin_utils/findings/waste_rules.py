@@ -33,22 +33,22 @@ _IMPLIED = (("idle_cpu", "cpu"), ("folder_growth", "written"), ("log", "written"
 @about(role=NOTICE)
 def waste(evidence: Evidence) -> Iterator[Finding]:
     """Report each kind of waste once, for the process that has the most of it."""
-    worst = {
+    worst_by_kind = {
         text_at(excess, "what"): excess
         for excess in sorted(evidence.table("cost.waste"), key=lambda excess: require(excess, "used"))
     }
     processes = {row["name"]: row for row in evidence.processes()}
-    for what, excess in worst.items():
-        if not any(first in worst and second == what for first, second in _IMPLIED):
+    for kind, excess in worst_by_kind.items():
+        if not any(cause in worst_by_kind and effect == kind for cause, effect in _IMPLIED):
             row = processes[excess["process"]]
-            if what.endswith("cpu"):
+            if kind.endswith("cpu"):
                 yield from _cpu(excess, evidence)
-            elif what == "log":
+            elif kind == "log":
                 yield Finding("waste-log", "warning", f"{row['name']} logged {_amounts(excess)}.{_longest_line(row)}")
             else:
-                did = f"{row['name']} wrote" if what == "written" else f"The data folder of {row['name']} grew by"
+                lead_in = f"{row['name']} wrote" if kind == "written" else f"The data folder of {row['name']} grew by"
                 yield Finding(
-                    f"waste-{what.replace('_', '-')}", "warning", f"{did} {_amounts(excess)}.{_files(row, what)}"
+                    f"waste-{kind.replace('_', '-')}", "warning", f"{lead_in} {_amounts(excess)}.{_files(row, kind)}"
                 )
 
 
@@ -56,13 +56,13 @@ def _cpu(excess: Measurements, evidence: Evidence) -> Iterator[Finding]:
     sites = [site for site in evidence.table("sites") if (site["kind"], site["process"]) == ("cpu", excess["process"])]
     if any(site["families"] != ["cost"] for site in sites) and evidence.missed:
         return  # already reported as the cause of a missed objective
-    used = f"{excess['process']} used {number(round(require(excess, 'used')))} % of a core"
-    sentence = f"{used} before the load began"
+    usage_text = f"{excess['process']} used {number(round(require(excess, 'used')))} % of a core"
+    sentence = f"{usage_text} before the load began"
     if excess["what"] == "cpu":
-        sentence = f"{used}, where {_work(excess)} justify at most {number(round(require(excess, 'allowed')))} %"
+        sentence = f"{usage_text}, where {_work(excess)} justify at most {number(round(require(excess, 'allowed')))} %"
     # A profile explains the cost only if the process was still that busy while it was taken.
-    busy = [site for site in sites if 100 * cause_rules.amount(site) >= require(excess, "used") / 4]
-    if site := max(busy, key=cause_rules.amount, default=None):
+    busy_sites = [site for site in sites if 100 * cause_rules.amount(site) >= require(excess, "used") / 4]
+    if site := max(busy_sites, key=cause_rules.amount, default=None):
         sentence += f". {require(site, 'share'):.0f} % of its CPU time is spent in {cause_rules.where(site)}"
         yield cause_rules.with_profile_view(Finding("waste-cpu", "warning", sentence), site)
     else:
@@ -81,11 +81,11 @@ def _amounts(excess: Measurements) -> str:
     return f"{used}, where {_work(excess)} justify at most {allowed}"
 
 
-def _files(row: Measurements, what: str) -> str:
+def _files(row: Measurements, kind: str) -> str:
     """Name the files that grew. Writes can also go to files that do not grow."""
     grown = {name: value_at(size) for name, size in tree_at(row, "grown_files").items()}
     rewritten = {name: value_at(size) for name, size in tree_at(row, "rewritten_files").items() if name not in grown}
-    groups = (("Rewritten in place", rewritten if what == "written" else {}), ("What grew most", grown))
+    groups = (("Rewritten in place", rewritten if kind == "written" else {}), ("What grew most", grown))
     lists = (
         (title, [f"{name} ({quantity(size, 'MB')})" for name, size in files.items() if size]) for title, files in groups
     )

@@ -43,15 +43,15 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
         )
     # The run's own purge also removes records, so the count alone says nothing about Warren.
     by_warren = any(map(evidence.count, ("retired.not_stopped", "settle.fates.removed", "hold.churn.fates.removed")))
-    if by_warren and (kept := evidence.count("hollow.limits.kept_without_record")):
-        sentence = f"Hollow workers went on running {pluralize(kept, 'container')} that Warren no longer listed"
+    if by_warren and (unlisted := evidence.count("hollow.limits.kept_without_record")):
+        sentence = f"Hollow workers went on running {pluralize(unlisted, 'container')} that Warren no longer listed"
         yield _finding(evidence, ORPHANS, sentence)
-    if slow := evidence.count("hollow.limits.slow_reconnects"):
-        waited = evidence.count("hollow.limits.seconds_waited") / slow / evidence.clock_factor
+    if reconnects := evidence.count("hollow.limits.slow_reconnects"):
+        mean_wait = evidence.count("hollow.limits.seconds_waited") / reconnects / evidence.clock_factor
         yield _finding(
             evidence,
             RECONNECT,
-            f"Before {pluralize(slow, 'successful reconnect')}, hollow workers backed off for {number(waited)} s on "
+            f"Before {pluralize(reconnects, 'successful reconnect')}, hollow workers backed off for {number(mean_wait)} s on "
             "average",
         )
 

@@ -29,8 +29,8 @@ _EXPORTS = {"CSV": "runs.csv", "Go benchmarks": "benchmarks.txt", "OpenMetrics":
 def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
     """Return the full history report, with the charts and the table of runs for each group of comparable runs."""
     newest = judge_newest_runs(runs, groups)
-    charted = [group.id for group in sort_groups(groups) if len(group.runs) > 1][:MAX_CHARTED_GROUPS]
-    sections = [_full_section(group, groups, runs, charted=group.id in charted) for group in sort_groups(groups)]
+    charted_ids = [group.id for group in sort_groups(groups) if len(group.runs) > 1][:MAX_CHARTED_GROUPS]
+    sections = [_full_section(group, groups, runs, charted=group.id in charted_ids) for group in sort_groups(groups)]
     links = [Note(name, link=file) for name, file in _EXPORTS.items()]
     unfinished = [f"{wording.describe_unfinished(runs)}: {', '.join(runs.unfinished)}."] if runs.unfinished else []
     if left_out := [*unfinished, *runs.skipped]:
@@ -60,12 +60,14 @@ def short_report(runs: Runs, groups: Sequence[Group]) -> Report:
         omitted.append(Fact("Not shown", f"{pluralize(len(hidden), 'more problem')}."))
     if runs.unfinished:
         omitted.append(Fact("Left out", f"{wording.describe_unfinished(runs)}."))
-    more = (
+    overflow = (
         [f"{pluralize(len(runs.skipped) - MAX_SHORT_REPORT_ITEMS, 'more file')}."]
         if runs.skipped[MAX_SHORT_REPORT_ITEMS:]
         else []
     )
-    omitted += [Fact("Skipped", sentence, "warning") for sentence in (*runs.skipped[:MAX_SHORT_REPORT_ITEMS], *more)]
+    omitted += [
+        Fact("Skipped", sentence, "warning") for sentence in (*runs.skipped[:MAX_SHORT_REPORT_ITEMS], *overflow)
+    ]
     sections = [_short_section(group, groups) for group in sort_groups(groups)[:MAX_SHORT_REPORT_ITEMS]]
     return Report(
         title=f"History: {wording.overview(runs, groups)}",
@@ -85,20 +87,22 @@ def _introduction(group: Group, differences: str) -> list[Note]:
 
 def _short_section(group: Group, groups: Sequence[Group]) -> Section:
     facts = []
-    points = [
-        list(same)
-        for _key, same in itertools.groupby(group.changes, lambda change: (change.run.id, change.previous.id))
+    changes_by_run = [
+        list(run_changes)
+        for _key, run_changes in itertools.groupby(group.changes, lambda change: (change.run.id, change.previous.id))
     ]
-    for changes in points[:MAX_SHORT_REPORT_ITEMS]:
+    for changes in changes_by_run[:MAX_SHORT_REPORT_ITEMS]:
         facts += [Fact(f"From run {changes[0].run.id} on", ""), Fact("  Program", wording.describe_builds(changes[0]))]
         for change in changes:
-            text, leeway = (
+            text, uncertainty = (
                 f"{wording.format_medians(change)}, {wording.format_change_size(change)}",
                 wording.describe_uncertainty(change),
             )
-            facts.append(Fact(f"  {change.measure.label}", f"{text} (or {leeway})" if leeway else text, change.style))
-    if earlier := sum(map(len, points[MAX_SHORT_REPORT_ITEMS:])):
-        facts.append(Fact("Not shown", f"{pluralize(earlier, 'earlier change point')}."))
+            facts.append(
+                Fact(f"  {change.measure.label}", f"{text} (or {uncertainty})" if uncertainty else text, change.style)
+            )
+    if omitted_count := sum(map(len, changes_by_run[MAX_SHORT_REPORT_ITEMS:])):
+        facts.append(Fact("Not shown", f"{pluralize(omitted_count, 'earlier change point')}."))
     differences = truncate_list([clip(text, 60) for text in wording.differences(group, groups)], 2, "; ")
     return Section(f"group-{group.id}", wording.title(group), facts, paragraphs=_introduction(group, differences))
 
@@ -118,16 +122,18 @@ def _full_section(group: Group, groups: Sequence[Group], runs: Runs, *, charted:
 
 
 def _change_row(change: Change, runs: Runs) -> tuple[str | Note, ...]:
-    named = (change.previous.program, change.run.program)
+    named_builds = (change.previous.program, change.run.program)
     programs = {run.program.identity: run.program for run in change.possible}
-    others = truncate_list([str(program) for program in programs.values() if program not in named], _MAX_NAMED_BUILDS)
-    leeway = wording.describe_uncertainty(change)
+    other_builds = truncate_list(
+        [str(program) for program in programs.values() if program not in named_builds], _MAX_NAMED_BUILDS
+    )
+    uncertainty = wording.describe_uncertainty(change)
     return (
-        Note(change.run.id, link=runs.folders[change.run.id], detail=leeway and f"or {leeway}"),
+        Note(change.run.id, link=runs.folders[change.run.id], detail=uncertainty and f"or {uncertainty}"),
         change.measure.label,
         Note(wording.format_change_size(change), change.style),
         wording.format_medians(change),
-        Note(wording.describe_builds(change), detail=others and f"or {others}"),
+        Note(wording.describe_builds(change), detail=other_builds and f"or {other_builds}"),
     )
 
 

@@ -82,13 +82,13 @@ def read_runs(home: Path) -> Runs:
         except RecursionError:
             runs.skipped.append(f"{folder / 'results.json'} is nested too deeply")
     runs.records = list(merge_equivalent_hosts(sorted(runs.records, key=lambda run: (run.started, run.id))))
-    marked = (run.started for run in runs.records if (runs.folders[run.id] / ACCEPTED).exists())
-    runs.accepted = max(marked, default=None)
+    accepted_starts = (run.started for run in runs.records if (runs.folders[run.id] / ACCEPTED).exists())
+    runs.accepted = max(accepted_starts, default=None)
     runs.unfinished = [name for name in dict.fromkeys(runs.unfinished) if name not in runs.folders]
-    known = {*runs.folders, *(folder.name for folder in runs.folders.values()), *(run.id for run in runs.broken)}
-    runs.lost = sorted({folder.name for folder in folders if RUN_ID.fullmatch(folder.name)} - known)
-    masked = Secrets().out_of
-    runs.skipped = [masked(untrusted.sanitise_line(text.replace(f"{home}{os.sep}", ""))) + "." for text in runs.skipped]
+    readable = {*runs.folders, *(folder.name for folder in runs.folders.values()), *(run.id for run in runs.broken)}
+    runs.lost = sorted({folder.name for folder in folders if RUN_ID.fullmatch(folder.name)} - readable)
+    mask = Secrets().out_of
+    runs.skipped = [mask(untrusted.sanitise_line(text.replace(f"{home}{os.sep}", ""))) + "." for text in runs.skipped]
     return runs
 
 

@@ -85,10 +85,10 @@ class Group:
 
 def group_runs(records: Iterable[Record]) -> list[Group]:
     """Group the records, which must be sorted oldest first. The group with the newest run comes first."""
-    alike = collections.defaultdict(list)
+    runs_by_group = collections.defaultdict(list)
     for run in records:
-        alike[run.group].append(run)
-    return sorted(map(_group, alike.values()), key=lambda group: group.runs[-1].started, reverse=True)
+        runs_by_group[run.group].append(run)
+    return sorted(map(_group, runs_by_group.values()), key=lambda group: group.runs[-1].started, reverse=True)
 
 
 def sort_groups(groups: Iterable[Group]) -> list[Group]:
@@ -102,7 +102,7 @@ def _group(runs: list[Record]) -> Group:
     changes = list(_find_change_points(series, alpha))
     changes.sort(key=lambda change: (change.run.started, change.run.id), reverse=True)
     needed = min_series_length(alpha)
-    return Group(runs, changes, needed, any(len(having) >= needed for having in series.values()))
+    return Group(runs, changes, needed, any(len(measured_runs) >= needed for measured_runs in series.values()))
 
 
 def program_change_indexes(runs: Sequence[Record]) -> set[int]:
@@ -138,16 +138,16 @@ def _find_change_points(series: dict[Measure, list[Record]], alpha: float) -> t.
     # One measure has too few values to estimate the correlation between runs, so average over all measures.
     # All measures were taken on the same hosts, so they can share one estimate of the correlation between runs.
     # A measure uses its own estimate of the correlation only if that is clearly higher than the pooled mean.
-    weighted = (
+    weighted_sum = (
         sum(estimate * len(values[measure]) for measure, estimate in estimates.items())
         + _PRIOR_CORRELATION * _PRIOR_WEIGHT
     )
-    shared = weighted / (sum(len(values[measure]) for measure in estimates) + _PRIOR_WEIGHT)
+    pooled = weighted_sum / (sum(len(values[measure]) for measure in estimates) + _PRIOR_WEIGHT)
     for measure, runs in series.items():
         if not candidates[measure]:
             continue
         lower_bound = estimates.get(measure, 0.0) - 1.5 / math.sqrt(len(runs))
-        correlation = min(max(shared, lower_bound, 0.0), _MAX_CORRELATION)
+        correlation = min(max(pooled, lower_bound, 0.0), _MAX_CORRELATION)
         for point in change_points(values[measure], alpha, program_change_indexes(runs), correlation):
             levels = point.before - offsets[measure], point.after - offsets[measure]
             yield Change(measure, runs[point.at - 1], runs[point.at], runs[point.earliest : point.latest + 1], *levels)

@@ -59,24 +59,26 @@ class State:
 def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
     """Judge whether the newest runs failed or regressed. There must be at least one finished run."""
     newest = max((*runs.records, *runs.broken), key=lambda run: (run.started, run.id))
-    current = [group for group in groups if newest.started - group.runs[-1].started < CURRENT_WINDOW]
+    current_groups = [group for group in groups if newest.started - group.runs[-1].started < CURRENT_WINDOW]
     problems, unjudged = list(_unfinished_runs(runs, newest)), []
-    for group in current:
-        load = f"{group.runs[-1].scenario} (group {group.id}): " if len(current) > 1 else ""
+    for group in current_groups:
+        prefix = f"{group.runs[-1].scenario} (group {group.id}): " if len(current_groups) > 1 else ""
         compared = _compared_runs(group, runs)
-        regressions = [block for _first, block in _regressions(compared, load)]
-        problems += [*_failed(group.runs, runs, load), *regressions]
-        others = [other for other in groups if other not in current and _load(other) == _load(group)]
-        for earlier in (other for other in others if newest.started - other.runs[-1].started < OTHER_HOSTS_WINDOW):
-            unlike = f"The newest run cannot be compared with these runs, which had {_differences(earlier, group)}."
+        regressions = [block for _first, block in _regressions(compared, prefix)]
+        problems += [*_failed(group.runs, runs, prefix), *regressions]
+        old_groups = [other for other in groups if other not in current_groups and _load(other) == _load(group)]
+        for old_group in (
+            other for other in old_groups if newest.started - other.runs[-1].started < OTHER_HOSTS_WINDOW
+        ):
+            caveat = f"The newest run cannot be compared with these runs, which had {_differences(old_group, group)}."
             problems += [
-                dataclasses.replace(block, evidence=[unlike, *block.evidence])
-                for first, block in _regressions(_compared_runs(earlier, runs), load)
-                if sum(run.started < first.started for run in compared) < IN_A_ROW
+                dataclasses.replace(block, evidence=[caveat, *block.evidence])
+                for first_bad_run, block in _regressions(_compared_runs(old_group, runs), prefix)
+                if sum(run.started < first_bad_run.started for run in compared) < IN_A_ROW
             ]
         if len(compared) < 2 * IN_A_ROW:
-            why = f", because earlier runs had {_differences(others[0], group)}" if others else ""
-            unjudged.append(f"{load}{pluralize(len(compared), 'comparable run')} of the {2 * IN_A_ROW} needed{why}")
+            why = f", because earlier runs had {_differences(old_groups[0], group)}" if old_groups else ""
+            unjudged.append(f"{prefix}{pluralize(len(compared), 'comparable run')} of the {2 * IN_A_ROW} needed{why}")
     if problems:
         problems = merged(problems)
         return State(problems, named(problems))
@@ -96,28 +98,28 @@ def _differences(group: Group, other: Group) -> str:
 def _compared_runs(group: Group, runs: Runs) -> list[Record]:
     """Return a group's valid runs. Of those up to the last accepted run, keep only the last few as the baseline."""
     valid = [run for run in group.runs if run.verdict != "invalid"]
-    accepted = sum(run.started <= runs.accepted for run in valid) if runs.accepted else 0
-    return valid[max(0, accepted - IN_A_ROW) :]
+    accepted_count = sum(run.started <= runs.accepted for run in valid) if runs.accepted else 0
+    return valid[max(0, accepted_count - IN_A_ROW) :]
 
 
 def _unfinished_runs(runs: Runs, newest: Record) -> Iterator[Block]:
     """Yield a block for each recent unfinished run, unless a later run of the same scenario and scale finished."""
-    finished = {(run.scenario, run.scale): run.started for run in runs.records}
+    last_starts = {(run.scenario, run.scale): run.started for run in runs.records}
     for run in sorted(runs.broken, key=lambda run: run.started, reverse=True):
-        last = finished.get((run.scenario, run.scale))
-        if newest.started - run.started < CURRENT_WINDOW and (last is None or last <= run.started):
-            title, again = sentence(f"Run {run.id} broke off: {run.error}"), f"Run {run.id} broke off too."
-            yield Block("error", title, advice=_READ_LOG, cause=run.error, again=again)
+        last_finished = last_starts.get((run.scenario, run.scale))
+        if newest.started - run.started < CURRENT_WINDOW and (last_finished is None or last_finished <= run.started):
+            title, repeat_text = sentence(f"Run {run.id} broke off: {run.error}"), f"Run {run.id} broke off too."
+            yield Block("error", title, advice=_READ_LOG, cause=run.error, again=repeat_text)
     if lost := [name for name in runs.lost if name[:15] > f"{newest.started:%Y%m%d-%H%M%S}"]:
         yield Block("error", f"Run {lost[-1]} has no usable results.", advice=_READ_LOG)
 
 
-def _failed(records: Sequence[Record], runs: Runs, load: str) -> Iterator[Block]:
+def _failed(records: Sequence[Record], runs: Runs, prefix: str) -> Iterator[Block]:
     """Yield a block if the newest runs did not pass, with the main problem of the last one."""
     if failed := list(itertools.takewhile(lambda run: not run.green, reversed(records))):
-        which = f"The newest {len(failed)} runs, from {failed[-1].id} on," if failed[1:] else f"Run {failed[0].id}"
+        subject = f"The newest {len(failed)} runs, from {failed[-1].id} on," if failed[1:] else f"Run {failed[0].id}"
         verdicts = ", ".join(dict.fromkeys(run.verdict for run in failed))
-        block = Block("fail", f"{load}{which} did not pass ({verdicts}).")
+        block = Block("fail", f"{prefix}{subject} did not pass ({verdicts}).")
         with contextlib.suppress(storage.ResultsError), storage.reporting_damaged_results():
             for problem in run_problems(storage.load(runs.folders[failed[0].id] / "results.json"))[:1]:
                 title = f"{block.title} {problem.title}"
@@ -133,25 +135,25 @@ def _failed(records: Sequence[Record], runs: Runs, load: str) -> Iterator[Block]
         yield block
 
 
-def _regressions(runs: Sequence[Record], load: str) -> Iterator[tuple[Record, Block]]:
+def _regressions(runs: Sequence[Record], prefix: str) -> Iterator[tuple[Record, Block]]:
     """Yield each run at which open regressions began, with one block for all of them."""
-    starts: dict[int, list[Measure]] = {}
+    measures_by_start: dict[int, list[Measure]] = {}
     for measure in (candidate for candidate in measures_of(runs) if candidate != SEND_LAG and not candidate.part_of):
-        if (at := _regression_start(measure, runs)) is not None:
-            starts.setdefault(at, []).append(measure)
-    for at, (main, *others) in starts.items():
-        first, earlier = runs[at], runs[at - 1].program
-        before, now = (_median_text(main, part) for part in (runs[:at][-MAX_EARLIER_RUNS:], runs[-IN_A_ROW:]))
-        same = earlier.identity == runs[-1].program.identity
-        change = f"The program was {earlier}, and is now {runs[-1].program}."
+        if (start := _regression_start(measure, runs)) is not None:
+            measures_by_start.setdefault(start, []).append(measure)
+    for start, (main, *others) in measures_by_start.items():
+        first_bad_run, old_program = runs[start], runs[start - 1].program
+        before, now = (_median_text(main, part) for part in (runs[:start][-MAX_EARLIER_RUNS:], runs[-IN_A_ROW:]))
+        same_program = old_program.identity == runs[-1].program.identity
+        program_text = f"The program was {old_program}, and is now {runs[-1].program}."
         block = Block(
             "fail",
-            f"{load}{main.label} is {now}, and was {before} before run {first.id}.",
-            evidence=["The program is unchanged, so suspect the hosts." if same else change],
+            f"{prefix}{main.label} is {now}, and was {before} before run {first_bad_run.id}.",
+            evidence=["The program is unchanged, so suspect the hosts." if same_program else program_text],
             effects=[f"Also worse: {truncate_list([other.label for other in others])}."] if others else [],
             advice="If the new level is expected, add -e accept=latest.",
         )
-        yield first, block
+        yield first_bad_run, block
 
 
 def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
@@ -161,22 +163,22 @@ def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
     It is open while most runs since, and most of the newest three, are beyond that limit.
     A missing value is beyond any limit.
     """
-    known = [run.readings[measure] for run in runs if measure in run.readings]
-    added, sign = positive_offset(measure, known), -1 if measure.higher_is_better else 1
-    losses = [sign * math.log(run.readings[measure] + added) if measure in run.readings else math.inf for run in runs]
+    values = [run.readings[measure] for run in runs if measure in run.readings]
+    offset, sign = positive_offset(measure, values), -1 if measure.higher_is_better else 1
+    losses = [sign * math.log(run.readings[measure] + offset) if measure in run.readings else math.inf for run in runs]
     # Estimate the noise from the differences between consecutive runs, which a level shift barely affects.
     steps = [abs(current - previous) for previous, current in itertools.pairwise(filter(math.isfinite, losses))]
     noise, tolerance = 1.05 * statistics.median(steps or [0.0]), math.log1p(tolerance_of(measure, THRESHOLD) / 100)
-    now = statistics.median(losses[-IN_A_ROW:])
-    for at in range(IN_A_ROW, len(runs) - IN_A_ROW + 1):
-        earlier = sorted(losses[max(0, at - MAX_EARLIER_RUNS) : at])
-        usual, three = earlier[len(earlier) // 2], losses[at : at + IN_A_ROW]
-        spread = noise * math.sqrt(1 + IN_A_ROW / len(earlier))  # the median of few runs is uncertain too
-        limit = max(earlier[int(USUAL * (len(earlier) - 1))] + tolerance, usual + DEVIATIONS * spread)
+    newest_level = statistics.median(losses[-IN_A_ROW:])
+    for start in range(IN_A_ROW, len(runs) - IN_A_ROW + 1):
+        baseline = sorted(losses[max(0, start - MAX_EARLIER_RUNS) : start])
+        usual_level, streak = baseline[len(baseline) // 2], losses[start : start + IN_A_ROW]
+        spread = noise * math.sqrt(1 + IN_A_ROW / len(baseline))  # the median of few runs is uncertain too
+        limit = max(baseline[int(USUAL * (len(baseline) - 1))] + tolerance, usual_level + DEVIATIONS * spread)
         # A disturbance that fades over several runs is not a level shift.
-        halfway = (usual + max(filter(math.isfinite, three), default=usual)) / 2
-        if min(three) > max(limit, halfway) and min(now, statistics.median(losses[at:])) > limit:
-            return at
+        halfway = (usual_level + max(filter(math.isfinite, streak), default=usual_level)) / 2
+        if min(streak) > max(limit, halfway) and min(newest_level, statistics.median(losses[start:])) > limit:
+            return start
     return None
 
 

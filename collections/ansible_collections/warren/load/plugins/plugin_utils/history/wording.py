@@ -27,10 +27,10 @@ def run_date(run: Record) -> str:
 
 def overview(runs: Runs, groups: Sequence[Group]) -> str:
     """Summarize a history, such as ``40 runs in 2 groups of comparable runs, 1 change point.``"""
-    changes = sum(len(group.changes) for group in groups)
+    change_count = sum(len(group.changes) for group in groups)
     text = f"{pluralize(len(runs.records), 'run')} in {pluralize(len(groups), 'group')} of comparable runs"
     if any(group.searched for group in groups):
-        text += f", {pluralize(changes, 'change point') if changes else 'no change point'}"
+        text += f", {pluralize(change_count, 'change point') if change_count else 'no change point'}"
     return f"{text}."
 
 
@@ -70,9 +70,9 @@ def condition_differences(run: Record, other: Record) -> list[str]:
     """Describe the conditions of ``run`` that differ from those of ``other``, without the parts that both share."""
     descriptions = []
     for name in run.conditions | other.conditions:
-        text, others = run.conditions.get(name, "not set"), other.conditions.get(name, "not set")
-        if text != others:
-            parts = [part for part in re.split("[,;] ", text) if part not in re.split("[,;] ", others)]
+        text, other_text = run.conditions.get(name, "not set"), other.conditions.get(name, "not set")
+        if text != other_text:
+            parts = [part for part in re.split("[,;] ", text) if part not in re.split("[,;] ", other_text)]
             descriptions.append(f"{name}: {', '.join(dict.fromkeys(parts)) or text or 'none'}")
     return descriptions
 
@@ -96,7 +96,7 @@ def format_change_size(change: Change) -> str:
 
 def describe_uncertainty(change: Change) -> str:
     """Describe how far a change point may be off, such as ``up to 1 run earlier or 2 runs later``, or "" if exact."""
-    earlier = next(index for index, run in enumerate(change.possible) if run is change.run)
-    sides = {"earlier": earlier, "later": len(change.possible) - 1 - earlier}
+    runs_earlier = next(index for index, run in enumerate(change.possible) if run is change.run)
+    sides = {"earlier": runs_earlier, "later": len(change.possible) - 1 - runs_earlier}
     text = " or ".join(f"{pluralize(count, 'run')} {side}" for side, count in sides.items() if count)
     return text and f"up to {text}"

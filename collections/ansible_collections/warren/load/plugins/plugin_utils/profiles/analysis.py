@@ -101,16 +101,16 @@ def study(
     growth: list[Measurements] = []
     stacks: list[Measurements] = []
     analysis = Found([], {}, [], growth, stacks)
-    processes = [_Process(first, captures, folder) for first, captures in by_process(rows, first_create)]
+    processes = [_Process(first_row, captures, folder) for first_row, captures in by_process(rows, first_create)]
     for position, process in enumerate(processes):
         restarted = _restarted(rows, process)
         if restarted:
             analysis.notes.append(f"{process.name} was restarted between the captures, so its heaps are not compared.")
-        before = {} if restarted else _earlier_profiles(process, earlier)
+        earlier_paths = {} if restarted else _earlier_profiles(process, earlier)
         try:
             process.read()
             if not restarted:
-                process.load_growth_series(rows, services, before, held)
+                process.load_growth_series(rows, services, earlier_paths, held)
             growth.extend(_heap_growth(process))
             stacks.extend(_goroutine_growth(process))
             if position < MAX_GRAPHED:
@@ -118,7 +118,7 @@ def study(
                 analysis.pages.update(
                     _flame_graphs(process.first, process.captures, folder, first_create, compared=compared)
                 )
-                analysis.pages.update(_diff_flame_graphs(process, before))
+                analysis.pages.update(_diff_flame_graphs(process, earlier_paths))
         except ProfileError as error:
             analysis.notes.append(str(error))
     del stacks[MAX_STACK_ROWS:]
@@ -140,9 +140,9 @@ class _Process:
     ``own`` maps (capture moment, profile type) to the process's entry in the profile index.
     """
 
-    def __init__(self, first: Row, captures: dict[tuple[str, str], Row], folder: Path) -> None:
-        self.first, self.captures, self.folder = first, captures, folder
-        self.name = str(first["process"])
+    def __init__(self, first_row: Row, captures: dict[tuple[str, str], Row], folder: Path) -> None:
+        self.first, self.captures, self.folder = first_row, captures, folder
+        self.name = str(first_row["process"])
         self.cpu: Profile | None = None
         self.steady_cpu: Profile | None = None
         self.heap: Profile | None = None
@@ -157,21 +157,23 @@ class _Process:
         self.steady_cpu = _read(self.captures, self.folder, "cpu", "steady")
         self.heap = _read(self.captures, self.folder, "heap", "load", "now")
 
-    def load_growth_series(self, rows: list[Row], services: int, before: dict[str, Path], held: Held | None) -> None:
+    def load_growth_series(
+        self, rows: list[Row], services: int, earlier_paths: dict[str, Path], hold: Held | None
+    ) -> None:
         """Load the series of heap and goroutine profiles from which growth is measured. Raises ProfileError."""
-        for profile, into in (("heap", self.heaps), ("goroutine", self.goroutines)):
-            if profile == "heap" and held and len(during := _steady_load_rows(rows, self, held)) > 2:
-                span = during[-1]["began"] - during[0]["began"]
+        for profile, series in (("heap", self.heaps), ("goroutine", self.goroutines)):
+            if profile == "heap" and hold and len(steady_rows := _steady_load_rows(rows, self, hold)) > 2:
+                span = steady_rows[-1]["began"] - steady_rows[0]["began"]
                 self.hours = span / 3600
-                self.services = round(held.replaced * span / (held.ended - held.began))
-                into += [reading.read(self.folder / row["file"]) for row in during]
+                self.services = round(hold.replaced * span / (hold.ended - hold.began))
+                series += [reading.read(self.folder / row["file"]) for row in steady_rows]
                 continue
             if len(settled := _settled_rows(rows, self, profile)) > 1:
-                into += [reading.read(self.folder / row["file"]) for row in settled]
+                series += [reading.read(self.folder / row["file"]) for row in settled]
             elif services:
-                into += self._pair(self._read_at(profile, "baseline"), self._read_at(profile, "after"))
-            elif profile in before:
-                into += self._pair(reading.read(before[profile]), self._read_at(profile, "now"))
+                series += self._pair(self._read_at(profile, "baseline"), self._read_at(profile, "after"))
+            elif profile in earlier_paths:
+                series += self._pair(reading.read(earlier_paths[profile]), self._read_at(profile, "now"))
                 continue
             if profile == "heap":
                 self.services = services
@@ -191,10 +193,10 @@ def _rows_of_process(rows: list[Row], process: _Process, profile: str) -> list[R
     return [row for row in rows if row["profile"] == profile and (row["kind"], row["process"]) == key]
 
 
-def _steady_load_rows(rows: list[Row], process: _Process, held: Held) -> list[Row]:
+def _steady_load_rows(rows: list[Row], process: _Process, hold: Held) -> list[Row]:
     """Return the index entries of a process's heap profiles that were captured under steady load, in time order."""
     heaps = _rows_of_process(rows, process, "heap")
-    return [row for row in heaps if row["moment"] == "during" and held.began <= row["began"] <= held.ended]
+    return [row for row in heaps if row["moment"] == "during" and hold.began <= row["began"] <= hold.ended]
 
 
 def _settled_rows(rows: list[Row], process: _Process, profile: str) -> list[Row]:
@@ -265,9 +267,9 @@ def by_process(rows: list[Row], first_create: float | None = None) -> list[tuple
     for row in rows:
         _first, captures = processes.setdefault((row["kind"], row["process"]), (row, {}))
         moment = "load" if row["moment"] in LOAD_MOMENTS else row["moment"]
-        early = moment == "load" and row["profile"] != "cpu" and row["began"] < (first_create or 0.0)
-        known = captures.get((moment, row["profile"])) if moment == "load" else None
-        if not early and (known is None or service_count_key(row) >= service_count_key(known)):
+        before_load = moment == "load" and row["profile"] != "cpu" and row["began"] < (first_create or 0.0)
+        previous = captures.get((moment, row["profile"])) if moment == "load" else None
+        if not before_load and (previous is None or service_count_key(row) >= service_count_key(previous)):
             captures[moment, row["profile"]] = row
     return list(processes.values())
 
@@ -292,25 +294,25 @@ def _findings(processes: list[_Process]) -> Iterator[remarks.Remark]:
         process.name: _without_monitoring_overhead(process.heap) for process in processes if process.heap is not None
     }
     yield from _first_few(remarks.heap_remarks(heaps, ours=WARREN, known=KNOWN))
-    unchanged: dict[str, Sequence[Profile]] = {}
+    unchanged_heaps: dict[str, Sequence[Profile]] = {}
     for process in processes:
         if process.heaps:
             series = [_without_monitoring_overhead(heap) for heap in process.heaps]
             services, hours = process.services, process.hours
-            grown = list(
+            growth_remarks = list(
                 remarks.growth_remarks(series, services, hours=hours, process=process.name, ours=WARREN, known=KNOWN)
             )
-            yield from _first_few(remark for remark in grown if remark.id != NOTHING)
-            if process in managers and any(remark.id == NOTHING for remark in grown):
-                unchanged[process.name] = series
+            yield from _first_few(remark for remark in growth_remarks if remark.id != NOTHING)
+            if process in managers and any(remark.id == NOTHING for remark in growth_remarks):
+                unchanged_heaps[process.name] = series
         if process.goroutines:
             goroutine_growth = remarks.goroutine_remarks(
                 process.goroutines, process.churned, process=process.name, ours=WARREN, known=KNOWN
             )
             yield from _first_few(goroutine_growth)
-    if unchanged:
+    if unchanged_heaps:
         yield remarks.nothing_grew(
-            unchanged, ours=WARREN, finer=f"warren_load_memory_profile_rate={remarks.FINE_SAMPLING_RATE}"
+            unchanged_heaps, ours=WARREN, finer=f"warren_load_memory_profile_rate={remarks.FINE_SAMPLING_RATE}"
         )
 
 
@@ -339,22 +341,22 @@ def _flame_graphs(
         title = f"{clean(process['process'])}: {'CPU' if profile == 'cpu' else 'heap in use'}, {_describe_moment(row)}"
         if first_create is not None and (moment, profile) == ("load", "heap"):
             title += f", {number(round(row['began'] - first_create))} s after its first create"
-        read = reading.read(folder / row["file"])
+        parsed = reading.read(folder / row["file"])
         name = DURING.sub("-load-", row["file"]).replace(".pb.gz", ".html")
-        yield name, flame.flame_graph(read, title=title, ours=MODULE)
-    first, last = captures.get(("baseline", "heap")), captures.get(("after", "heap"))
-    if first is not None and last is not None and compared:
-        before, after = (reading.read(folder / row["file"]) for row in (first, last))
-        title = f"{clean(process['process'])}: heap in use, {_describe_moment(last)} compared with before the load"
-        name = first["file"].replace("-baseline-heap.pb.gz", "")
+        yield name, flame.flame_graph(parsed, title=title, ours=MODULE)
+    baseline_row, after_row = captures.get(("baseline", "heap")), captures.get(("after", "heap"))
+    if baseline_row is not None and after_row is not None and compared:
+        before, after = (reading.read(folder / row["file"]) for row in (baseline_row, after_row))
+        title = f"{clean(process['process'])}: heap in use, {_describe_moment(after_row)} compared with before the load"
+        name = baseline_row["file"].replace("-baseline-heap.pb.gz", "")
         yield f"{name}-heap-change.html", flame.diff_flame_graph(before, after, title=title)
 
 
-def _diff_flame_graphs(process: _Process, before: dict[str, Path]) -> Iterator[tuple[str, str]]:
+def _diff_flame_graphs(process: _Process, earlier_paths: dict[str, Path]) -> Iterator[tuple[str, str]]:
     """Yield the file name and HTML of a flame graph of the heap's change since an earlier capture, if there is one."""
     row = process.captures.get(("now", "heap"))
-    if "heap" in before and row is not None and process.heaps:
-        title = f"{clean(process.name)}: heap in use, now compared with {clean(before['heap'].name)}"
+    if "heap" in earlier_paths and row is not None and process.heaps:
+        title = f"{clean(process.name)}: heap in use, now compared with {clean(earlier_paths['heap'].name)}"
         name = row["file"].replace("-now-heap.pb.gz", "-heap-change.html")
         yield name, flame.diff_flame_graph(process.heaps[0], process.heaps[1], title=title)
 

@@ -43,8 +43,10 @@ def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]
     errors: list[str] = []
     for (process, reason, number, kind), contents in _read(archive).items():
         if kind == SHARED:
-            at = float(contents[0]) if re.fullmatch(rb"\d+\.\d+", contents[0]) else 0.0
-            rows.append({"kind": SHARED, "function": "", "process": process, "families": reason.split("+"), "at": at})
+            requested_at = float(contents[0]) if re.fullmatch(rb"\d+\.\d+", contents[0]) else 0.0
+            rows.append(
+                {"kind": SHARED, "function": "", "process": process, "families": reason.split("+"), "at": requested_at}
+            )
             continue
         try:
             for site, content in _sites(reason, kind, contents):
@@ -77,17 +79,17 @@ def with_shared_profiles(
             for capture in captures
             if (capture["process"], capture["profile"]) == (row["process"], "cpu") and capture["file"]
         )
-        running = [
+        overlapping = [
             capture
             for capture in cpu_captures
             if -1 < require(row, "at") - require(capture, "began") < require(capture, "seconds") + 1
         ]
-        if not running:
+        if not overlapping:
             errors.append(f"A profile of {row['process']} could not be captured: another program was profiling it.")
-        for path in (folder / text_at(capture, "file") for capture in running[:1]):
+        for path in (folder / text_at(capture, "file") for capture in overlapping[:1]):
             with contextlib.suppress(ProfileError):  # the report on that profile says that it is damaged
-                names = {"process": row["process"], "families": row["families"], "profile": display_path(path)}
-                resolved += [untrusted.clean({**site, **names}) for site in sites.cpu_sites(reading.read(path))]
+                labels = {"process": row["process"], "families": row["families"], "profile": display_path(path)}
+                resolved += [untrusted.clean({**site, **labels}) for site in sites.cpu_sites(reading.read(path))]
     return resolved, errors
 
 
@@ -106,15 +108,15 @@ def _read(archive: Path) -> dict[tuple[str, ...], list[bytes]]:
     contents = defaultdict(list)
     try:
         with tarfile.open(archive, mode="r:") as packed:
-            for _place, member in zip(range(MOST_FILES), packed, strict=False):
-                name = MEMBER.fullmatch(member.name)
+            for _index, member in zip(range(MOST_FILES), packed, strict=False):
+                match = MEMBER.fullmatch(member.name)
                 if (
-                    name
+                    match
                     and member.isreg()
                     and member.size <= MAX_PROFILE_BYTES
                     and (stream := packed.extractfile(member))
                 ):
-                    contents[name.groups()].append(stream.read())
+                    contents[match.groups()].append(stream.read())
     except tarfile.TarError as error:
         raise OSError(f"the archive is damaged ({error})") from error
     return contents

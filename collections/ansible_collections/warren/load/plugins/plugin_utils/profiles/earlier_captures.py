@@ -51,7 +51,7 @@ def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | 
     ]:
         try:
             captures = untrusted.load_json(untrusted.read_file(folder / "index.json"))["captures"]
-            same = [
+            matches = [
                 row
                 for row in captures
                 if row["moment"] in COMPARABLE
@@ -62,8 +62,8 @@ def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | 
             ]
         except (OSError, ValueError, KeyError, TypeError):
             continue
-        if any(row["profile"] == "heap" for row in same):
-            candidates.append((max(_host_time(row) - began[row["host"]] for row in same), Earlier(folder, same)))
+        if any(row["profile"] == "heap" for row in matches):
+            candidates.append((max(_host_time(row) - began[row["host"]] for row in matches), Earlier(folder, matches)))
     return max(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
 
 
@@ -72,15 +72,15 @@ def comparison_message(rows: list[Row], earlier: Earlier) -> str:
 
     It also gives the cluster's load at both times. Return "" if the new profiles (``rows``) include no heap profile.
     """
-    now = [row for row in rows if row["profile"] == "heap"]
-    old = [row for row in earlier.rows if row["profile"] == "heap"]
-    if not now:
+    new_heaps = [row for row in rows if row["profile"] == "heap"]
+    old_heaps = [row for row in earlier.rows if row["profile"] == "heap"]
+    if not new_heaps:
         return ""
-    gaps = (_host_time(new) - _host_time(row) for new in rows for row in old if new["host"] == row["host"])
+    gaps = (_host_time(new) - _host_time(row) for new in rows for row in old_heaps if new["host"] == row["host"])
     minutes = min(gaps, default=0.0) / 60
     ago = f"{number(round(minutes))} min" if minutes >= 1 else f"{number(round(60 * minutes))} s"
-    then, here = (_describe_load(of) for of in (old, now))
-    loads = f" ({then} then, {here} now)" if then and here else ""
+    old_load, new_load = (_describe_load(heaps) for heaps in (old_heaps, new_heaps))
+    loads = f" ({old_load} then, {new_load} now)" if old_load and new_load else ""
     return f"Heaps are compared with those captured {ago} earlier in {display_path(earlier.folder.absolute())}{loads}."
 
 

@@ -41,8 +41,8 @@ def service_count_key(row: Row) -> tuple[float, bool]:
 
 
 def _preference(row: Row) -> tuple[float, ...]:
-    services, first = service_count_key(row)
-    return (-1, -services, -first) if row["moment"] in LOAD_MOMENTS else (ORDER.index(row["moment"]), 0, 0)
+    services, at_load = service_count_key(row)
+    return (-1, -services, -at_load) if row["moment"] in LOAD_MOMENTS else (ORDER.index(row["moment"]), 0, 0)
 
 
 def summary(profiles: Mapping[str, object]) -> Iterator[tuple[str, str]]:
@@ -52,21 +52,23 @@ def summary(profiles: Mapping[str, object]) -> Iterator[tuple[str, str]]:
     """
     by_process: dict[tuple[str, str], dict[str, Row]] = {}
     for row in sorted(t.cast("list[Capture]", profiles["captures"]), key=_preference):
-        kinds = by_process.setdefault((row["kind"], row["process"]), {})
+        by_profile = by_process.setdefault((row["kind"], row["process"]), {})
         if row["top"]:
-            kinds.setdefault(row["profile"], row)
+            by_profile.setdefault(row["profile"], row)
     ordered = sorted(by_process.items(), key=lambda item: (item[0][0], -_cpu_seconds(item[1])))
-    for (_kind, process), kinds in ordered[:MAX_SUMMARIZED_PROCESSES]:
+    for (_kind, process), by_profile in ordered[:MAX_SUMMARIZED_PROCESSES]:
         parts = []
-        if (cpu := kinds.get("cpu")) is not None:
-            used, seconds = cpu["cpu"], cpu["seconds"]
-            cpu_time = text_at(cpu, "top.total") if used is None else f"{number(used)} s"
-            of_core = f" ({number(100 * used / seconds)} % of a core)" if used is not None and seconds else ""
+        if (cpu := by_profile.get("cpu")) is not None:
+            cpu_seconds, seconds = cpu["cpu"], cpu["seconds"]
+            cpu_time = text_at(cpu, "top.total") if cpu_seconds is None else f"{number(cpu_seconds)} s"
+            of_core = (
+                f" ({number(100 * cpu_seconds / seconds)} % of a core)" if cpu_seconds is not None and seconds else ""
+            )
             parts.append(f"{cpu_time} of CPU in {number(round(seconds))} s{of_core}")
-        if (heap := kinds.get("heap")) is not None:
+        if (heap := by_profile.get("heap")) is not None:
             parts.append(f"{text_at(heap, 'top.total')} of heap")
-        if (routines := kinds.get("goroutine")) is not None:
-            parts.append(text_at(routines, "top.total"))
+        if (goroutines := by_profile.get("goroutine")) is not None:
+            parts.append(text_at(goroutines, "top.total"))
         if parts:
             yield process, ", ".join(parts)
     if len(ordered) > MAX_SUMMARIZED_PROCESSES:
@@ -76,8 +78,8 @@ def summary(profiles: Mapping[str, object]) -> Iterator[tuple[str, str]]:
         )
 
 
-def _cpu_seconds(kinds: dict[str, Row]) -> float:
-    return value_at(kinds, "cpu.cpu") or 0.0
+def _cpu_seconds(by_profile: dict[str, Row]) -> float:
+    return value_at(by_profile, "cpu.cpu") or 0.0
 
 
 def pages_text(pages: list[str], folder: str = "") -> str:
@@ -96,9 +98,13 @@ def cost(profiles: Mapping[str, object]) -> str:
     if not measured:
         return text
     largest = max(measured, key=lambda row: require(row, "cpu"))
-    spent = f"{number(1e3 * require(largest, 'cpu'))} ms of CPU"
-    besides = ", excluding the CPU profile" if largest["cpu_profiled"] else ""
-    return f"{text}; they cost " + (f"it {spent}" if len(measured) == 1 else f"at most {spent} per process") + besides
+    cpu_text = f"{number(1e3 * require(largest, 'cpu'))} ms of CPU"
+    exclusion = ", excluding the CPU profile" if largest["cpu_profiled"] else ""
+    return (
+        f"{text}; they cost "
+        + (f"it {cpu_text}" if len(measured) == 1 else f"at most {cpu_text} per process")
+        + exclusion
+    )
 
 
 # Deprecated aliases

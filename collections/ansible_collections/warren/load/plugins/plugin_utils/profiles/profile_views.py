@@ -81,35 +81,35 @@ def answer(question: Question) -> tuple[list[Line], list[Measurements]]:
     profile = read(Path(question.file).expanduser())
     base = question.base or question.diff_base
     before = read(Path(base).expanduser()) if base else None
-    shown = prune_frames(profile if before is None else difference(profile, before, of_base=bool(question.diff_base)))
-    column = shown.column(question.sample_type)
-    scale = Scale(shown.types[column], shown.totals[column])
+    viewed = prune_frames(profile if before is None else difference(profile, before, of_base=bool(question.diff_base)))
+    column = viewed.column(question.sample_type)
+    scale = Scale(viewed.types[column], viewed.totals[column])
     if before is not None:
         before = prune_frames(before._replace(drop=profile.drop, keep=profile.keep))
     bars = _ErrorBars(prune_frames(profile), before, scale.kind.type)
     if question.view == "list":
-        lines, rows = _list_view(shown, question, scale, bars)
+        lines, rows = _list_view(viewed, question, scale, bars)
     elif question.view == "peek":
-        lines, rows = _peek_view(shown, question, scale, bars)
+        lines, rows = _peek_view(viewed, question, scale, bars)
     elif question.view == "stacks":
-        lines, rows = _stacks_view(shown, question, scale, bars)
+        lines, rows = _stacks_view(viewed, question, scale, bars)
     else:
-        lines, rows = _top_view(shown, question, scale, bars)
-    if not rows and before is not None and not views.top(shown, question.sample_type):
+        lines, rows = _top_view(viewed, question, scale, bars)
+    if not rows and before is not None and not views.top(viewed, question.sample_type):
         lines = [[("Nothing changed.", "")]]
     elif not rows:
-        where = (
+        filter_text = (
             f" in functions that match {question.function!r}: to list the function names, use the view `top`"
             if question.function
             else ""
         )
-        raise ProfileError(f"{question.file} has no samples of {scale.kind.type}{where}.")
+        raise ProfileError(f"{question.file} has no samples of {scale.kind.type}{filter_text}.")
     title = f"{scale.kind.type} of {Path(question.file).name}" + (f", less {Path(base).name}" if base else "")
     head: list[Line] = [[(title, "title")], [(f"Percentages are relative to {scale.value(scale.total)}.", "")]]
     head += [[(bars.why, "dim")]] if bars.why else []
-    left = len(rows) - question.rows
-    rest: list[Line] = [[(f"{left} more (rows=0 shows all)", "dim")]] if question.rows and left > 0 else []
-    return head + lines + rest, rows
+    omitted = len(rows) - question.rows
+    footer: list[Line] = [[(f"{omitted} more (rows=0 shows all)", "dim")]] if question.rows and omitted > 0 else []
+    return head + lines + footer, rows
 
 
 class _ErrorBars:
@@ -132,18 +132,18 @@ class _ErrorBars:
         statistically significant.
         """
         if self.before is None:
-            figures = sampling.estimate_heap_use(self.profile, self.kind, places)
+            estimates = sampling.estimate_heap_use(self.profile, self.kind, places)
             return {
                 place: {"value": estimate.value, "low": estimate.low, "high": estimate.high}
-                for place, estimate in figures.items()
+                for place, estimate in estimates.items()
             }
         # Cumulative allocation counts can only grow, so test only the in-use values for significance.
         test_significance = test_significance and self.kind.startswith("inuse_")
-        grown = sampling.growth(
+        growths = sampling.growth(
             self.before, self.profile, self.kind, places, sampling.ALARM if test_significance else 0
         )
         fields = ("value", "low", "high", *(("significant",) if test_significance else ()))
-        return {growth.place: {name: getattr(growth, name) for name in fields} for growth in grown}
+        return {growth.place: {name: getattr(growth, name) for name in fields} for growth in growths}
 
 
 class _Intervals:
@@ -166,13 +166,13 @@ class _Intervals:
 
 
 def _top_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
-    packages = question.view == "packages"
-    find, keys = (views.by_package, views.packages) if packages else (views.top, views.functions)
+    by_package = question.view == "packages"
+    rank, keys = (views.by_package, views.packages) if by_package else (views.top, views.functions)
     flat = _Intervals(bars, views.innermost(keys), tested=True)
     cum = _Intervals(bars, views.all_frame_keys(keys), "cum_")
     rows: list[Measurements] = [
         {**row._asdict(), **flat.for_location(row.name, row.flat), **cum.for_location(row.name, row.cum)}
-        for row in find(profile, question.sample_type, question.view == "cum")
+        for row in rank(profile, question.sample_type, question.view == "cum")
     ]
     return list(_table(rows[: question.rows or None], scale, bars)), rows
 
@@ -186,21 +186,21 @@ def _list_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
     line_cum = _Intervals(bars, views.all_frame_keys(views.lines), "cum_")
     rows: list[Measurements] = []
     for routine in views.by_line(profile, question.function, question.sample_type):
-        place = (routine.name, routine.file)
-        within = [
+        routine_key = (routine.name, routine.file)
+        line_rows = [
             {
                 **line._asdict(),
-                **line_flat.for_location((*place, line.line), line.flat),
-                **line_cum.for_location((*place, line.line), line.cum),
+                **line_flat.for_location((*routine_key, line.line), line.flat),
+                **line_cum.for_location((*routine_key, line.line), line.cum),
             }
             for line in routine.lines
         ]
         rows.append(
             {
                 **routine._asdict(),
-                **flat.for_location(place, routine.flat),
-                **cum.for_location(place, routine.cum),
-                "lines": within,
+                **flat.for_location(routine_key, routine.flat),
+                **cum.for_location(routine_key, routine.cum),
+                "lines": line_rows,
             }
         )
     lines: list[Line] = []
@@ -215,8 +215,8 @@ def _peek_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
     flat = _Intervals(bars, views.innermost(views.functions))
     cum = _Intervals(bars, views.all_frame_keys(views.functions), "cum_")
     matches = views.peek(profile, question.function, question.sample_type)
-    shown = {match.row.name for match in matches}
-    calls = _Intervals(bars, lambda sample: [call for call in views.calls(sample) if not shown.isdisjoint(call)])
+    matched = {match.row.name for match in matches}
+    calls = _Intervals(bars, lambda sample: [call for call in views.calls(sample) if not matched.isdisjoint(call)])
     rows: list[Measurements] = [
         {
             **match.row._asdict(),
@@ -249,8 +249,8 @@ def _stacks_view(profile: Profile, question: Question, scale: Scale, bars: _Erro
     stacks = _Intervals(bars, views.stack_key)
     groups = views.by_stack(profile, question.sample_type)
     if question.function:
-        wanted = matching(question.function, {frame.function for group in groups for frame in group.stack})
-        groups = [group for group in groups if any(frame.function in wanted for frame in group.stack)]
+        matched_names = matching(question.function, {frame.function for group in groups for frame in group.stack})
+        groups = [group for group in groups if any(frame.function in matched_names for frame in group.stack)]
     rows: list[Measurements] = [
         {
             "value": group.value,
@@ -289,8 +289,8 @@ def _flat_and_cum(row: Measurements, scale: Scale, bars: _ErrorBars) -> str:
 
 def _edge_columns(edge: Measurements, scale: Scale, bars: _ErrorBars) -> str:
     """Format a caller's or callee's value and interval, aligned with the `cum` columns."""
-    before = 11 + (INTERVAL_COLUMN_WIDTH if bars.available else 0)
-    return f"{'':{before}}{scale.value(require(edge, 'value')):>10}{_interval(edge, scale, bars)}"
+    indent = 11 + (INTERVAL_COLUMN_WIDTH if bars.available else 0)
+    return f"{'':{indent}}{scale.value(require(edge, 'value')):>10}{_interval(edge, scale, bars)}"
 
 
 def _validate(question: Question) -> None:
@@ -316,12 +316,12 @@ def _table(rows: list[Measurements], scale: Scale, bars: _ErrorBars) -> Iterator
     interval_header = f"{'95 % interval':>{INTERVAL_COLUMN_WIDTH}}" if bars.available else ""
     yield [(f"{'flat':>10} {'flat%':>8}{interval_header} {'cum':>10} {'cum%':>8}{interval_header}  function", "dim")]
     for row in rows:
-        flat_value, total = require(row, "flat"), require(row, "cum")
+        flat_value, cum_value = require(row, "flat"), require(row, "cum")
         flat = f"{scale.value(flat_value):>10} {scale.share(flat_value):>8}{_interval(row, scale, bars)}"
-        cum = f"{scale.value(total):>10} {scale.share(total):>8}{_interval(row, scale, bars, 'cum_')}"
+        cum = f"{scale.value(cum_value):>10} {scale.share(cum_value):>8}{_interval(row, scale, bars, 'cum_')}"
         name = text_at(row, "name") + (f" ({row['inlined']})" if row["inlined"] else "")
-        grew = " - grew by more than sampling noise" if row.get("significant") else ""
-        yield [(f"{flat} {cum}  {name}{grew}", "problem" if grew else "")]
+        growth_note = " - grew by more than sampling noise" if row.get("significant") else ""
+        yield [(f"{flat} {cum}  {name}{growth_note}", "problem" if growth_note else "")]
 
 
 # Deprecated aliases

@@ -114,33 +114,39 @@ def goroutine_dump_sites(profiles: Sequence[Profile]) -> Iterator[Site]:
             yield site
     yield from _most_common_site("scheduler", dumps, lambda stack: not stack.rpc and _in_package(stack, "scheduler"))
     yield from _most_common_site("worker", dumps, lambda stack: stack.state != IDLE and _in_package(stack, "worker"))
-    syncing = sum(any(stack.state == DISK for stack in dump) for dump in dumps)
-    if syncing >= MIN_GOROUTINES:
-        yield {"kind": DISK, "function": "", "frames": [], "share": _percent(syncing, len(dumps)), "total": len(dumps)}
+    syncing_dumps = sum(any(stack.state == DISK for stack in dump) for dump in dumps)
+    if syncing_dumps >= MIN_GOROUTINES:
+        yield {
+            "kind": DISK,
+            "function": "",
+            "frames": [],
+            "share": _percent(syncing_dumps, len(dumps)),
+            "total": len(dumps),
+        }
 
 
 def _most_common_site(
-    kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable[[_Stack], bool]
+    kind: str, dumps: Sequence[Counter[_Stack]], matches: t.Callable[[_Stack], bool]
 ) -> Iterator[Site]:
-    """Yield the most common function and state of the goroutines that match the predicate ``wanted``."""
+    """Yield the most common function and state of the goroutines that match the predicate ``matches``."""
     stacks = Counter[_Stack]()
     for dump in dumps:
-        stacks.update({stack: count for stack, count in dump.items() if stack.warren_frames and wanted(stack)})
+        stacks.update({stack: count for stack, count in dump.items() if stack.warren_frames and matches(stack)})
     groups = _group_stacks(stacks, lambda stack: stack.key)
     if stacks.total() < MIN_GOROUTINES:
         return
     # The scheduler is idle most of the time even when it stalls, so report its stalled state if it has one.
-    top = (kind == "scheduler" and _largest_stalled_group(groups, stacks.total())) or groups[0]
-    counts = [sum(dump[stack] for stack in top) for dump in dumps]
-    site = _site(kind, top, stacks.total(), stacks.total() / len(dumps))
-    usual = top.most_common(1)[0][0]
-    site["state"], site["dump"] = usual.state, counts.index(max(counts))
+    top_group = (kind == "scheduler" and _largest_stalled_group(groups, stacks.total())) or groups[0]
+    counts = [sum(dump[stack] for stack in top_group) for dump in dumps]
+    site = _site(kind, top_group, stacks.total(), stacks.total() / len(dumps))
+    typical_stack = top_group.most_common(1)[0][0]
+    site["state"], site["dump"] = typical_stack.state, counts.index(max(counts))
     holder = None
     if site["state"] == RAFT:
         holder = _raft_applier([dump for dump, count in zip(dumps, counts, strict=True) if count])
     # Also look for a lock holder if RPC calls are blocked, because a Go channel can serve as a lock.
     elif site["state"] == LOCK or (site["state"], kind) == (IDLE, "calls"):
-        holder = _find_lock_holder(dumps, counts, usual)
+        holder = _find_lock_holder(dumps, counts, typical_stack)
     if holder:
         site["holder"] = holder
     yield site
@@ -148,9 +154,9 @@ def _most_common_site(
 
 def _largest_stalled_group(groups: Sequence[Counter[_Stack]], total: int) -> Counter[_Stack] | None:
     """Return the largest group of goroutines that are neither idle nor running, or None if it is too small."""
-    least = max(MIN_GOROUTINES, MIN_SITE_SHARE * total)
+    min_size = max(MIN_GOROUTINES, MIN_SITE_SHARE * total)
     stalls = (group for group in groups if next(iter(group)).state not in (IDLE, RUNNING))
-    return next((group for group in stalls if group.total() >= least), None)
+    return next((group for group in stalls if group.total() >= min_size), None)
 
 
 def _raft_applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
@@ -168,35 +174,35 @@ def _raft_applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
     }
 
 
-def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiter: _Stack) -> Holder | None:
+def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiter_counts: Sequence[int], waiter: _Stack) -> Holder | None:
     """Find the goroutine that holds a lock: the one that appears mainly in dumps where others are waiting for it.
 
     Without an uncontended dump, unrelated goroutines cannot be ruled out, so the only candidates are calls of the
     waiters' own RPC that got past the lock. With few uncontended dumps, active goroutines are candidates too. In both
     cases the holder must appear in nearly all contended dumps.
     """
-    locked = [dump for dump, count in zip(dumps, waiting, strict=True) if count]
-    free = [dump for dump, count in zip(dumps, waiting, strict=True) if not count]
+    contended = [dump for dump, count in zip(dumps, waiter_counts, strict=True) if count]
+    uncontended = [dump for dump, count in zip(dumps, waiter_counts, strict=True) if not count]
 
     def presence(key: tuple[str, str], among: Sequence[Counter[_Stack]]) -> float:
         return sum(any(stack.key == key for stack in dump) for dump in among) / len(among) if among else 0.0
 
-    few = len(free) < MIN_UNCONTENDED_DUMPS
+    few_uncontended = len(uncontended) < MIN_UNCONTENDED_DUMPS
 
     def may_hold(stack: _Stack) -> bool:
         if not stack.warren_frames or stack.state == LOCK:
             return False
-        return not few or "" != stack.rpc == waiter.rpc or bool(free and stack.state != IDLE)
+        return not few_uncontended or "" != stack.rpc == waiter.rpc or bool(uncontended and stack.state != IDLE)
 
     candidates = Counter[_Stack]()
-    for dump in locked:
+    for dump in contended:
         candidates.update({stack: count for stack, count in dump.items() if may_hold(stack)})
     groups = {next(iter(group)).key: group for group in _group_stacks(candidates, lambda stack: stack.key)}
-    contrast = {key: presence(key, locked) - presence(key, free) for key in groups if key != waiter.key}
+    contrast = {key: presence(key, contended) - presence(key, uncontended) for key in groups if key != waiter.key}
     best = max(contrast, key=contrast.__getitem__, default=None)
-    if best is None or contrast[best] < (0.8 if few else 0.5):
+    if best is None or contrast[best] < (0.8 if few_uncontended else 0.5):
         return None
-    return {"frames": _format_frames(groups[best]), "state": best[1], "share": _percent(presence(best, locked), 1)}
+    return {"frames": _format_frames(groups[best]), "state": best[1], "share": _percent(presence(best, contended), 1)}
 
 
 def _largest(kind: str, stacks: Counter[_Stack], total: float) -> list[Site]:
@@ -218,8 +224,8 @@ def _group_stacks(stacks: Counter[_Stack], key: t.Callable[[_Stack], object]) ->
     return sorted(groups.values(), key=Counter.total, reverse=True)
 
 
-def _site(kind: str, group: Counter[_Stack], whole: int, total: float) -> Site:
-    share = _percent(group.total(), whole)
+def _site(kind: str, group: Counter[_Stack], stacks_total: int, total: float) -> Site:
+    share = _percent(group.total(), stacks_total)
     function = next(iter(group)).function
     return {
         "kind": kind,
@@ -238,10 +244,10 @@ def _format_frames(group: Counter[_Stack]) -> list[str]:
     site, *outer = group.most_common(1)[0][0].warren_frames
     callers = [frame for frame in outer if _name(frame) != _name(site)]
     further = [frame for frame in callers[1:] if _name(frame) != _name(callers[0])]
-    shown = [site, *callers[:1], *[frame for frame in further if _package(frame) not in FORWARDING][:1]]
+    frames = [site, *callers[:1], *[frame for frame in further if _package(frame) not in FORWARDING][:1]]
     if callers and _package(callers[0]) not in FORWARDING and _package(site) in FORWARDING:
-        del shown[2:]
-    return [f"{_name(frame)} ({frame.file.rpartition('/')[2]}:{frame.line})" for frame in shown]
+        del frames[2:]
+    return [f"{_name(frame)} ({frame.file.rpartition('/')[2]}:{frame.line})" for frame in frames]
 
 
 def _stacks(profile: Profile, sample_type: str = "") -> Counter[_Stack]:
@@ -254,7 +260,7 @@ def _stacks(profile: Profile, sample_type: str = "") -> Counter[_Stack]:
 
 def _stack(frames: Iterable[Frame]) -> _Stack:
     warren_frames: list[Frame] = []
-    inside: list[str] = []
+    library_calls: list[str] = []
     rpc, applies = "", False
     for frame in frames:
         applies = applies or bool(APPLIER.search(frame.function))
@@ -264,8 +270,8 @@ def _stack(frames: Iterable[Frame]) -> _Stack:
         if OWN.match(frame.function):
             warren_frames.append(frame)
         elif not warren_frames:
-            inside.append(frame.function)
-    state = next((state for state, pattern in STATES if any(map(pattern.match, inside))), RUNNING)
+            library_calls.append(frame.function)
+    state = next((state for state, pattern in STATES if any(map(pattern.match, library_calls))), RUNNING)
     return _Stack(tuple(warren_frames), rpc, state, applies)
 
 

@@ -131,13 +131,13 @@ def table(profiles: Index, folder: str, compared: str = "") -> list[Line]:
         lines += [[], *wrapped(compared, "", "  ")]
     if profiles["findings"]:
         lines.append([])
-    because = ""
+    pending_reason = ""
     for finding in profiles["findings"]:
-        if because not in ("", finding["because"]):
-            lines += wrapped(because, "  ", style="dim")
-        because = finding["because"]
+        if pending_reason not in ("", finding["because"]):
+            lines += wrapped(pending_reason, "  ", style="dim")
+        pending_reason = finding["because"]
         lines += wrapped(finding["sentence"], "- ")
-    lines += wrapped(because, "  ", style="dim") if because else []
+    lines += wrapped(pending_reason, "  ", style="dim") if pending_reason else []
     for note in profiles["unavailable"]:
         lines += wrapped(note, "! ", style="warning")
     if profiles["captures"]:

@@ -39,13 +39,13 @@ def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], lis
     Each returned row gains the key ``top``, the profile's top function. Unreadable profiles are discarded, as are empty
     mutex and block profiles. Raises OSError.
     """
-    kept: list[Row] = []
+    unpacked: list[Row] = []
     notes: list[str] = []
-    known = {row["file"]: row for row in rows}
+    pending_rows = {row["file"]: row for row in rows}
     try:
         with tarfile.open(archive, mode="r:") as packed:
             for member in packed:
-                row = known.pop(member.name, None)
+                row = pending_rows.pop(member.name, None)
                 if (
                     row is None
                     or not FILE.fullmatch(member.name)
@@ -65,10 +65,12 @@ def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], lis
                     continue
                 write_whole(folder / member.name, content)
                 make_private(folder / member.name)
-                kept.append({**row, "top": top})
+                unpacked.append({**row, "top": top})
     except tarfile.TarError as error:
         raise OSError(f"the archive of the profiles is damaged ({error})") from error
-    return kept, notes + [f"{name} is missing from the files that its host sent: capture it again." for name in known]
+    return unpacked, notes + [
+        f"{name} is missing from the files that its host sent: capture it again." for name in pending_rows
+    ]
 
 
 def top_of(profile: Profile, kind: str) -> Top | None:
@@ -79,18 +81,18 @@ def top_of(profile: Profile, kind: str) -> Top | None:
     column = profile.column("samples" if kind == "cpu" else "")
     counts: dict[str, int] = {}
     for sample in profile.samples:
-        where = remarks.attributed_function(views.frames(sample), WARREN)
-        counts[where] = counts.get(where, 0) + sample.values[column]
+        function = remarks.attributed_function(views.frames(sample), WARREN)
+        counts[function] = counts.get(function, 0) + sample.values[column]
     total = sum(counts.values())
     if total <= 0:
         return None
-    where = max(sorted(counts), key=lambda name: counts[name])
+    function = max(sorted(counts), key=lambda name: counts[name])
     total_text = profile.types[profile.column()].text(
         sum(sample.values[profile.column()] for sample in profile.samples)
     )
     return {
-        "function": views.strip_import_path(where),
-        "share": round(100 * counts[where] / total, 1),
+        "function": views.strip_import_path(function),
+        "share": round(100 * counts[function] / total, 1),
         "total": pluralize(total, "goroutine") if kind == "goroutine" else total_text,
     }
 
@@ -123,6 +125,6 @@ def _add_worker_load(rows: list[Row]) -> list[Row]:
     with_load = [row for row in rows if (row.get("load") or {}).get("services") is not None]
     for row in rows:
         if with_load and row["kind"] == "worker":
-            apart = [abs(other["began"] - row["began"]) for other in with_load]
-            row["load"] = with_load[apart.index(min(apart))]["load"]
+            time_gaps = [abs(other["began"] - row["began"]) for other in with_load]
+            row["load"] = with_load[time_gaps.index(min(time_gaps))]["load"]
     return rows

@@ -96,12 +96,12 @@ def _caveats(report: Report) -> Iterator[Line]:
             yield from wrapped(f"INCOMPLETE: {trust.incomplete}.", "  ", style="error")
 
 
-def problem_lines(problem: Problem, columns: int = WIDTH, most: int | None = None) -> Iterator[Line]:
-    """Yield the block of a problem, with up to ``most`` pieces of evidence."""
+def problem_lines(problem: Problem, columns: int = WIDTH, max_evidence: int | None = None) -> Iterator[Line]:
+    """Yield the block of a problem, with up to ``max_evidence`` pieces of evidence."""
     yield from with_command(problem.title, "", f"{SIGNS[problem.verdict]} ", columns, problem.verdict)
-    texts = [("    ", text) for text in problem.stack] + [("  - ", text) for text in problem.evidence[:most]]
-    for lead, text in (*texts, *(("  ", text) for text in problem.effects)):
-        yield from ([(line, "")] for line in wrap(text, columns, lead, "    "))
+    texts = [("    ", text) for text in problem.stack] + [("  - ", text) for text in problem.evidence[:max_evidence]]
+    for prefix, text in (*texts, *(("  ", text) for text in problem.effects)):
+        yield from ([(line, "")] for line in wrap(text, columns, prefix, "    "))
     if problem.advice:
         yield from with_command(problem.advice, problem.command, "  Next: ", columns)
     if problem.repeat:
@@ -161,8 +161,8 @@ def _fact(fact: Fact) -> list[Line]:
     if fact.aligned:
         return wrapped(fact.text, f"  {fact.name}  ", style=fact.style, below="    ")
     name = fact.name.lstrip()
-    lead = " " * (2 + len(fact.name) - len(name))
-    return wrapped(f"{name}: {fact.text}", lead, style=fact.style, below=f"{lead}  ")
+    prefix = " " * (2 + len(fact.name) - len(name))
+    return wrapped(f"{name}: {fact.text}", prefix, style=fact.style, below=f"{prefix}  ")
 
 
 def _fixed_table(table: Table) -> Iterator[Line]:
@@ -182,14 +182,14 @@ def _fitted_table(table: Table) -> Iterator[Line]:
     """
     rows = [[clean(cell) for cell in row] for row in (table.columns, *table.rows)]
     styles = ["dim", *(row[-1].style if isinstance(row[-1], Note) else "" for row in table.rows)]
-    label, *numbers, last = (max(map(width, column)) for column in zip(*rows, strict=True))
-    roomy = label + sum(numbers) + last + 2 * (len(numbers) + 2) <= MAX_TABLE_WIDTH
+    label_width, *number_widths, outcome_width = (max(map(width, column)) for column in zip(*rows, strict=True))
+    roomy = label_width + sum(number_widths) + outcome_width + 2 * (len(number_widths) + 2) <= MAX_TABLE_WIDTH
     indent, gap = ("  ", "  ") if roomy else ("", " ")
-    room = MAX_TABLE_WIDTH - sum(numbers) - len(numbers)
-    label = min(label, max(room - last - 1, min(room, 24), 10))
+    room = MAX_TABLE_WIDTH - sum(number_widths) - len(number_widths)
+    label_width = min(label_width, max(room - outcome_width - 1, min(room, 24), 10))
     for (name, *cells, outcome), style in zip(rows, styles, strict=True):
-        padded = (pad(cell, size, right=True) for cell, size in zip(cells, numbers, strict=True))
-        start = indent + gap.join([pad(name, label), *padded, ""])
+        padded = (pad(cell, size, right=True) for cell, size in zip(cells, number_widths, strict=True))
+        start = indent + gap.join([pad(name, label_width), *padded, ""])
         if outcome and width(start + outcome) > MAX_TABLE_WIDTH:
             yield [(start.rstrip(), "")]
             start = " " * (MAX_TABLE_WIDTH - width(outcome))
@@ -200,28 +200,42 @@ def _objectives(report: Report) -> Iterator[Line]:
     rows = report.objectives
     if not rows:
         return
-    shown = [row for row in rows if row.kind == "judged"]
-    marks = ["+".join(row.marks) for row in shown]
-    cells = [(clean(row.label), row.value, row.target, row.acceptable) for row in shown]
+    judged = [row for row in rows if row.kind == "judged"]
+    marks = ["+".join(row.marks) for row in judged]
+    cells = [(clean(row.label), row.value, row.target, row.acceptable) for row in judged]
     # Columns fit their content but have a minimum width, so that different runs look alike.
-    label, value, target, accept = (
-        max([least, *(width(row[column]) for row in cells)]) for column, least in enumerate((22, 8, 7, 7))
+    label_width, value_width, target_width, accept_width = (
+        max([minimum, *(width(row[column]) for row in cells)]) for column, minimum in enumerate((22, 8, 7, 7))
     )
-    over = (
-        2 + label + 1 + value + 2 + target + 2 + accept + 2 + 11 + max(map(width, marks), default=0) - MAX_TABLE_WIDTH
+    overflow = (
+        2
+        + label_width
+        + 1
+        + value_width
+        + 2
+        + target_width
+        + 2
+        + accept_width
+        + 2
+        + 11
+        + max(map(width, marks), default=0)
+        - MAX_TABLE_WIDTH
     )
-    if over > 0:
+    if overflow > 0:
         for long, short in _SHORT_MARKS.items():
             marks = [mark.replace(long, short) for mark in marks]
-        over -= 6
-    label = max(label - max(over, 0), 10)
-    heading = f"  {'Objective':<{label}} {'Value':>{value}}  {'Target':<{target}}  {'Accept.':<{accept}}  {'Level':<11}"
+        overflow -= 6
+    label_width = max(label_width - max(overflow, 0), 10)
+    heading = f"  {'Objective':<{label_width}} {'Value':>{value_width}}  {'Target':<{target_width}}  {'Accept.':<{accept_width}}  {'Level':<11}"
     yield [(heading + ("On" if any(marks) else ""), "dim")]
-    notes: set[str] = set()
-    for row, mark, (name, measured, first, second) in zip(shown, marks, cells, strict=True):
+    printed_notes: set[str] = set()
+    for row, mark, (name, value, target, acceptable) in zip(judged, marks, cells, strict=True):
         yield [
             (f"{row.sign} ", row.verdict),
-            (f"{pad(name, label)} {measured:>{value}}  {first:<{target}}  {second:<{accept}}  ", ""),
+            (
+                f"{pad(name, label_width)} {value:>{value_width}}  {target:<{target_width}}  {acceptable:<{accept_width}}  ",
+                "",
+            ),
             (f"{row.level:<11}", row.level),
             (mark, "mark"),
         ]
@@ -229,26 +243,26 @@ def _objectives(report: Report) -> Iterator[Line]:
             yield from wrapped(f"{row.detail}: {row.decided}", "    ", style="dim")
         if row.verdict != "pass" and (row.verdict != "fail" or row.note):
             # Several rows often have the same note, so print it only the first time.
-            note = "as above" if row.note and row.note in notes else row.note
-            notes.add(row.note)
+            note = "as above" if row.note and row.note in printed_notes else row.note
+            printed_notes.add(row.note)
             yield from wrapped(f"{row.verdict}: {note}", "    ", style=row.verdict)
     for row in rows:
         if row.kind != "judged":
-            lead = f"{row.sign} {pad(clean(row.label), label)} "
-            yield from wrapped(f"not judged: {row.note}", lead, style="not judged")
+            prefix = f"{row.sign} {pad(clean(row.label), label_width)} "
+            yield from wrapped(f"not judged: {row.note}", prefix, style="not judged")
 
 
 def _advice(report: Report) -> Iterator[Line]:
     """Yield the advice that no problem gave. Missed objectives with the same advice are listed together."""
-    shared: dict[tuple[str, ...], list[Objective]] = {}
+    rows_by_advice: dict[tuple[str, ...], list[Objective]] = {}
     for row in report.objectives:
         if advice := tuple(line for line in row.advice if all(line != problem.advice for problem in report.problems)):
-            shared.setdefault(advice, []).append(row)
-    if shared:
+            rows_by_advice.setdefault(advice, []).append(row)
+    if rows_by_advice:
         yield [("What to look at:", "")]
-    sides = {"below": "above target", "above": "below target", "equal": "off target"}
-    for advice, rows in shared.items():
-        yield from wrapped(f"{', '.join(row.label for row in rows)} {sides[rows[0].direction]}:", "  ")
+    miss_texts = {"below": "above target", "above": "below target", "equal": "off target"}
+    for advice, rows in rows_by_advice.items():
+        yield from wrapped(f"{', '.join(row.label for row in rows)} {miss_texts[rows[0].direction]}:", "  ")
         for line in advice:
             yield from with_command(*advice_and_command(line), "    - ")
 
@@ -256,10 +270,10 @@ def _advice(report: Report) -> Iterator[Line]:
 def _findings(report: Report) -> Iterator[Line]:
     if report.findings:
         yield [("Findings:", "")]
-    for (because, command), alike in itertools.groupby(
+    for (because, command), group in itertools.groupby(
         report.findings, lambda finding: (finding.advice if finding.command else finding.because, finding.command)
     ):
-        for finding in alike:
+        for finding in group:
             yield from wrapped(
                 finding.sentence, f"  {FINDING_SIGNS.get(finding.severity, '-')} ", style=finding.severity
             )
@@ -286,11 +300,11 @@ def _verdict(report: Report, path: str, label: str) -> Iterator[Line]:
         yield from wrapped(report.sentence, "  ")
     if path:
         # A long path is never wrapped, so that it can be copied.
-        lead = f"  {label} "
-        if width(lead + clean(path)) > MAX_TABLE_WIDTH:
-            yield [(lead.rstrip(), "dim")]
-            lead = "  "
-        yield [(lead + clean(path), "dim")]
+        prefix = f"  {label} "
+        if width(prefix + clean(path)) > MAX_TABLE_WIDTH:
+            yield [(prefix.rstrip(), "dim")]
+            prefix = "  "
+        yield [(prefix + clean(path), "dim")]
 
 
 def _figures(report: Report) -> Iterator[Line]:

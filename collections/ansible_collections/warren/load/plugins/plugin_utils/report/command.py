@@ -48,37 +48,37 @@ _SANDBOX = "inventories/sandbox"
 
 def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
     """Return the extra variables that configure a run, without secrets and vaulted values."""
-    kept = {}
+    by_name = {}
     for name, value in extra_vars.items():
         is_setting = name.startswith(PREFIX) or name in SHORT_NAMES
         if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in RISKY:
             try:
-                kept[str(name)] = json.loads(json.dumps(value))
+                by_name[str(name)] = json.loads(json.dumps(value))
             except (TypeError, ValueError):
                 continue
-    return kept
+    return by_name
 
 
 def record(inventory: t.Iterable[str], extra_vars: t.Mapping[str, object]) -> Command | None:
     """Return the command of this playbook as results.json stores it, or None if it has no command line."""
     unmasked = command_line.typed()
-    typed, given = unmasked.without_secrets(), command_line.with_home(settings(extra_vars))
+    typed, run_settings = unmasked.without_secrets(), command_line.with_home(settings(extra_vars))
     if not typed.playbooks:
         return None
     # A file is needed only for what is not recorded, such as a password.
-    off, inline = switched_off(extra_vars), unmasked.variables
-    needs_files = bool(extra_vars.keys() - given.keys() - inline.keys() - off.keys())
+    disabled, inline_vars = switched_off(extra_vars), unmasked.variables
+    needs_files = bool(extra_vars.keys() - run_settings.keys() - inline_vars.keys() - disabled.keys())
     prefixes = ("ansible_", "@") if needs_files else ("ansible_",)
     if series := command_line.parent():  # another run must not write into the folder of the series
-        given = {name: value for name, value in given.items() if setting_of(name) != "results_dir"}
-        given |= {name: value for name, value in series.variables.items() if setting_of(name) == "results_dir"}
+        run_settings = {name: value for name, value in run_settings.items() if setting_of(name) != "results_dir"}
+        run_settings |= {name: value for name, value in series.variables.items() if setting_of(name) == "results_dir"}
     variables = {name: value for name, value in typed.variables.items() if name.startswith(prefixes)}
     recorded: Command = {
         "playbooks": list(typed.playbooks),
         "inventory": [display_path(Path(source)) for source in inventory],
-        "settings": given,
+        "settings": run_settings,
         "options": list(typed.options),
-        "variables": variables | referenced(variables | given, inline) | (off if needs_files else {}),
+        "variables": variables | referenced(variables | run_settings, inline_vars) | (disabled if needs_files else {}),
         "folder": caller_folder(),
         "root": os.geteuid() == 0,
     }
@@ -109,15 +109,15 @@ def real_workers_command(run: RunInfo) -> str:
     """Return the command that repeats a run with real workers, or "". The user fills in WARREN, if it is unknown."""
     if not run.get("command"):
         return ""
-    before, simulated = _recorded(run), "simulator" in run["marks"]
-    moves = "endpoint" in map(setting_of, before.variables)
-    after = with_only(before, ALL - _HOLLOW - _WITHOUT_HOSTS - ({"binary"} if simulated else set()))
-    if (simulated or moves) and "binary" not in map(setting_of, after.variables):
-        after = after.setting(warren_load_binary="WARREN")
-    if moves:
-        after = dataclasses.replace(after, inventory=[shell.starter_file(_SANDBOX)])
-    sudo = moves or _in_sandbox(run) or _needs_root(run)
-    return _seeded(after.setting(warren_load_worker_kind="real"), run).text(sudo=sudo)
+    original, simulated = _recorded(run), "simulator" in run["marks"]
+    had_endpoint = "endpoint" in map(setting_of, original.variables)
+    derived = with_only(original, ALL - _HOLLOW - _WITHOUT_HOSTS - ({"binary"} if simulated else set()))
+    if (simulated or had_endpoint) and "binary" not in map(setting_of, derived.variables):
+        derived = derived.setting(warren_load_binary="WARREN")
+    if had_endpoint:
+        derived = dataclasses.replace(derived, inventory=[shell.starter_file(_SANDBOX)])
+    sudo = had_endpoint or _in_sandbox(run) or _needs_root(run)
+    return _seeded(derived.setting(warren_load_worker_kind="real"), run).text(sudo=sudo)
 
 
 def qualify_command(run: RunInfo, program: t.Mapping[str, object]) -> str:
@@ -125,12 +125,12 @@ def qualify_command(run: RunInfo, program: t.Mapping[str, object]) -> str:
 
     ``program`` has the variables that name the build, if this playbook started the run.
     """
-    before = command_line.typed() if program else _recorded(run)
-    after = with_only(before, _SETUP - {"endpoint", "managers"}).setting(**program)
-    if "binary" not in map(setting_of, after.variables) and "simulator" not in texts_at(run, "marks"):
-        after = after.setting(warren_load_binary="WARREN")
-    after = dataclasses.replace(after, playbooks=[shell.playbook("qualify")])
-    return after.text(sudo=None if program else _needs_root(run))
+    original = command_line.typed() if program else _recorded(run)
+    derived = with_only(original, _SETUP - {"endpoint", "managers"}).setting(**program)
+    if "binary" not in map(setting_of, derived.variables) and "simulator" not in texts_at(run, "marks"):
+        derived = derived.setting(warren_load_binary="WARREN")
+    derived = dataclasses.replace(derived, playbooks=[shell.playbook("qualify")])
+    return derived.text(sudo=None if program else _needs_root(run))
 
 
 def offered(finding: Finding, run: RunInfo) -> Finding:
@@ -216,25 +216,25 @@ def _from_here(path: str, run: RunInfo) -> str:
 
 def _playbook(path: str) -> str:
     """Replace one of our playbooks with the collection's, if the caller has no copy of it."""
-    ours = os.path.isfile(Path(COLLECTION, "starter", path))
-    return shell.playbook(Path(path).stem) if ours and not os.path.exists(path) else path
+    is_starter = os.path.isfile(Path(COLLECTION, "starter", path))
+    return shell.playbook(Path(path).stem) if is_starter and not os.path.exists(path) else path
 
 
 def _derive_command(run: RunInfo) -> Command:
     scenario, scale = str(run.get("scenario") or "load").replace("_", "-"), run.get("scale")
-    given = {name: run.get(name) for name in ("services", "replicas") if run.get(name)}
+    run_settings = {name: run.get(name) for name in ("services", "replicas") if run.get(name)}
     if scenario == "load":
         playbook = f"load_{scale if scale in _SCALES else 'custom'}"
     else:
         playbook = scenario.replace("-", "_") if scenario in _scenarios_with_playbook() else "scenario"
-        given |= {f"{PREFIX}scale": scale} if scale in _SCALES else {}
-        given |= {f"{PREFIX}scenario_file": "FILE"} if playbook == "scenario" else {}
+        run_settings |= {f"{PREFIX}scale": scale} if scale in _SCALES else {}
+        run_settings |= {f"{PREFIX}scenario_file": "FILE"} if playbook == "scenario" else {}
     if run.get("fail_at") not in (None, "missed"):
-        given[f"{PREFIX}fail_at"] = run["fail_at"]
+        run_settings[f"{PREFIX}fail_at"] = run["fail_at"]
     if run.get("profiling"):
-        given[f"{PREFIX}profile"] = "true"
+        run_settings[f"{PREFIX}profile"] = "true"
     inventory = _SANDBOX if run.get("cluster") == "sandbox" and "simulator" in texts_at(run, "marks") else "INVENTORY"
-    return {"playbooks": [f"warren.load.{playbook}"], "inventory": [inventory], "settings": given}
+    return {"playbooks": [f"warren.load.{playbook}"], "inventory": [inventory], "settings": run_settings}
 
 
 def _scenarios_with_playbook() -> set[str]:

@@ -50,9 +50,9 @@ def content(document: Results) -> Report:
         reason = wording.sentence(own_reason)
     elif judgement["verdict"] != "pass":
         reason = wording.sentence(reason, capital=True)
-    elif held := capacity.held_text(document["measurements"]):
+    elif held_text := capacity.held_text(document["measurements"]):
         bound = "" if lookup(document, "measurements.capacity.fails_at") else "at least "
-        reason = f"The cluster held {bound}{held}, and {reason}."
+        reason = f"The cluster held {bound}{held_text}, and {reason}."
         if any(
             size.get("recovery") and size.get("failures") for size in rows_at(document, "measurements.capacity.sizes")
         ):
@@ -86,8 +86,8 @@ def content(document: Results) -> Report:
         anatomy=_start_stages_table(document.get("anatomy") or []),
         slowest=_slowest_calls_table(rows_at(document["measurements"], "latency.slowest")),
         environment=tuple(
-            Fact(name, text, "mark" if simulated and not place else "")
-            for place, (name, text) in enumerate(wording.environment_facts(document))
+            Fact(name, text, "mark" if simulated and not index else "")
+            for index, (name, text) in enumerate(wording.environment_facts(document))
         ),
         command=command(run),
         command_recorded=bool(run.get("command")),
@@ -141,29 +141,29 @@ def _trust(document: Results, reported: t.Sequence[Problem]) -> Trust:
 def _findings(document: Results) -> t.Iterator[Finding]:
     """Yield the findings. Of those that repeat, as for each of many workers, only the first few are listed."""
     findings = [offered(Finding.from_row(row), document["run"]) for row in document["findings"]]
-    totals, seen = Counter((finding.id, finding.severity) for finding in findings), Counter[tuple[str, str]]()
+    totals, counts = Counter((finding.id, finding.severity) for finding in findings), Counter[tuple[str, str]]()
     for finding in findings:
         kind = finding.id, finding.severity
-        seen[kind] += 1
-        if finding.id == "placement" and (spread := nodes.offer(document)):
+        counts[kind] += 1
+        if finding.id == "placement" and (spread_command := nodes.offer(document)):
             advice = "To load every node"
             if document["run"].get("scenario") not in (None, "load"):
                 advice += ", in a plain load test instead of this scenario"
-            yield dataclasses.replace(finding, advice=advice, command=spread)
+            yield dataclasses.replace(finding, advice=advice, command=spread_command)
         elif (
             finding.offer == CLEANUP
-            or seen[kind] < MAX_HOSTS_NAMED
+            or counts[kind] < MAX_HOSTS_NAMED
             or totals[kind] == MAX_HOSTS_NAMED
             or finding.id == "given"
         ):
             yield finding
-        elif seen[kind] == MAX_HOSTS_NAMED:
-            more = f"results.json has {pluralize(totals[kind] - MAX_HOSTS_NAMED, 'more finding')} of this kind."
-            yield dataclasses.replace(finding, sentence=f"{finding.sentence} {more}")
+        elif counts[kind] == MAX_HOSTS_NAMED:
+            overflow = f"results.json has {pluralize(totals[kind] - MAX_HOSTS_NAMED, 'more finding')} of this kind."
+            yield dataclasses.replace(finding, sentence=f"{finding.sentence} {overflow}")
 
 
 def _warnings(findings: t.Sequence[Finding], reported: t.Sequence[Problem]) -> list[Finding]:
-    busy, quoted = busy_host(findings), [text for problem in reported for text in problem.evidence[:MAX_EVIDENCE]]
+    busy, quoted = (busy_host(findings), [text for problem in reported for text in problem.evidence[:MAX_EVIDENCE]])
     covered = [
         finding
         for problem in reported
@@ -171,7 +171,7 @@ def _warnings(findings: t.Sequence[Finding], reported: t.Sequence[Problem]) -> l
         if finding.role != HARDWARE or finding.sentence in quoted
     ]
     # The report lists a shared host as a caveat. The notes that the caller gave may report a lost file.
-    wanted = [
+    warnings = [
         finding
         for finding in findings
         if (finding.severity != "note" or finding.id == "given")
@@ -180,19 +180,21 @@ def _warnings(findings: t.Sequence[Finding], reported: t.Sequence[Problem]) -> l
         if finding.role != BUSY or finding is busy
     ]
     # A profile is evidence for another warning, such as one about growth, not a warning in itself.
-    families = {family for finding in wanted if not (reported or finding.role) for family in finding.families}
-    wanted = [finding for finding in wanted if finding.role not in PROFILES or families.intersection(finding.families)]
-    return sorted(wanted, key=lambda finding: (finding.role not in (NOTICE, HARDWARE), finding.role == BUSY))
+    families = {family for finding in warnings if not (reported or finding.role) for family in finding.families}
+    warnings = [
+        finding for finding in warnings if finding.role not in PROFILES or families.intersection(finding.families)
+    ]
+    return sorted(warnings, key=lambda finding: (finding.role not in (NOTICE, HARDWARE), finding.role == BUSY))
 
 
 def _brief_value(entry: Judgement, document: Results) -> str:
-    text, whole = wording.value_text(entry), round(entry.get("value") or 0)
+    text, whole_value = wording.value_text(entry), round(entry.get("value") or 0)
     if entry["id"] == "capacity-found":
         return capacity.held_text(document["measurements"]) or text
-    if causes.family(entry) == "capacity" and whole:
-        return ("≥ " if entry.get("at_least") else "") + quantity(whole, entry["unit"])
-    rounded = entry["unit"] == "MB" and whole >= 10 and whole not in entry["limits"].values()
-    return f"{whole} MB" if rounded and not entry.get("at_least") else text
+    if causes.family(entry) == "capacity" and whole_value:
+        return ("≥ " if entry.get("at_least") else "") + quantity(whole_value, entry["unit"])
+    drop_decimals = entry["unit"] == "MB" and whole_value >= 10 and whole_value not in entry["limits"].values()
+    return f"{whole_value} MB" if drop_decimals and not entry.get("at_least") else text
 
 
 def _fault_remark(entry: Judgement, document: Results) -> str:

@@ -227,8 +227,8 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
         blocks = {name: problem for problem in run_problems(document) for name in problem.objectives}
     objectives = [objective_case(entry, blocks.get(entry["id"])) for entry in judgement["objectives"]]
     judge = Case(PHASES, "judge")
-    red = any(case.state in RED for case in (*cases, *objectives))
-    if all("defect" in entry for entry in judgement["objectives"]) or not (red or judgement["green"]):
+    any_red = any(case.state in RED for case in (*cases, *objectives))
+    if all("defect" in entry for entry in judgement["objectives"]) or not (any_red or judgement["green"]):
         # Add an error case, so that CI never shows only passing tests for a run that exits with code 2.
         judge = Case(PHASES, "judge", "error", 0.0, judgement["verdict"], judgement["summary"])
     return [*cases, judge, Case(PHASES, "report", output=report_output(document, folder)), *objectives]
@@ -250,12 +250,12 @@ def report_output(document: Results, folder: str) -> str:
 
 def _attach_report(cases: t.Sequence[Case]) -> t.Sequence[Case]:
     """Attach the report to every failing case, because GitLab shows no attachments for passing cases."""
-    report = _ATTACHMENT.search("\n".join(case.output for case in cases))
-    if not report:
+    attachment = _ATTACHMENT.search("\n".join(case.output for case in cases))
+    if not attachment:
         return cases
     return [
-        dataclasses.replace(case, output=f"{case.output}\n{report[0]}".lstrip())
-        if case.state in RED and report[0] not in case.output
+        dataclasses.replace(case, output=f"{case.output}\n{attachment[0]}".lstrip())
+        if case.state in RED and attachment[0] not in case.output
         else case
         for case in cases
     ]
@@ -266,15 +266,15 @@ def objective_case(judgement: Judgement, problem: Problem | None = None) -> Case
     verdict = judgement["verdict"]
     state = _STATE_OF_VERDICT.get(verdict, "error")
     value, unit, limit = judgement.get("value"), str(judgement.get("unit", "")), judgement.get("limit")
-    shown = str(judgement.get("shown") or "") or (
+    value_text = str(judgement.get("shown") or "") or (
         quantity(value, unit) if isinstance(value, (int, float)) else "not measured"
     )
-    wanted = _limit(judgement)
+    limit_text = _limit(judgement)
     note = str(judgement.get("note") or "")
-    message = f"{judgement.get('statistic')} {shown}, limit {wanted}" if limit is not None else shown
+    message = f"{judgement.get('statistic')} {value_text}, limit {limit_text}" if limit is not None else value_text
     if state != "passed":
         message = f"{verdict}: {note}" if note else f"{message}, level {judgement.get('level')}"
-    lines = [f"value      {shown}"]
+    lines = [f"value      {value_text}"]
     if judgement.get("by"):
         lines.append(f"decided by {judgement['by']}")
     if judgement.get("low") is not None or judgement.get("high") is not None:
@@ -340,7 +340,7 @@ def _limit(judgement: Judgement) -> str:
 
 
 def _test_case(case: Case) -> TestCase:
-    made = TestCase(
+    test_case = TestCase(
         _clean(case.name),
         classname=_clean(case.classname),
         elapsed_sec=max(case.seconds, 0.0),
@@ -348,12 +348,12 @@ def _test_case(case: Case) -> TestCase:
     )
     message, text = _clean(case.message) or case.state, _clean(case.text)
     if case.state == "failure":
-        made.add_failure_info(message, text, _clean(case.kind))
+        test_case.add_failure_info(message, text, _clean(case.kind))
     elif case.state == "error":
-        made.add_error_info(message, text, _clean(case.kind))
+        test_case.add_error_info(message, text, _clean(case.kind))
     elif case.state == "skipped":
-        made.add_skipped_info(message, text)
-    return made
+        test_case.add_skipped_info(message, text)
+    return test_case
 
 
 def _add_properties(node: ET.Element, properties: t.Mapping[str, str]) -> None:

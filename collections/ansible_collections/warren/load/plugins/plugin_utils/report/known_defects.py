@@ -28,30 +28,30 @@ def _by_state(document: Results) -> tuple[list[str], list[str], list[str]]:
 
 def sentences(document: Results) -> Iterator[tuple[str, str]]:
     """Yield the summary's lines. A listed defect that was seen is left out, because it is a problem."""
-    (seen, absent, skipped), fixed = _by_state(document), texts_at(document, "run.fixed")
-    if others := [name for name in seen if name not in fixed]:
-        lead = "Known defects seen" if others == seen else "Other known defects seen"
-        yield f"{lead}: {', '.join(others)} ({MANUAL}).", ""
-    if kept := [name for name in absent if name in fixed]:
-        yield f"Listed as fixed, and absent: {', '.join(kept)}.", ""
-    if skipped:
-        yield f"Listed as fixed, but not tested by this run: {', '.join(skipped)}.", ""
-    if new := [name for name in absent if name not in fixed]:
-        listing = f"-e warren_load_fixed={','.join([*fixed, *new])}"
-        yield f"Known defects absent: {', '.join(new)}. To fail a run in which one returns, add", listing
+    (seen, absent, untested), fixed = _by_state(document), texts_at(document, "run.fixed")
+    if unlisted_seen := [name for name in seen if name not in fixed]:
+        label = "Known defects seen" if unlisted_seen == seen else "Other known defects seen"
+        yield f"{label}: {', '.join(unlisted_seen)} ({MANUAL}).", ""
+    if listed_absent := [name for name in absent if name in fixed]:
+        yield f"Listed as fixed, and absent: {', '.join(listed_absent)}.", ""
+    if untested:
+        yield f"Listed as fixed, but not tested by this run: {', '.join(untested)}.", ""
+    if unlisted_absent := [name for name in absent if name not in fixed]:
+        option = f"-e warren_load_fixed={','.join([*fixed, *unlisted_absent])}"
+        yield f"Known defects absent: {', '.join(unlisted_absent)}. To fail a run in which one returns, add", option
 
 
 def section(document: Results) -> Iterator[Entry]:
     rows, fixed = tree_at(document, "measurements.defects"), texts_at(document, "run.fixed")
-    seen, absent, skipped = _by_state(document)
-    if not (seen or absent or skipped):
+    seen, absent, untested = _by_state(document)
+    if not (seen or absent or untested):
         return
     yield "Known Defects"
     for label, names in (("Seen", seen), ("Absent", absent)):
         if names:
             yield fact(label, ", ".join(names))
             yield from (fact(f"  {name}", text_at(rows[name], "note")) for name in names)
-    if new := [name for name in absent if name not in fixed]:
-        yield fact("Keep Them Out", f"-e warren_load_fixed={','.join([*fixed, *new])}")
-    if skipped:
-        yield fact("Listed, but Not Tested", ", ".join(skipped))
+    if unlisted_absent := [name for name in absent if name not in fixed]:
+        yield fact("Keep Them Out", f"-e warren_load_fixed={','.join([*fixed, *unlisted_absent])}")
+    if untested:
+        yield fact("Listed, but Not Tested", ", ".join(untested))

@@ -67,11 +67,11 @@ def report_markdown(report: Report) -> str:
 
 def escaped(text: object, longest: int = _MAX_TEXT) -> str:
     """Escape text for Markdown, after joining it into one line and truncating it to ``longest`` characters."""
-    bare = " ".join(clean(text).split())
-    if len(bare) > longest:
-        bare = bare[: longest - 1] + "…"
-    bare = _SPECIAL.sub(r"\\\1", bare.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;"))
-    return _AUTOLINK.sub("\\1\u200b", _MENTION.sub("\\1\u200b", bare))
+    line = " ".join(clean(text).split())
+    if len(line) > longest:
+        line = line[: longest - 1] + "…"
+    line = _SPECIAL.sub(r"\\\1", line.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;"))
+    return _AUTOLINK.sub("\\1\u200b", _MENTION.sub("\\1\u200b", line))
 
 
 def _head(report: Report) -> list[str]:
@@ -152,13 +152,13 @@ def _problems(problems: t.Sequence[Problem]) -> list[str]:
 def _objectives(rows: t.Sequence[Objective]) -> list[str]:
     if not rows:
         return []
-    marked = any(row.marks for row in rows)
-    head = ["", "Objective", "Value", "Target", "Acceptable", "Level", "Verdict", *(["On"] if marked else [])]
-    lines = [_row(head), "|:-:|---|--:|---|---|---|---|" + ("---|" if marked else "")]
+    has_marks = any(row.marks for row in rows)
+    head = ["", "Objective", "Value", "Target", "Acceptable", "Level", "Verdict", *(["On"] if has_marks else [])]
+    lines = [_row(head), "|:-:|---|--:|---|---|---|---|" + ("---|" if has_marks else "")]
     for row in rows:
         verdict = f"{row.verdict}: {row.note}" if row.note else row.decided
         cells = [row.sign, row.label, row.detail or row.value, row.target, row.acceptable, row.level or "–", verdict]
-        lines.append(_row([*cells, "+".join(row.marks)] if marked else cells))
+        lines.append(_row([*cells, "+".join(row.marks)] if has_marks else cells))
     return [*lines, ""]
 
 

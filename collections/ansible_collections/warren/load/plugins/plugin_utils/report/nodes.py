@@ -72,15 +72,15 @@ def starts(document: Results) -> Starts | None:
     awaited = tree_at(document["measurements"], "await")
     times = ((node, value_of(reading)) for node, reading in tree_at(awaited, "start_by_node").items())
     seconds = {node: took for node, took in times if took is not None}
-    polling = value_at(awaited, "create_to_running_resolution_max")
+    poll_resolution = value_at(awaited, "create_to_running_resolution_max")
     unreliable = count_at(awaited, "impossible") or _truncated(document, "await.start_by_node")
-    if len(seconds) < MIN_NODES or polling is None or unreliable:
+    if len(seconds) < MIN_NODES or poll_resolution is None or unreliable:
         return None
     # A worker finds a container at its next poll, and reports it with its next heartbeat. We see that at our next poll.
-    noise = (WORKER_POLL + HEARTBEAT) / (value_at(document, "environment.clock_factor") or 1.0) + polling
+    noise = (WORKER_POLL + HEARTBEAT) / (value_at(document, "environment.clock_factor") or 1.0) + poll_resolution
     # The scheduler serves one node after another, and a node is not slow because it was served last.
-    first, last = (value_at(awaited, f"scheduling_latency.{name}") or 0.0 for name in ("min", "max"))
-    noise += last - first
+    min_latency, max_latency = (value_at(awaited, f"scheduling_latency.{name}") or 0.0 for name in ("min", "max"))
+    noise += max_latency - min_latency
     return Starts(dict(sorted(seconds.items(), key=lambda pair: -pair[1])), noise)
 
 
@@ -103,26 +103,26 @@ def offer(document: Results) -> str:
 
 def section(document: Results) -> Iterator[Entry]:
     """Yield a few lines that summarize all nodes, however many there are."""
-    measured, counts = document["measurements"], containers_by_node(document)
+    measurements, counts = document["measurements"], containers_by_node(document)
     if len(counts) < MIN_NODES:
         return
     yield "Nodes"
     # If the load was uneven, a finding says so.
-    entry = (
+    make_fact = (
         fact
         if any(finding.get("id") == "placement" and finding["severity"] != "note" for finding in document["findings"])
         else main_fact
     )
-    yield entry("Spread", counts_text(counts) + (", summed over all rounds" if in_rounds(measured) else ""))
+    yield make_fact("Spread", counts_text(counts) + (", summed over all rounds" if in_rounds(measurements) else ""))
     if slowest := slowest_text(document):
-        yield entry("Slowest to Start", slowest)
-    yield from _missed_deadlines(tree_at(measured, "hollow"))
+        yield make_fact("Slowest to Start", slowest)
+    yield from _missed_deadlines(tree_at(measurements, "hollow"))
     for name, path, unit in (("Worker CPU", "cpu_share", "% of a core"), ("Worker Memory", "rss_peak", "MB")):
-        rows = ((value_at(row, path), text_at(row, "name")) for row in rows_at(measured, "resources.workers"))
-        used = [(value, worker) for value, worker in rows if value is not None]
-        if len(used) >= MIN_NODES and not _truncated(document, "resources.workers"):
-            (most, worker), median = max(used), statistics.median(value for value, _worker in used)
-            yield fact(name, f"median {number(median)}{unit}, most {number(most)}{unit} ({worker})")
+        rows = ((value_at(row, path), text_at(row, "name")) for row in rows_at(measurements, "resources.workers"))
+        usage = [(value, worker) for value, worker in rows if value is not None]
+        if len(usage) >= MIN_NODES and not _truncated(document, "resources.workers"):
+            (highest, worker), median = max(usage), statistics.median(value for value, _worker in usage)
+            yield fact(name, f"median {number(median)}{unit}, most {number(highest)}{unit} ({worker})")
 
 
 def counts_text(counts: list[int]) -> str:
@@ -141,21 +141,23 @@ def slowest_text(document: Results) -> str:
     start_times = starts(document)
     if not start_times:
         return ""
-    if idle := [node for node in counts_at(awaited, "placement") if node not in start_times.seconds]:
-        return f"{truncate_list(idle, 3)}, on which no container ran"
+    if idle_nodes := [node for node in counts_at(awaited, "placement") if node not in start_times.seconds]:
+        return f"{truncate_list(idle_nodes, 3)}, on which no container ran"
     if waiting := count_at(awaited, "not_running"):
         return f"unknown, because {pluralize(waiting, 'container')} never ran"
     longest = number(max(start_times.seconds.values()))
-    if not (slow := start_times.slow):
+    if not (slow_nodes := start_times.slow):
         return f"none stands out (up to {longest}s)"
-    others = f", and {len(slow) - 1} more" if slow[1:] else ""
-    return f"{slow[0]} ({longest}s, median {number(start_times.median)}s){others}"
+    overflow = f", and {len(slow_nodes) - 1} more" if slow_nodes[1:] else ""
+    return f"{slow_nodes[0]} ({longest}s, median {number(start_times.median)}s){overflow}"
 
 
 def _missed_deadlines(hollow: Measurements) -> Iterator[Entry]:
     missed = sum((Counter(counts_at(by_node)) for by_node in tree_at(hollow, "missed_by").values()), Counter[str]())
     # Earlier releases stored the counts of only one process, since its start. Those can differ from the run's total.
     if missed and missed.total() == count_at(hollow, "missed_deadlines"):
-        most = max(missed.values())
-        worst = truncate_list([node for node, count in missed.items() if count == most], 2)
-        yield fact("Missed Deadlines", f"{missed.total()} on {pluralize(len(missed), 'node')}, most {most} ({worst})")
+        highest = max(missed.values())
+        worst_nodes = truncate_list([node for node, count in missed.items() if count == highest], 2)
+        yield fact(
+            "Missed Deadlines", f"{missed.total()} on {pluralize(len(missed), 'node')}, most {highest} ({worst_nodes})"
+        )

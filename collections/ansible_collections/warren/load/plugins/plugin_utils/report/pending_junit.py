@@ -44,10 +44,10 @@ def placeholder_path(task_vars: Variables) -> Path | None:
     The path is read from the current host's variables. Hosts that were added to the inventory later do not have it, so
     localhost's variables are the fallback.
     """
-    begun = task_vars.get(REGISTERED)
-    if begun is None:
-        begun = lookup(task_vars, f"hostvars.localhost.{REGISTERED}")
-    path = text_at(begun, "path")
+    registered = task_vars.get(REGISTERED)
+    if registered is None:
+        registered = lookup(task_vars, f"hostvars.localhost.{REGISTERED}")
+    path = text_at(registered, "path")
     return Path(path) if path else None
 
 

@@ -77,12 +77,12 @@ def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding], documen
     if certain := [finding for row in rows for finding in explanations(row, CAUSE)]:
         return [finding for finding in findings if finding in certain]
     # If a slow manager can explain the first miss, then so can whatever slowed it down in the others.
-    slowed = list(rows if table.explains(cause_table.SLOW_MANAGER, rows[0]) else rows[:1])
+    slowed_rows = list(rows if table.explains(cause_table.SLOW_MANAGER, rows[0]) else rows[:1])
     if table.is_overloaded():  # overload starts with the containers, even if only its effects clearly fail
-        slowed.sort(key=lambda row: causes.family(row) != "containers")
-    hardware = list({finding.id: finding for row in slowed for finding in explanations(row, HARDWARE)}.values())
-    site = [finding for row in slowed for finding in explanations(row, *PROFILES)][:1]
-    return site + hardware if site and site[0].role != COMMITS else hardware + site
+        slowed_rows.sort(key=lambda row: causes.family(row) != "containers")
+    hardware = list({finding.id: finding for row in slowed_rows for finding in explanations(row, HARDWARE)}.values())
+    top_site = [finding for row in slowed_rows for finding in explanations(row, *PROFILES)][:1]
+    return top_site + hardware if top_site and top_site[0].role != COMMITS else hardware + top_site
 
 
 def busy_host(findings: Sequence[Finding]) -> Finding | None:
@@ -93,10 +93,10 @@ def busy_host(findings: Sequence[Finding]) -> Finding | None:
 
 def describe(group: Group, document: Results) -> Problem:
     if group.test_bed or not group.rows:
-        lead = group.test_bed or group.findings[0]
-        brief = "" if group.test_bed or lead.phase else lead.sentence.rstrip(".")
-        effects, (advice, command) = _effects(group.rows, group.findings, [lead]), _remedy([lead])
-        problem = Problem(group.verdict, lead.sentence, _details(lead), (), effects, advice, command, brief)
+        main = group.test_bed or group.findings[0]
+        brief = "" if group.test_bed or main.phase else main.sentence.rstrip(".")
+        effects, (advice, command) = _effects(group.rows, group.findings, [main]), _remedy([main])
+        problem = Problem(group.verdict, main.sentence, _details(main), (), effects, advice, command, brief)
     elif group.verdict == "not judged":
         evidence = [finding.sentence for finding in group.findings if finding.severity == "problem"]
         evidence += [f"{row['label']}: {row['note']}." for row in group.rows]
@@ -115,63 +115,67 @@ def describe(group: Group, document: Results) -> Problem:
 
 
 def _listed_defect(group: Group, document: Results) -> Problem:
-    listed = [DEFECTS[row["defect"]] for row in group.rows if "defect" in row]
-    names, several, quoted = all_of([defect.id for defect in listed]), len(listed) > 1, group.findings[:1]
+    defects = [DEFECTS[row["defect"]] for row in group.rows if "defect" in row]
+    names, several, quoted = all_of([defect.id for defect in defects]), len(defects) > 1, group.findings[:1]
     subject = f"The defects {names} are" if several else f"The defect {names} is"
-    title = f"{subject} listed as fixed, but {', and '.join(defect.symptom for defect in listed)}"
+    title = f"{subject} listed as fixed, but {', and '.join(defect.symptom for defect in defects)}"
     evidence = [text for finding in quoted for text in (finding.sentence, *finding.details)]
-    evidence = evidence or [sentence(text_at(document, f"measurements.defects.{defect.id}.note")) for defect in listed]
+    evidence = evidence or [sentence(text_at(document, f"measurements.defects.{defect.id}.note")) for defect in defects]
     # All such problems of a run get the same advice, which is therefore shown once.
-    seen = [
+    seen_ids = [
         row["defect"] for row in document["judgement"]["objectives"] if "defect" in row and row["verdict"] == "fail"
     ]
-    what = f"{all_of(seen)}, or remove them" if seen[1:] else f"it, or remove {names}"
-    workaround = " and run with one manager" if MANAGER_JOIN.id in seen else ""
-    link = f"See {listed[0].reference}."
+    repair_text = f"{all_of(seen_ids)}, or remove them" if seen_ids[1:] else f"it, or remove {names}"
+    workaround = " and run with one manager" if MANAGER_JOIN.id in seen_ids else ""
+    link = f"See {defects[0].reference}."
     return Problem(
         "fail",
         title,
         stack=evidence if group.is_crash else (),
         evidence=() if group.is_crash else evidence,
-        effects=[*_effects(group.rows[len(listed) :], group.findings, quoted), link],
-        advice=f"Repair {what} from warren_load_fixed{workaround}.",
+        effects=[*_effects(group.rows[len(defects) :], group.findings, quoted), link],
+        advice=f"Repair {repair_text} from warren_load_fixed{workaround}.",
         brief=title,
     )
 
 
 def _miss(group: Group, document: Results) -> Problem:
-    lead, named = group.rows[0], named_causes(group.rows, group.findings, document)
-    stating = [
+    main_row, culprits = group.rows[0], named_causes(group.rows, group.findings, document)
+    restatements = [
         finding
         for finding in group.findings
-        if finding.objective == causes.objective(lead) and not finding.phase and finding.role != BUSY
+        if finding.objective == causes.objective(main_row) and not finding.phase and finding.role != BUSY
     ]
-    head = stating[:1] if group.verdict != "inconclusive" else []
-    title, details = (head[0].sentence, _details(head[0])) if head else (miss_text(lead), ())
+    headline = restatements[:1] if group.verdict != "inconclusive" else []
+    title, details = (headline[0].sentence, _details(headline[0])) if headline else (miss_text(main_row), ())
     stack, details = (details, ()) if group.is_crash else ((), details)
     # Next to a stack or a certain cause, the symptoms add nothing.
-    symptoms = stating if stack else [] if any(finding.role == CAUSE for finding in named) else _symptoms(group)
+    symptoms = restatements if stack else [] if any(finding.role == CAUSE for finding in culprits) else _symptoms(group)
     evidence = [
-        *([sentence(lead["note"], capital=True)] if lead["note"] and not head and group.verdict != "invalid" else []),
+        *(
+            [sentence(main_row["note"], capital=True)]
+            if main_row["note"] and not headline and group.verdict != "invalid"
+            else []
+        ),
         *(f"{finding.sentence} {finding.because}".strip() for finding in group.findings if finding.role == PREMISE),
-        *(finding.sentence for finding in named if finding not in head),
+        *(finding.sentence for finding in culprits if finding not in headline),
         *details,
-        *(finding.sentence for finding in symptoms if finding not in head),
-        *([] if named or group.is_crash else _causes_of_effects(group, document)),
+        *(finding.sentence for finding in symptoms if finding not in headline),
+        *([] if culprits or group.is_crash else _causes_of_effects(group, document)),
     ]
     brief = ""
     if group.verdict == "fail":
-        brief = title.rstrip(".") if len(title) <= MAX_BRIEF else miss_text(lead)
+        brief = title.rstrip(".") if len(title) <= MAX_BRIEF else miss_text(main_row)
     elif group.verdict == "inconclusive":
-        title = f"{lead['label']} may or may not meet its limit"
-    elif lead.get("failing") and text_at(document, "measurements.resources.small_host.host"):
+        title = f"{main_row['label']} may or may not meet its limit"
+    elif main_row.get("failing") and text_at(document, "measurements.resources.small_host.host"):
         brief = f"The host is too small to judge {pluralize(len(group.rows), 'objective')}"
-    elif lead.get("failing") and (
+    elif main_row.get("failing") and (
         text_at(document, "audit.managers.disturbance") or shortages_by_phase(document["measurements"])
     ):
         brief = f"The host was too busy to judge {pluralize(len(group.rows), 'objective')}"
-    with_advice = [finding for finding in symptoms if causes.family(lead) in finding.families and finding.advice]
-    step = _next_step(group, [*named, *head, *with_advice], document)
+    with_advice = [finding for finding in symptoms if causes.family(main_row) in finding.families and finding.advice]
+    step = _next_step(group, [*culprits, *headline, *with_advice], document)
     effects = _effects(
         group.rows[1:], group.findings, [finding for finding in symptoms if finding.sentence in evidence[:MAX_EVIDENCE]]
     )
@@ -184,21 +188,21 @@ def _causes_of_effects(group: Group, document: Results) -> list[str]:
 
 def _symptoms(group: Group) -> list[Finding]:
     """Return the symptoms to quote, best first. A failed phase is only named if its error says nothing new."""
-    lead = group.rows[0]
+    main_row = group.rows[0]
     symptoms = [
         finding
         for finding in group.findings
-        if not finding.role and not (finding.phase and (finding.objective or causes.blocks_later_steps(lead)))
+        if not finding.role and not (finding.phase and (finding.objective or causes.blocks_later_steps(main_row)))
         if group.verdict != "invalid" or finding.severity == "problem" or finding.advice
     ]
     return sorted(
         symptoms,
         key=lambda finding: (
-            causes.blocks_later_steps(lead) and causes.family(lead) not in finding.families,
+            causes.blocks_later_steps(main_row) and causes.family(main_row) not in finding.families,
             not finding.objective,
             not finding.phase,
             finding.severity != "problem",
-            causes.family(lead) not in finding.families,
+            causes.family(main_row) not in finding.families,
         ),
     )
 
@@ -219,8 +223,8 @@ def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Seq
 
 def _timer_limits(rows: Sequence[Judgement]) -> Iterator[str]:
     """Say how to change a limit that a correct build with longer timers can miss, if the awaited event occurred."""
-    late = (causes.objective(row) for row in rows if row["verdict"] == "fail" and not row.get("at_least"))
-    if names := [name for name in dict.fromkeys(late) if name in causes.FROM_TIMERS]:
+    missed_ids = (causes.objective(row) for row in rows if row["verdict"] == "fail" and not row.get("at_least"))
+    if names := [name for name in dict.fromkeys(missed_ids) if name in causes.FROM_TIMERS]:
         subject = f"The limits of {all_of(names)} come" if names[1:] else f"The limit of {names[0]} comes"
         yield (
             f"{subject} from Warren's usual timers. If your build's are longer on purpose, set `limits` in "
@@ -232,12 +236,12 @@ def _doubt(group: Group, document: Results) -> Iterator[str]:
     invalid = [row for row in group.rows if row["verdict"] == "invalid"]
     if group.in_doubt:
         row, busy = invalid[0], busy_host(group.findings)
-        what = "this" if group.verdict == "invalid" else "the results in doubt"
+        subject = "this" if group.verdict == "invalid" else "the results in doubt"
         note = sentence(row["note"], capital=True)
         why = busy.sentence if busy and busy.id == "manager-disturbed" and not document["audit"].get("test_bed") else ""
         if is_failing(row):
-            certain = " The failures stand even allowing for that." if group.verdict == "fail" else ""
-            yield f"Warren may not be to blame for {what}. {why or note}{certain}"
+            reassurance = " The failures stand even allowing for that." if group.verdict == "fail" else ""
+            yield f"Warren may not be to blame for {subject}. {why or note}{reassurance}"
         else:  # it passed, but under less load than planned
             yield f"{note} {why}".strip()
 
@@ -253,14 +257,14 @@ def _remedy(findings: Sequence[Finding]) -> tuple[str, str]:
 
 
 def _next_step(group: Group, findings: Sequence[Finding], document: Results) -> tuple[str, str]:
-    lead, family = group.rows[0], causes.family(group.rows[0])
+    main_row, family = group.rows[0], causes.family(group.rows[0])
     # Running again cannot change a failed verdict, or a sleep in Warren's code.
     if document["judgement"]["verdict"] == "fail" or (findings and findings[0].role in (CODE, CAUSE)):
         remedy = _remedy(findings)
         if remedy[0] or group.verdict != "fail":
             return remedy
-        profile = "To find the code, run again with -e profile=true." if lead["direction"] != "equal" else ""
-        return undeclared.advice_and_command(next(iter(lead["advice"]), profile))
+        profile_advice = "To find the code, run again with -e profile=true." if main_row["direction"] != "equal" else ""
+        return undeclared.advice_and_command(next(iter(main_row["advice"]), profile_advice))
     if family == "capacity":
         return capacity.undecided_advice(document["measurements"]), ""
     if group.verdict == "invalid":
@@ -269,7 +273,10 @@ def _next_step(group: Group, findings: Sequence[Finding], document: Results) -> 
     setting = _SAMPLES.get(family)
     if family in ("calls", "memory") and "hold" in document["measurements"]:
         setting = "hold"
-    elif family == "containers" and lead.get("at_least"):
+    elif family == "containers" and main_row.get("at_least"):
         setting = "await_deadline"
-    now = present_value(document, f"run.settings.{setting}", f"run.{setting}", f"measurements.leaks.{setting}")
-    return f"Run again with a higher warren_load_{setting}{now}." if setting else "Run again with more samples.", ""
+    current = present_value(document, f"run.settings.{setting}", f"run.{setting}", f"measurements.leaks.{setting}")
+    return (
+        f"Run again with a higher warren_load_{setting}{current}." if setting else "Run again with more samples.",
+        "",
+    )

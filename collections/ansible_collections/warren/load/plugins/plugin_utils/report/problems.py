@@ -30,13 +30,13 @@ _ORDER = ("fail", "error", "invalid", "not judged", "inconclusive")
 def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, ...]:
     """Return the problems of a run, causes first. Each objective and each finding belongs to at most one."""
     # Always report a failure of the last phases, because it may leave nodes or a lock behind.
-    late = [finding for finding in findings if finding.phase in LAST_PHASES]
+    late_failures = [finding for finding in findings if finding.phase in LAST_PHASES]
     unsorted = _Unsorted(
-        document, [finding for finding in findings if finding.severity != "note" and finding not in late]
+        document, [finding for finding in findings if finding.severity != "note" and finding not in late_failures]
     )
     groups = unsorted.groups() if document["judgement"]["verdict"] != "pass" else []
     described: list[Problem] = []
-    for group in (*groups, *(Group("error", [], [finding]) for finding in late)):
+    for group in (*groups, *(Group("error", [], [finding]) for finding in late_failures)):
         problem = describe(group, document)
         repeated = any((earlier.advice, earlier.command) == (problem.advice, problem.command) for earlier in described)
         described.append(dataclasses.replace(problem, advice="", command="") if repeated else problem)
@@ -49,15 +49,15 @@ def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
     deciding = [problem for problem in described if problem.verdict in (judgement["verdict"], "error")]
     if not (deciding and deciding[0].brief):
         return ""
-    back = {row["id"]: row["defect"] for row in judgement["objectives"] if "defect" in row and row["verdict"] == "fail"}
-    reason, others = deciding[0].brief, deciding[1:]
-    if back.keys() & deciding[0].objectives:
-        verb = "are" if len(back) > 1 else "is"
-        reason = (
-            f"The run saw {pluralize(len(back), 'defect')} that {verb} listed as fixed: {all_of(list(back.values()))}"
-        )
-        others = [problem for problem in others if back.keys().isdisjoint(problem.objectives)]
-    return f"{reason}. The run has {pluralize(len(others), 'more failure')}" if others else reason
+    relapses = {
+        row["id"]: row["defect"] for row in judgement["objectives"] if "defect" in row and row["verdict"] == "fail"
+    }
+    reason, other_problems = deciding[0].brief, deciding[1:]
+    if relapses.keys() & deciding[0].objectives:
+        verb = "are" if len(relapses) > 1 else "is"
+        reason = f"The run saw {pluralize(len(relapses), 'defect')} that {verb} listed as fixed: {all_of(list(relapses.values()))}"
+        other_problems = [problem for problem in other_problems if relapses.keys().isdisjoint(problem.objectives)]
+    return f"{reason}. The run has {pluralize(len(other_problems), 'more failure')}" if other_problems else reason
 
 
 class _Unsorted:
@@ -71,10 +71,10 @@ class _Unsorted:
         ]
 
     def groups(self) -> list[Group]:
-        verdict, bed = self._document["judgement"]["verdict"], tree_at(self._document, "audit.test_bed")
-        if bed and verdict == ("error" if bed["kind"] == NOT_UNDONE else "invalid"):
+        verdict, test_bed = self._document["judgement"]["verdict"], tree_at(self._document, "audit.test_bed")
+        if test_bed and verdict == ("error" if test_bed["kind"] == NOT_UNDONE else "invalid"):
             # Whatever else went wrong may follow from the broken test bed.
-            failure = Finding("test-bed", "problem", text_at(bed, "failure"), advice=text_at(bed, "remedy"))
+            failure = Finding("test-bed", "problem", text_at(test_bed, "failure"), advice=text_at(test_bed, "remedy"))
             return [Group(verdict, self._rows, self._take(lambda finding: finding.severity == "problem"), failure)]
         groups = [*self._listed_defects(), *self._failures(), *self._start_crashes()]
         groups += self._undecided("invalid")
@@ -88,14 +88,14 @@ class _Unsorted:
             groups += self._undecided(verdict)
         return sorted(groups, key=lambda group: (not group.is_crash, _ORDER.index(group.verdict)))
 
-    def _take(self, wanted: Callable[[Finding], object]) -> list[Finding]:
-        taken = list(filter(wanted, self._findings))
-        self._findings = [finding for finding in self._findings if not wanted(finding)]
+    def _take(self, matches: Callable[[Finding], object]) -> list[Finding]:
+        taken = list(filter(matches, self._findings))
+        self._findings = [finding for finding in self._findings if not matches(finding)]
         return taken
 
-    def _take_rows(self, wanted: Callable[[Judgement], object]) -> list[Judgement]:
-        taken = list(filter(wanted, self._rows))
-        self._rows = [row for row in self._rows if not wanted(row)]
+    def _take_rows(self, matches: Callable[[Judgement], object]) -> list[Judgement]:
+        taken = list(filter(matches, self._rows))
+        self._rows = [row for row in self._rows if not matches(row)]
         return taken
 
     def _named(self, rows: Sequence[Judgement]) -> list[Finding]:
@@ -110,7 +110,7 @@ class _Unsorted:
 
     def _group(self, verdict: Verdict, rows: list[Judgement]) -> Group:
         """Give a group the findings that relate to its objectives, and the failed phases that it explains."""
-        families, named = set(map(causes.family, rows)), self._named(rows)
+        families, cause_findings = set(map(causes.family, rows)), self._named(rows)
         objectives = set(map(causes.objective, rows))
 
         def belongs(finding: Finding) -> bool:
@@ -120,7 +120,7 @@ class _Unsorted:
                 )
                 return explained and self._document["judgement"]["verdict"] != "error"
             return (
-                finding in named
+                finding in cause_findings
                 or finding.objective in objectives
                 or (finding.role != BUSY and not families.isdisjoint(finding.families))
             )
@@ -134,8 +134,8 @@ class _Unsorted:
             sections.setdefault(DEFECTS[row["defect"]].section, []).append(row)
         return map(self._with_effects, sections.values())
 
-    def _with_effects(self, listed: list[Judgement]) -> Group:
-        names = {row["defect"] for row in listed}
+    def _with_effects(self, defect_rows: list[Judgement]) -> Group:
+        names = {row["defect"] for row in defect_rows}
         rows = self._take_rows(lambda row: any(causes.defect_explains(name, row, self._document) for name in names))
         findings = self._take(
             lambda finding: names.intersection(finding.defects) or finding.objective in map(causes.objective, rows)
@@ -148,7 +148,7 @@ class _Unsorted:
                 and any(table.explains(f"defect {name}", causes.failed_phase(finding.phase)) for name in names)
             )
         )
-        return Group("fail", [*listed, *rows], self._with_start_phases(findings))
+        return Group("fail", [*defect_rows, *rows], self._with_start_phases(findings))
 
     def _start_crashes(self) -> Iterator[Group]:
         for crash in self._take(lambda finding: finding.id == start_crashes.FINDING):
@@ -169,12 +169,14 @@ class _Unsorted:
         return [self._with_undecided(rows) for rows in merged.values()]
 
     def _with_undecided(self, rows: list[Judgement]) -> Group:
-        best = self._named(rows)[:1]
-        shared = {
-            causes.family(row) for row in self._rows if row.get("failing") and best and self._named([row])[:1] == best
+        best_cause = self._named(rows)[:1]
+        families = {
+            causes.family(row)
+            for row in self._rows
+            if row.get("failing") and best_cause and self._named([row])[:1] == best_cause
         }
-        more = self._take_rows(lambda row: causes.family(row) in shared or self._follows(rows, row))
-        return self._group("fail", rows + more)
+        undecided_rows = self._take_rows(lambda row: causes.family(row) in families or self._follows(rows, row))
+        return self._group("fail", rows + undecided_rows)
 
     def _undecided(self, verdict: Verdict) -> list[Group]:
         """Group the objectives with this verdict. The invalid ones have one cause, which is not Warren."""

@@ -71,8 +71,8 @@ def text_files(report: Report, text: str) -> dict[str, bytes]:
     installed.
     """
     texts = {"report.txt": f"{text}\n", "report.md": report_markdown(report)}
-    made = {name: text.encode("utf-8", "replace") for name, text in texts.items()}
-    return made | ({"junit.xml": render_junit(report.suite)} if report.suite.cases and not MISSING else {})
+    contents = {name: text.encode("utf-8", "replace") for name, text in texts.items()}
+    return contents | ({"junit.xml": render_junit(report.suite)} if report.suite.cases and not MISSING else {})
 
 
 def write_all(folder: Path, made: dict[str, bytes], write: t.Callable[[Path, bytes], None]) -> t.Iterator[str]:

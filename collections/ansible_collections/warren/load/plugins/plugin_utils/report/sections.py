@@ -97,12 +97,12 @@ def load_started(document: Results) -> bool:
 
 def _creation_rate(measured: Measurements) -> str:
     """Format the rate that is judged. If it is that of the probe services, add the rate from the progress output."""
-    burst, judged = value_at(measured, "create.rate"), value_at(measured, "create.overall_rate")
-    if burst is None:
+    burst_rate, judged_rate = value_at(measured, "create.rate"), value_at(measured, "create.overall_rate")
+    if burst_rate is None:
         return "not measured"
-    if judged is not None and number(judged) != number(burst):
-        return f"{number(judged)} services/s under load ({number(burst)}/s in the first burst)"
-    return f"{number(burst)} services/s" + (", as capped" if lookup(measured, "create.rate.capped") else "")
+    if judged_rate is not None and number(judged_rate) != number(burst_rate):
+        return f"{number(judged_rate)} services/s under load ({number(burst_rate)}/s in the first burst)"
+    return f"{number(burst_rate)} services/s" + (", as capped" if lookup(measured, "create.rate.capped") else "")
 
 
 def _failed_creations(measured: Measurements) -> Iterator[Entry]:
@@ -110,10 +110,10 @@ def _failed_creations(measured: Measurements) -> Iterator[Entry]:
     failed, unanswered, probes = (
         count_at(measured, f"create.{name}") for name in ("failed", "ambiguous", "probes_failed")
     )
-    first = (failed or 0) + (unanswered or 0)
-    yield main_fact("Failed Creations", "not measured" if failed is None else first + (probes or 0))
+    in_burst = (failed or 0) + (unanswered or 0)
+    yield main_fact("Failed Creations", "not measured" if failed is None else in_burst + (probes or 0))
     if probes:
-        yield main_fact("Of Those", f"{probes} under load, {first or 'none'} in the first burst")
+        yield main_fact("Of Those", f"{probes} under load, {in_burst or 'none'} in the first burst")
     elif unanswered:
         yield main_fact("Of Those", f"{unanswered} without an answer")
 
@@ -136,8 +136,8 @@ def _configuration(document: Results) -> Iterator[Entry]:
     tasks = run.get("containers", "?")
     yield main_fact("Total Tasks", tasks)
     planned = run.get("services") or 0
-    if (beyond := (created or 0) - planned) < 0 or (beyond and in_rounds(measured)):
-        label = "Planned for Each Round" if beyond > 0 else "Planned"
+    if (surplus := (created or 0) - planned) < 0 or (surplus and in_rounds(measured)):
+        label = "Planned for Each Round" if surplus > 0 else "Planned"
         yield main_fact(label, f"{pluralize(planned, 'service')}, {tasks} tasks")
     yield main_fact("Profiling", "true" if run.get("profiling") else "false")
 
@@ -159,26 +159,26 @@ def _results(document: Results) -> Iterator[Entry]:
     yield from percentiles("Create Latency", lookup(measured, f"create.{kind}"), "p50 p95 p99 max")
     expected, running = count_at(measured, "await.expected"), count_at(measured, "await.running")
     if expected is not None and running is not None:
-        first, last = value_at(measured, "create.first_sent"), value_at(measured, "await.last_running")
+        first_sent, last_running = value_at(measured, "create.first_sent"), value_at(measured, "await.last_running")
         if running < expected:  # some containers never started, so report how long the run waited for them
             waited = value_at(measured, "await.duration")
             text = f" in the end, after {number(waited)}s of waiting" if waited else ""
         else:
-            text = f" after {number(last - first)}s" if first and last else ""
+            text = f" after {number(last_running - first_sent)}s" if first_sent and last_running else ""
         yield fact("Containers Running", f"{running} of {expected}{text}")
     if probes and not is_scheduler_test(run.get("phases") or []):
         yield from percentiles("Scheduling Latency", lookup(measured, "await.overall_scheduling_latency"))
-        if (placed := value_at(measured, "await.scheduler.rate")) and (
+        if (placement_rate := value_at(measured, "await.scheduler.rate")) and (
             took := read(measured, "await.scheduler.duration")
         ):
-            yield fact("Burst Placed", f"{number(placed / 60)} containers/s, in {took}s from the first create")
+            yield fact("Burst Placed", f"{number(placement_rate / 60)} containers/s, in {took}s from the first create")
     else:
         yield from percentiles("Scheduling Latency", lookup(measured, "await.scheduling_latency"))
-    within = value_at(measured, "await.create_to_running_resolution")
-    title = "Create to Running" + (f", to within {number(within)}s" if within is not None else "")
-    worst = value_at(measured, "await.create_to_running_resolution_max")
-    if within and worst and worst > 1.5 * within:
-        title += f" (some {number(worst)}s)"
+    resolution = value_at(measured, "await.create_to_running_resolution")
+    title = "Create to Running" + (f", to within {number(resolution)}s" if resolution is not None else "")
+    worst_resolution = value_at(measured, "await.create_to_running_resolution_max")
+    if resolution and worst_resolution and worst_resolution > 1.5 * resolution:
+        title += f" (some {number(worst_resolution)}s)"
     yield from percentiles(title, lookup(measured, "await.create_to_running"))
     yield from _start_time_breakdown(document)
     polls, share = count_at(measured, "await.polls"), value_at(measured, "await.poll_share")
@@ -188,15 +188,15 @@ def _results(document: Results) -> Iterator[Entry]:
         cost = value_at(measured, "await.poll_cpu_estimate") if "simulator" not in (run.get("marks") or []) else None
         if cost is not None:  # the CPU cost is only a rough estimate, so show one significant digit
             text += f", about {float(format(1e3 * cost, '.1g')):g}ms CPU of the managers"
-        if early := count_at(measured, "create.polls"):
-            text += f"; {early} more while services were created"
+        if early_polls := count_at(measured, "create.polls"):
+            text += f"; {early_polls} more while services were created"
         yield fact("Polling", text)
     yield from _latency(measured)
     calls = count_at(measured, "latency.calls")
     if calls is not None:
         planned, at_a_time = value_at(measured, "latency.rate_planned"), count_at(measured, "latency.concurrency")
-        when = rate_text(lookup(measured, "latency.arrivals"), planned) if planned else ""
-        text = f"{calls} {when}" if planned else f"{calls}, {at_a_time} at a time"
+        rate_phrase = rate_text(lookup(measured, "latency.arrivals"), planned) if planned else ""
+        text = f"{calls} {rate_phrase}" if planned else f"{calls}, {at_a_time} at a time"
         text += f", {count_at(measured, 'latency.error_count') or 0} errors"
         if unsent := count_at(measured, "latency.unsent"):
             text += f", {unsent} unsent"
@@ -204,21 +204,27 @@ def _results(document: Results) -> Iterator[Entry]:
         lag = value_at(measured, f"latency.send_lag.{tail}")
         yield fact("Measured Calls", text + (f", send lag {tail} {number(lag)}ms" if lag is not None else ""))
     yield from _cost(measured)
-    if warmed := count_at(measured, "latency.warm_up.calls"):
+    if warm_up_calls := count_at(measured, "latency.warm_up.calls"):
         seconds = value_at(measured, "latency.warm_up.seconds") or 0.0
-        yield fact("Warm-Up", f"{warmed} calls in {number(seconds)}s, not counted")
+        yield fact("Warm-Up", f"{warm_up_calls} calls in {number(seconds)}s, not counted")
     yield fact("Generator", audit_text(document))
     purged = count_at(measured, "cleanup.containers_purged")
     if purged is not None:
-        left = (count_at(measured, "cleanup.containers_left") or 0) + (count_at(measured, "cleanup.services_left") or 0)
-        spent = value_at(measured, "cleanup.duration")
+        leftovers = (count_at(measured, "cleanup.containers_left") or 0) + (
+            count_at(measured, "cleanup.services_left") or 0
+        )
+        cleanup_time = value_at(measured, "cleanup.duration")
         by_warren = count_at(measured, "cleanup.containers_removed_by_warren")
-        text = f"{purged} records purged, " + (f"{by_warren} removed by Warren, " if by_warren else "") + f"{left} left"
+        text = (
+            f"{purged} records purged, "
+            + (f"{by_warren} removed by Warren, " if by_warren else "")
+            + f"{leftovers} left"
+        )
         if (discarded := count_at(measured, "cleanup.containers_discarded")) is not None:
             text = f"{discarded} records discarded with the cluster" + (
                 f", {by_warren} removed by Warren" if by_warren else ""
             )
-        yield fact("Cleanup", text + (f", {number(spent)}s" if spent else ""))
+        yield fact("Cleanup", text + (f", {number(cleanup_time)}s" if cleanup_time else ""))
 
 
 def _cost(measured: Measurements) -> Iterator[Entry]:
@@ -244,8 +250,8 @@ def _start_time_breakdown(document: Results) -> Iterator[Entry]:
     parts.append(f"scheduler {seconds_text(scheduling, scheduling)}")
     total = value_at(measured, "await.create_to_running.mean")
     if steps["heartbeat"]["high"] is not None and total is not None:
-        worker = max(0.0, total - scheduling)
-        parts.append(f"worker {seconds_text(max(0.0, worker - (steps['look']['timer'] or 0.0)), worker)}")
+        worker_time = max(0.0, total - scheduling)
+        parts.append(f"worker {seconds_text(max(0.0, worker_time - (steps['look']['timer'] or 0.0)), worker_time)}")
     yield fact("Where the Time Goes", ", ".join(parts))
 
 
@@ -256,10 +262,10 @@ def _latency(measured: Measurements) -> Iterator[Entry]:
     """
     methods = rows_at(measured, "latency.methods")
     names = [str(lookup(measured, "latency.method")), *(f"  {row['method']}" for row in methods)]
-    closed = value_at(measured, "latency.rate_planned") is None
-    title = f"API Latency ({'all calls' if len(methods) > 1 else names[0]}{', closed loop' if closed else ''})"
+    closed_loop = value_at(measured, "latency.rate_planned") is None
+    title = f"API Latency ({'all calls' if len(methods) > 1 else names[0]}{', closed loop' if closed_loop else ''})"
     for name, calls in zip([title, *names[1:]], [lookup(measured, "latency"), *methods], strict=True):
-        times = lookup(calls, "service_time" if closed else "response_time")
+        times = lookup(calls, "service_time" if closed_loop else "response_time")
         yield from percentiles(name, times, "p50 p95 p99 max")
         if len(methods) < 2:
             break
@@ -298,15 +304,15 @@ def _costs(document: Results) -> Iterator[Entry]:
     for kind in ("manager", "worker"):
         rows = rows_at(document["measurements"], f"resources.{kind}s")
         row = max(rows, key=lambda row: value_at(row, "cpu_share") or 0.0, default={})
-        known = [(name, value, unit) for name, path, unit in _COSTS if (value := value_at(row, path)) is not None]
+        figures = [(name, value, unit) for name, path, unit in _COSTS if (value := value_at(row, path)) is not None]
         # A file system in memory counts no writes, although the folder grows.
-        known = [figure for figure in known if figure[1] or figure[2] == "%"]
-        if known:
-            known = [
+        figures = [figure for figure in figures if figure[1] or figure[2] == "%"]
+        if figures:
+            figures = [
                 (name, value / 1024, "MB") if unit == "KB" and value >= 1024 else (name, value, unit)
-                for name, value, unit in known
+                for name, value, unit in figures
             ]
-            text = ", ".join(name + quantity(value, unit).replace(" ", "") for name, value, unit in known)
+            text = ", ".join(name + quantity(value, unit).replace(" ", "") for name, value, unit in figures)
             lines.append(main_fact(f"{kind.capitalize()} Cost", text))
     if lines:
         yield "Cost"
@@ -324,24 +330,24 @@ def _memory(document: Results) -> Iterator[Entry]:
         if value is not None:
             any_shown = True
             rows = rows_at(resources, f"{kind.lower()}s")
-            several = f"{kind} (largest of {len(rows)})" if len(rows) > 1 else kind
+            label = f"{kind} (largest of {len(rows)})" if len(rows) > 1 else kind
             detail = f"{value:.0f}MB" + (f" ({mark})" if mark in marks else "")
             yield main_fact(
-                several, detail, _usage_text(max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={}))
+                label, detail, _usage_text(max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={}))
             )
-    taken = value_at(resources, "container_memory")
-    if taken is not None:
+    container_mb = value_at(resources, "container_memory")
+    if container_mb is not None:
         count = lookup(resources, "container_memory.n")
-        yield fact("Containers", f"{taken:.0f}MB for {count} with their shims, excluding Warren's processes")
+        yield fact("Containers", f"{container_mb:.0f}MB for {count} with their shims, excluding Warren's processes")
     if not any_shown:
         yield main_fact("Manager", "not measured")
     for entry in document["judgement"]["objectives"]:
         if entry["id"] in ("manager-memory", "worker-memory") and entry["level"]:
-            good = entry["level"] == "target"
-            text = f"{entry['label']} " + ("within target" if good else f"over target: {entry['level']}")
-            sign = "✓" if good else "✗" if entry["verdict"] == "fail" else "!"
-            touched = f" ({'+'.join(objective_caveats(entry))})" if objective_caveats(entry) else ""
-            yield Note(f"{sign} {text}{touched}", entry["level"])
+            on_target = entry["level"] == "target"
+            text = f"{entry['label']} " + ("within target" if on_target else f"over target: {entry['level']}")
+            sign = "✓" if on_target else "✗" if entry["verdict"] == "fail" else "!"
+            caveats = f" ({'+'.join(objective_caveats(entry))})" if objective_caveats(entry) else ""
+            yield Note(f"{sign} {text}{caveats}", entry["level"])
 
 
 def _disks(document: Results) -> Iterator[Entry]:
@@ -394,17 +400,17 @@ def _profiles(document: Results) -> Iterator[Entry]:
 
 def _usage_text(row: Measurements) -> str:
     """Format a process's final memory and CPU use, such as ``; 58MB at the end, CPU 4.4%, peak 21% of a core``."""
-    end, mean, peak = (value_at(row, path) for path in ("rss", "cpu_share", "cpu_share_peak"))
-    parts = [f"{end:.0f}MB at the end"] if end is not None else []
+    final_mb, mean, peak = (value_at(row, path) for path in ("rss", "cpu_share", "cpu_share_peak"))
+    parts = [f"{final_mb:.0f}MB at the end"] if final_mb is not None else []
     if mean is not None:
         parts.append(f"CPU {number(mean)}%" + (f", peak {number(peak)}%" if peak is not None else "") + " of a core")
         parts[-1] += _peak_time_text(row, "cpu_share")
-    if place := _peak_time_text(row, "goroutines"):
-        parts.append(f"peak of {row['goroutines_peak']} goroutines{place}")
+    if peak_time := _peak_time_text(row, "goroutines"):
+        parts.append(f"peak of {row['goroutines_peak']} goroutines{peak_time}")
     return f"; {', '.join(parts)}" if parts else ""
 
 
 def _peak_time_text(row: Measurements, name: str) -> str:
     """Describe when a peak occurred, such as `` (12s into latency)``. Empty if it was before the load began."""
-    place = tree_at(row, f"peaks.{name}")
-    return f" ({place['after']:.0f}s into {place['phase']})" if place else ""
+    peak = tree_at(row, f"peaks.{name}")
+    return f" ({peak['after']:.0f}s into {peak['phase']})" if peak else ""

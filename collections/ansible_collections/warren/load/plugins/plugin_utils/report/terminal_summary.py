@@ -61,8 +61,8 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
     return [title, *lines]
 
 
-def _text(text: str, lead: str, columns: int, style: str = "", below: str = "  ") -> list[Line]:
-    return [[(part, style)] for part in wrap(text, columns, lead, below)]
+def _text(text: str, prefix: str, columns: int, style: str = "", below: str = "  ") -> list[Line]:
+    return [[(part, style)] for part in wrap(text, columns, prefix, below)]
 
 
 def _figures(report: Report, columns: int) -> list[list[Line]]:
@@ -87,19 +87,19 @@ def _objectives(report: Report, columns: int) -> Iterator[Line]:
     interval_heading = "95 % interval" if any(row.interval for row in rows) else ""
     cells = [("Objectives:", "value", "limit", interval_heading)] if rows else []
     for row in rows:
-        rest = ", ".join(filter(None, (row.interval, row.remark)))
-        cells.append((f"{row.sign} {clean(row.label)}{'*' if row.marks else ''}", row.brief_value, row.limit, rest))
-    sizes = [max(map(width, column)) for column in zip(*cells, strict=True)]
-    for (label, value, limit, rest), style in zip(cells, ("", *(row.verdict for row in rows)), strict=False):
-        name, numbers = pad(label, sizes[0]), f"  {pad(value, sizes[1], right=True)}   {pad(limit, sizes[2])}   "
+        details = ", ".join(filter(None, (row.interval, row.remark)))
+        cells.append((f"{row.sign} {clean(row.label)}{'*' if row.marks else ''}", row.brief_value, row.limit, details))
+    widths = [max(map(width, column)) for column in zip(*cells, strict=True)]
+    for (label, value, limit, details), style in zip(cells, ("", *(row.verdict for row in rows)), strict=False):
+        name, numbers = pad(label, widths[0]), f"  {pad(value, widths[1], right=True)}   {pad(limit, widths[2])}   "
         if width(name + numbers) + 14 > columns:
-            yield from _text(f"{label} {value} {limit} {rest and f'({rest})'}", "", columns, style, "    ")
+            yield from _text(f"{label} {value} {limit} {details and f'({details})'}", "", columns, style, "    ")
             continue
-        first, *more = wrap(rest, columns - width(name + numbers))
-        yield [(name, style), (numbers, ""), (first, "dim")]
-        yield from ([(" " * width(name + numbers) + part, "dim")] for part in more)
-    if folded := sum(row.verdict == "pass" and not row.listed for row in report.objectives):
-        checks = pluralize(folded, "other check" if rows else "check")
+        first_line, *more_lines = wrap(details, columns - width(name + numbers))
+        yield [(name, style), (numbers, ""), (first_line, "dim")]
+        yield from ([(" " * width(name + numbers) + part, "dim")] for part in more_lines)
+    if folded_count := sum(row.verdict == "pass" and not row.listed for row in report.objectives):
+        checks = pluralize(folded_count, "other check" if rows else "check")
         yield from _text(f"{checks} passed (-v lists them)", "✓ ", columns, "pass")
 
 
@@ -126,9 +126,9 @@ def _warnings(report: Report, columns: int) -> Iterator[Line]:
             else f"{finding.advice} despite that placement"
         )
         yield from with_command(text, finding.command, "! ", columns, finding.severity)
-    left = [finding for finding in report.findings if finding.offer == CLEANUP]
-    if left and not any(problem.offers(CLEANUP) for problem in report.problems):
-        yield from with_command(left[0].advice, left[0].command, "! ", columns, "warning")
+    cleanup_offers = [finding for finding in report.findings if finding.offer == CLEANUP]
+    if cleanup_offers and not any(problem.offers(CLEANUP) for problem in report.problems):
+        yield from with_command(cleanup_offers[0].advice, cleanup_offers[0].command, "! ", columns, "warning")
     if hidden:
         yield from _text(f"The report has {pluralize(len(hidden), 'more finding')}.", "  ", columns, "dim")
 
@@ -139,7 +139,7 @@ def _caveats(report: Report, columns: int) -> Iterator[Line]:
     for text, option in report.defects:
         yield from with_command(text, option, "", columns) if option else _text(text, "", columns)
     starred = {mark for row in report.objectives if row.listed for mark in row.marks}
-    busy = any(finding.role == BUSY for finding in report.findings)
+    host_was_busy = any(finding.role == BUSY for finding in report.findings)
     for mark in report.trust.marks:
-        if not (busy and mark.name == "shared-host"):
+        if not (host_was_busy and mark.name == "shared-host"):
             yield from _text(mark.text, "* " if mark.name in starred else "", columns, "mark")

@@ -98,8 +98,8 @@ def uncertainty_text(entry: Judgement) -> str:
 
 def sentence(text: str, *, capital: bool = False) -> str:
     """End a text with a full stop. With ``capital``, capitalize its first word, unless that is like manager-1."""
-    first = text.partition(" ")[0]
-    return (text[0].upper() + text[1:] if capital and first.isalpha() else text).rstrip(".") + "."
+    first_word = text.partition(" ")[0]
+    return (text[0].upper() + text[1:] if capital and first_word.isalpha() else text).rstrip(".") + "."
 
 
 def interval_text(entry: Judgement) -> str:
@@ -129,9 +129,9 @@ def remark(entry: Judgement) -> str:
 
 
 def judged_by(entry: Judgement) -> str:
-    by = {"point": "the value alone", "interval": "the whole interval"}.get(str(entry.get("by")))
+    basis = {"point": "the value alone", "interval": "the whole interval"}.get(str(entry.get("by")))
     sampled = entry.get("low") is not None or entry.get("high") is not None
-    return f"judged by {by}" if by and sampled and entry["verdict"] in ("pass", "fail") else ""
+    return f"judged by {basis}" if basis and sampled and entry["verdict"] in ("pass", "fail") else ""
 
 
 def verdict_with_basis(entry: Judgement) -> str:
@@ -159,9 +159,9 @@ def audit_text(document: Results) -> str:
         ("longest stall {} ms", "loop_stall_max_ms"),
     ]
     parts = [text.format(number(audit[key])) for text, key in figures if isinstance(audit.get(key), (int, float))]
-    less = ["sent less than planned"] if audit.get("offered") is False else []
-    fit = "fit to measure" if audit.get("valid", True) else "not fit to measure"
-    return "; ".join([", ".join([fit, *less]), *([", ".join(parts)] if parts else [])])
+    shortfall = ["sent less than planned"] if audit.get("offered") is False else []
+    fitness = "fit to measure" if audit.get("valid", True) else "not fit to measure"
+    return "; ".join([", ".join([fitness, *shortfall]), *([", ".join(parts)] if parts else [])])
 
 
 def calibration_text(document: Results) -> str:
@@ -181,8 +181,8 @@ def seconds_text(low: float | None, high: float | None) -> str:
     if low is None or high is None:
         return "–"
     factor, unit = (1e3, "ms") if high < 1 else (1.0, "s")
-    least, most = number(low * factor), number(high * factor)
-    return f"{most} {unit}" if high - low <= NARROW_RANGE_FRACTION * high else f"{least} to {most} {unit}"
+    low_text, high_text = number(low * factor), number(high * factor)
+    return f"{high_text} {unit}" if high - low <= NARROW_RANGE_FRACTION * high else f"{low_text} to {high_text} {unit}"
 
 
 def limit_text(entry: Judgement, level: str) -> str:
@@ -214,17 +214,17 @@ def mark_sentence(mark: str, document: Results, *, advise: bool = True) -> str:
 def _imitated_worker(document: Results) -> str:
     """Name the worker that the hollow ones imitate, by their own statistics or else by the run's settings."""
     stats, settings = tree_at(document, "measurements.hollow"), tree_at(document, "run.settings")
-    asked = hollow_repairs(texts_at(settings, "repairs"), texts_at(settings, "fixed"))
-    lifted = texts_at(stats, "repairs") if "repairs" in stats else asked
-    repaired = f" with a worker-side fix for {all_of(lifted)}" if lifted else ""
-    changes = stats.get("mode", settings.get("heartbeats")) == "changes"
-    return IMITATED_WORKER + repaired + (", but report only changes" if changes else "")
+    requested = hollow_repairs(texts_at(settings, "repairs"), texts_at(settings, "fixed"))
+    repairs = texts_at(stats, "repairs") if "repairs" in stats else requested
+    repairs_text = f" with a worker-side fix for {all_of(repairs)}" if repairs else ""
+    only_changes = stats.get("mode", settings.get("heartbeats")) == "changes"
+    return IMITATED_WORKER + repairs_text + (", but report only changes" if only_changes else "")
 
 
 def _starts_real_managers(run: Mapping[str, object]) -> bool:
     settings = tree_at(run, "settings")
-    ours = "endpoint" not in settings and ("binary" in settings or run.get("cluster") == "sandbox")
-    return ours and "simulator" not in texts_at(run, "marks")
+    starts_managers = "endpoint" not in settings and ("binary" in settings or run.get("cluster") == "sandbox")
+    return starts_managers and "simulator" not in texts_at(run, "marks")
 
 
 def objective_caveats(entry: Judgement) -> list[str]:
@@ -282,11 +282,11 @@ def environment_facts(document: Results) -> list[tuple[str, str]]:
         facts.append(("Workers", f"{ready} ready" + (f", {hollow} hollow" if hollow else "")))
     groups = _hosts_by_description(environment)
     facts += [
-        ("Host" if len(names) == 1 else "Hosts", f"{truncate_list(names, 4)}: {kind}")
-        for kind, names in groups[:_MAX_KINDS_OF_HOST]
+        ("Host" if len(names) == 1 else "Hosts", f"{truncate_list(names, 4)}: {description}")
+        for description, names in groups[:_MAX_KINDS_OF_HOST]
     ]
-    if others := [name for _kind, names in groups[_MAX_KINDS_OF_HOST:] for name in names]:
-        facts.append(("Other hosts", f"{truncate_list(others, 4)}: see results.json"))
+    if other_hosts := [name for _description, names in groups[_MAX_KINDS_OF_HOST:] for name in names]:
+        facts.append(("Other hosts", f"{truncate_list(other_hosts, 4)}: see results.json"))
     if generator := environment.get("generator"):
         generators = environment.get("generators") or [generator]
         facts.append(("Load sent from", ", ".join(map(str, generators))))

@@ -52,15 +52,17 @@ def title_with_caveats(run: Run, title: str, *marks: str) -> str:
 
 def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, **style: object) -> Row:
     """Return a Plotly line trace, with a gap wherever ``y`` is None. ``style`` sets extra line attributes."""
-    shown = [None if value is None else round(value, 3) for value in y]
-    trace: Row = {"type": "scatter", "mode": "lines", "name": escape_label(name), "x": list(x), "y": shown}
+    rounded = [None if value is None else round(value, 3) for value in y]
+    trace: Row = {"type": "scatter", "mode": "lines", "name": escape_label(name), "x": list(x), "y": rounded}
     trace["line"] = {"color": color, "width": 1.8, **style}
-    padded = [None, *shown, None]
-    alone = [padded[at] is None and padded[at + 2] is None and value is not None for at, value in enumerate(shown)]
-    if any(alone):  # add markers, because an isolated point is invisible in a line trace
+    padded = [None, *rounded, None]
+    is_alone = [
+        padded[index] is None and padded[index + 2] is None and value is not None for index, value in enumerate(rounded)
+    ]
+    if any(is_alone):  # add markers, because an isolated point is invisible in a line trace
         trace |= {
             "mode": "lines+markers",
-            "marker": {"size": [5 if isolated else 0 for isolated in alone], "opacity": 1, "line": {"width": 0}},
+            "marker": {"size": [5 if alone else 0 for alone in is_alone], "opacity": 1, "line": {"width": 0}},
         }
     return trace
 
@@ -79,9 +81,9 @@ def limit_line(name: str, value: float, color: str = RED) -> Row:
     }
 
 
-def axis(title: str, **more: object) -> Row:
+def axis(title: str, **options: object) -> Row:
     """Return a Plotly axis with a title."""
-    return {"title": {"text": title}, **more}
+    return {"title": {"text": title}, **options}
 
 
 def over_time(
@@ -92,7 +94,7 @@ def over_time(
     In the browser, charts.js synchronises the zoom of all figures that set ``meta.time``. It also labels the shaded
     areas listed in ``meta.spans``, where there is room.
     """
-    areas, names = [], []
+    areas, labels = [], []
     steps = [span for span in run.spans if span.kind == "step"]
     incidents = [span for span in run.spans if span.kind == "fault" or span.name == "no writes"]
     for index, span in enumerate([*incidents[:50], *steps[:150]]):
@@ -104,7 +106,7 @@ def over_time(
             areas.append(area | {"fillcolor": "rgba(229,56,59,0.16)"})
         if span.kind == "fault":
             areas.append(area | {"type": "line", "x1": area["x0"], "line": {"color": RED, "width": 1.5}})
-        names.append({"name": escape_label(span.name, 30), "x0": area["x0"], "x1": area["x1"], "kind": span.kind})
+        labels.append({"name": escape_label(span.name, 30), "x0": area["x0"], "x1": area["x1"], "kind": span.kind})
     return {
         "data": data,
         "layout": {
@@ -113,7 +115,7 @@ def over_time(
             "showlegend": True,
             "xaxis": {"range": [0, run.end], "ticksuffix": " s", "hoverformat": ",.1f", "showgrid": False},
             "yaxis": {"fixedrange": True, "rangemode": "tozero", **yaxis},
-            "meta": {"time": True, "spans": names},
+            "meta": {"time": True, "spans": labels},
             **layout,
             "shapes": [*areas, *shapes],
         },

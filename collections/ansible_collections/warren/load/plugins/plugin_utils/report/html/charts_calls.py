@@ -44,11 +44,11 @@ def _failed(run: Run) -> list[tuple[float, float, str]]:
 
 def _log_axis(low: float, high: float) -> Row:
     """Return a logarithmic axis for response times from ``low`` to ``high`` ms."""
-    first, last = math.log10(max(low, MIN_PLOTTED_MS)) - 0.1, math.log10(max(high, MIN_PLOTTED_MS)) + 0.15
-    steps = (1, 2, 5) if last - first < 2.5 else (1,)
-    ticks = [step * 10.0**power for power in range(math.floor(first), math.ceil(last) + 1) for step in steps]
+    log_low, log_high = math.log10(max(low, MIN_PLOTTED_MS)) - 0.1, math.log10(max(high, MIN_PLOTTED_MS)) + 0.15
+    steps = (1, 2, 5) if log_high - log_low < 2.5 else (1,)
+    ticks = [step * 10.0**power for power in range(math.floor(log_low), math.ceil(log_high) + 1) for step in steps]
     texts = [f"{tick:g} ms" if tick < 1000 else f"{tick / 1000:g} s" for tick in ticks]
-    return {"type": "log", "range": [first, last], "tickvals": ticks, "ticktext": texts, "hoverformat": ",.2f"}
+    return {"type": "log", "range": [log_low, log_high], "tickvals": ticks, "ticktext": texts, "hoverformat": ",.2f"}
 
 
 def _markers(run: Run, name: str, points: Points, color: str, symbol: str) -> list[Row]:
@@ -62,7 +62,7 @@ def _markers(run: Run, name: str, points: Points, color: str, symbol: str) -> li
 
 
 def _failures(run: Run) -> list[Row]:
-    return _markers(run, "failed", [(at, took) for at, took, _error in _failed(run)], base.RED, "x")
+    return _markers(run, "failed", [(time, took) for time, took, _error in _failed(run)], base.RED, "x")
 
 
 def _limits(run: Run) -> list[tuple[str, float]]:
@@ -81,12 +81,12 @@ def percentiles(run: Run) -> Iterator[Chart]:
     """
     reads = _answered(run, "reads", "polls")
     bins = [sorted(latencies) for latencies in run.binned(reads)]
-    typical = statistics.median_low([len(latencies) for latencies in bins if latencies] or [0])
-    tail, top = ("p99", 0.99) if has_enough_samples(typical, 0.99) else ("max", 1.0)
-    middle = [("p95", 0.95, base.TEAL)] if has_enough_samples(typical, 0.95) else []
+    typical_count = statistics.median_low([len(latencies) for latencies in bins if latencies] or [0])
+    tail, tail_q = ("p99", 0.99) if has_enough_samples(typical_count, 0.99) else ("max", 1.0)
+    middle = [("p95", 0.95, base.TEAL)] if has_enough_samples(typical_count, 0.95) else []
     data = []
     if reads:
-        for name, share, color in (("p50", 0.5, base.BLUE), *middle, (tail, top, base.ORANGE)):
+        for name, share, color in (("p50", 0.5, base.BLUE), *middle, (tail, tail_q, base.ORANGE)):
             values = [max(quantile(latencies, share), MIN_PLOTTED_MS) if latencies else None for latencies in bins]
             data.append(base.line(name, run.bin_centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
     data += _markers(run, "slowest create", _answered(run, "creates"), base.GREEN, "diamond")
@@ -98,13 +98,20 @@ def percentiles(run: Run) -> Iterator[Chart]:
     limits = [(name, value) for name, value in _limits(run) if name == "p99" and value < 3 * max(plotted)]
     yaxis = _log_axis(min(plotted), max(plotted + [value for _name, value in limits]))
     shapes = [base.limit_line(f"{name} limit", value) for name, value in limits]
-    worst = sorted((at for at, latencies in enumerate(bins) if latencies), key=lambda at: -quantile(bins[at], top))[:5]
-    rows = [(at * run.bin_width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], top)) for at in worst]
+    worst_bins = sorted(
+        (index for index, latencies in enumerate(bins) if latencies), key=lambda index: -quantile(bins[index], tail_q)
+    )[:5]
+    rows = [
+        (index * run.bin_width, len(bins[index]), quantile(bins[index], 0.5), quantile(bins[index], tail_q))
+        for index in worst_bins
+    ]
     summary = f"Response time of reads and outage polls per {run.bin_width} s, counted from the planned send time"
-    for limited, value in _limits(run):
-        name, share = ("p50", 0.5) if limited == "p50" else (tail, top)
-        if over := [at for at, latencies in enumerate(bins) if latencies and quantile(latencies, share) > value]:
-            summary += f"; {name} first exceeded {quantity(value, 'ms')} at {over[0] * run.bin_width} s"
+    for statistic, value in _limits(run):
+        name, share = ("p50", 0.5) if statistic == "p50" else (tail, tail_q)
+        if bins_over := [
+            index for index, latencies in enumerate(bins) if latencies and quantile(latencies, share) > value
+        ]:
+            summary += f"; {name} first exceeded {quantity(value, 'ms')} at {bins_over[0] * run.bin_width} s"
     if rows:
         summary += f"; {tail} was highest at {rows[0][0]} s, with {quantity(rows[0][3], 'ms')}"
     yield Chart(
@@ -121,9 +128,9 @@ def heat_map(run: Run) -> Iterator[Chart]:
     calls = _answered(run, *COLORS)
     if not calls:
         return
-    times = [took for _at, took in calls]
-    low = max(min(times), MIN_PLOTTED_MS)
-    high = max(4 * low, *times)
+    response_times = [took for _at, took in calls]
+    low = max(min(response_times), MIN_PLOTTED_MS)
+    high = max(4 * low, *response_times)
     edges = [round(low * (high / low) ** (row / HEAT_ROWS), 4) for row in range(HEAT_ROWS + 1)]
     cells = [[0] * len(run.bin_centers) for _row in range(HEAT_ROWS)]
     for column, latencies in enumerate(run.binned(calls)):
@@ -156,18 +163,25 @@ def heat_map(run: Run) -> Iterator[Chart]:
         "hovertemplate": "%{z} calls of about %{y:,.2f} ms at %{x}<extra></extra>",
     }
     failures = _failures(run)
-    failed = [took for trace in failures for took in trace["y"]]
+    failed_times = [took for trace in failures for took in trace["y"]]
     bands = [sum(map(sum, cells[row : row + 4])) for row in range(0, HEAT_ROWS, 4)]
     yield Chart(
         "latency-heat",
         base.title_with_caveats(run, "Latency heat map", "simulator"),
         f"All {pluralize(len(calls), 'answered call')} by time and response time; the color shows the number of calls.",
         base.over_time(
-            run, [heat, *failures], _log_axis(min([low, *failed]), max([high, *failed])), 310, hovermode="closest"
+            run,
+            [heat, *failures],
+            _log_axis(min([low, *failed_times]), max([high, *failed_times])),
+            310,
+            hovermode="closest",
         ),
         base.table(
             ["Response time (ms)", "Calls"],
-            [(f"{number(edges[4 * at])} to {number(edges[4 * at + 4])}", count) for at, count in enumerate(bands)],
+            [
+                (f"{number(edges[4 * index])} to {number(edges[4 * index + 4])}", count)
+                for index, count in enumerate(bands)
+            ],
         ),
     )
 
@@ -175,7 +189,7 @@ def heat_map(run: Run) -> Iterator[Chart]:
 def throughput(run: Run) -> Iterator[Chart]:
     """Chart the calls per second by kind, including failed calls. The table lists the errors."""
     failed = _failed(run)
-    kinds = {kind: _answered(run, kind) for kind in COLORS} | {"failed": [call[:2] for call in failed]}
+    by_kind = {kind: _answered(run, kind) for kind in COLORS} | {"failed": [call[:2] for call in failed]}
     data: list[Row] = [
         {
             "type": "bar",
@@ -185,15 +199,15 @@ def throughput(run: Run) -> Iterator[Chart]:
             "y": [round(len(latencies) / run.bin_width, 3) or None for latencies in run.binned(calls)],
             "marker": {"color": COLORS.get(kind, base.RED), "line": {"width": 0}},
         }
-        for kind, calls in kinds.items()
+        for kind, calls in by_kind.items()
         if calls
     ]
     if not data:
         return
     errors = defaultdict(list)
-    for at, _took, error in failed:
-        errors[error].append(at)
-    rows = [(kind, [at for at, _took in calls]) for kind, calls in kinds.items() if calls and kind != "failed"]
+    for time, _took, error in failed:
+        errors[error].append(time)
+    rows = [(kind, [time for time, _took in calls]) for kind, calls in by_kind.items() if calls and kind != "failed"]
     rows += [(f"failed: {error}", times) for error, times in sorted(errors.items(), key=lambda pair: -len(pair[1]))]
     outcome = "none failed"
     if failed:
@@ -205,7 +219,10 @@ def throughput(run: Run) -> Iterator[Chart]:
         "Calls and errors",
         f"Timed calls per second, by planned send time; {outcome}.",
         base.over_time(run, data, base.axis("calls/s"), 230, barmode="stack"),
-        base.table(["Calls", "Count", "First (s)", "Last (s)"], [(a, len(b), min(b), max(b)) for a, b in rows]),
+        base.table(
+            ["Calls", "Count", "First (s)", "Last (s)"],
+            [(name, len(times), min(times), max(times)) for name, times in rows],
+        ),
     )
 
 
@@ -227,9 +244,9 @@ def distribution(run: Run) -> Iterator[Chart]:
     if not ordered:
         return
     data = []
-    spare = itertools.cycle((base.BLUE, base.ORANGE, base.PINK, base.BROWN, base.GRAY))
+    spare_colors = itertools.cycle((base.BLUE, base.ORANGE, base.PINK, base.BROWN, base.GRAY))
     for name, latencies in itertools.islice(ordered.items(), base.TABLE_ROWS):
-        color = COLORS.get(name) or next(spare)
+        color = COLORS.get(name) or next(spare_colors)
         # The quantile q is drawn at x = 1 / (1 - q). The curve ends at the slowest call.
         x = sorted({2, len(latencies), *(round(10 ** (step / 20), 2) for step in range(140))})
         x = [position for position in x if position <= len(latencies)]

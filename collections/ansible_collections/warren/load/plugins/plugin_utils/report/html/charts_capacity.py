@@ -36,39 +36,39 @@ def against_size(run: Run) -> Iterator[Chart]:
     search = run.get("measurements.capacity")
     if not search:
         return
-    things, curves = DIMENSIONS[search["dimension"]], fit_growth_curves(search["sizes"])
+    size_label, curves = DIMENSIONS[search["dimension"]], fit_growth_curves(search["sizes"])
     rows = sorted((row for row in search["sizes"] if not row["recovery"]), key=lambda row: row["size"])
     for title, unit, figures in CHARTS:
         name, *_others = figures
-        if not (measured := [row for row in rows if row[name] is not None]):
+        if not (measured_rows := [row for row in rows if row[name] is not None]):
             continue
         data = [
-            _points(label, measured, figure, color)
+            _points(label, measured_rows, figure, color)
             for (figure, label), color in zip(figures.items(), base.PALETTE, strict=False)
         ]
         summary = "Too few sizes held for a fit."
         if name in curves:
-            held = [row["size"] for row in measured if not row["failures"]]
+            held_sizes = [row["size"] for row in measured_rows if not row["failures"]]
             data += _fitted_curve_traces(
-                curves[name], min(held), max(held), search["predict"] if name in PREDICTED else None
+                curves[name], min(held_sizes), max(held_sizes), search["predict"] if name in PREDICTED else None
             )
             growth = search["growth"][name]
-            faster = f"Grows faster than linearly, as {exponent_text(growth['exponent'])}."
-            summary = faster if growth["superlinear"] else "The data does not show faster than linear growth."
+            superlinear_text = f"Grows faster than linearly, as {exponent_text(growth['exponent'])}."
+            summary = superlinear_text if growth["superlinear"] else "The data does not show faster than linear growth."
         layout = {
             "height": 290,
             "showlegend": True,
-            "xaxis": base.axis(things, rangemode="tozero"),
+            "xaxis": base.axis(size_label, rangemode="tozero"),
             "yaxis": base.axis(unit, **({"type": "log"} if len(figures) > 1 else {"rangemode": "tozero"})),
-            "shapes": [_limit(failed)] if (failed := search["fails_at"]) else [],
+            "shapes": [_limit(failed_size)] if (failed_size := search["fails_at"]) else [],
         }
-        cells = [(row["size"], *(row[figure] for figure in figures), outcome_text(row)) for row in measured]
+        cells = [(row["size"], *(row[figure] for figure in figures), outcome_text(row)) for row in measured_rows]
         yield Chart(
             f"capacity-{name.replace('_', '-')}",
             base.title_with_caveats(run, f"{title} against size", "simulator", "hollow"),
             f"{summary} A red cross is a size that failed.",
             {"data": data, "layout": layout},
-            base.table([things, *(f"{label} ({unit})" for label in figures.values()), "outcome"], cells),
+            base.table([size_label, *(f"{label} ({unit})" for label in figures.values()), "outcome"], cells),
         )
 
 
@@ -82,20 +82,20 @@ def _points(label: str, rows: list[Row], figure: str, color: str) -> Row:
     return {"type": "scatter", "mode": "markers", "name": label, "x": sizes, "y": values, "marker": marker}
 
 
-def _fitted_curve_traces(curve: Growth, first: int, last: int, predict: int | None) -> list[Row]:
+def _fitted_curve_traces(curve: Growth, smallest: int, largest: int, predict: int | None) -> list[Row]:
     """Return the Plotly traces of a curve fitted to the load sizes that passed in a capacity search.
 
-    If the size ``predict`` is larger than ``last``, the curve is extrapolated to it, with a confidence band.
+    If the size ``predict`` is larger than ``largest``, the curve is extrapolated to it, with a confidence band.
     """
 
     def along(start: int, end: int) -> tuple[list[float], list[tuple[float, float, float]]]:
         sizes = [start + (end - start) * step / POINTS_PER_CURVE for step in range(POINTS_PER_CURVE + 1)]
         return sizes, [curve.at(size) for size in sizes]
 
-    sizes, estimates = along(first, last)
+    sizes, estimates = along(smallest, largest)
     traces = [base.line("fit", sizes, [value for value, _low, _high in estimates], base.GRAY)]
-    if predict and predict > last:
-        sizes, estimates = along(last, predict)
+    if predict and predict > largest:
+        sizes, estimates = along(largest, predict)
         values, lows, highs = zip(*estimates, strict=True)
         band = base.line("95 % interval", sizes + sizes[::-1], highs + lows[::-1], base.GRAY, width=0)
         traces.append(band | {"fill": "toself", "fillcolor": "rgba(133,142,155,0.18)", "hoverinfo": "skip"})

@@ -33,17 +33,17 @@ SPAN_COLORS = {"step": base.BLUE, "beside": base.GRAY, "leader": base.GREEN, "fa
 
 def timeline(run: Run) -> Iterator[Chart]:
     """Chart each step, fault and outage as a row of bars."""
-    failed = {phase["name"] for phase in run.get("run.phases") or [] if phase["status"] not in ("ok", "skipped")}
+    failed_phases = {phase["name"] for phase in run.get("run.phases") or [] if phase["status"] not in ("ok", "skipped")}
     lanes: dict[str, list[Span]] = defaultdict(list)
     for span in run.spans:
         lanes[without_round(span.name) if span.kind == "step" else span.name].append(span)
     if not lanes:
         return
-    data, names, listed = [], [], []
+    data, labels, table_rows = [], [], []
     for row, (name, spans) in enumerate(itertools.islice(lanes.items(), TIMELINE_ROWS)):
-        broken = [span.kind == "step" and (span.name in failed or span.end is None) for span in spans]
+        broken = [span.kind == "step" and (span.name in failed_phases or span.end is None) for span in spans]
         ends = [run.end if span.end is None else span.end for span in spans]
-        colors = [SPAN_COLORS.get("fault" if bad else spans[0].kind, base.ORANGE) for bad in broken]
+        colors = [SPAN_COLORS.get("fault" if is_broken else spans[0].kind, base.ORANGE) for is_broken in broken]
         title = f"{name} (did not complete)" if any(broken) else name
         data.append(
             {
@@ -61,7 +61,7 @@ def timeline(run: Run) -> Iterator[Chart]:
                 "hovertemplate": "%{base:,.1f} s to %{x}",
             }
         )
-        names.append(
+        labels.append(
             {
                 "text": base.escape_label(title),
                 "showarrow": False,
@@ -72,9 +72,9 @@ def timeline(run: Run) -> Iterator[Chart]:
                 "xanchor": "left",
             }
         )
-        listed.append((title, spans[0].start, None if spans[-1].end is None else max(ends)))
+        table_rows.append((title, spans[0].start, None if spans[-1].end is None else max(ends)))
     yaxis = {"visible": False, "range": [len(data) - 0.5, -0.8]}
-    figure = base.over_time(run, data, yaxis, 60 + 28 * len(data), annotations=names, barmode="overlay")
+    figure = base.over_time(run, data, yaxis, 60 + 28 * len(data), annotations=labels, barmode="overlay")
     figure["layout"] |= {"showlegend": False, "hovermode": "closest", "meta": {"time": True, "spans": []}}
     yield Chart(
         "timeline",
@@ -82,7 +82,7 @@ def timeline(run: Run) -> Iterator[Chart]:
         "What ran when, in seconds since the run began. Drag across any time chart to zoom all time charts, and "
         "double-click to reset.",
         figure,
-        base.table(["What", "From (s)", "To (s)"], listed),
+        base.table(["What", "From (s)", "To (s)"], table_rows),
     )
 
 
@@ -99,16 +99,16 @@ class _Service:
 
 def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
     """Return the services that the run created, excluding probes, and each container's end time by id."""
-    named: dict[str, _Service] = {}
+    by_name: dict[str, _Service] = {}
     by_id: dict[str, _Service] = {}
-    ended: dict[str, float] = {}
+    end_times: dict[str, float] = {}
     for event in run.journal:
         kind, now = event["event"], event["t"]
         with contextlib.suppress(*MALFORMED_DATA_ERRORS):
             if kind == "create":
-                named.setdefault(event["service"], _Service(now, int(event["replicas"])))
-            elif event.get("id") and event.get("service") in named:
-                by_id[event["id"]] = named[event["service"]]
+                by_name.setdefault(event["service"], _Service(now, int(event["replicas"])))
+            elif event.get("id") and event.get("service") in by_name:
+                by_id[event["id"]] = by_name[event["service"]]
             elif kind == "delete":
                 for key in by_id.keys() & event["ids"]:
                     by_id[key].deleted = min(by_id[key].deleted, now)
@@ -124,51 +124,55 @@ def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
                 for key in by_id.keys() & event["of"]:
                     by_id[key].running.append((event["at"] - run.start_unix_time, int(event["of"][key])))
                 for container in event["ended"]:
-                    ended.setdefault(container, event["at"] - run.start_unix_time)
-    _add_sampled_start_times(run, named)
-    return list(dict.fromkeys(by_id.values())), ended
+                    end_times.setdefault(container, event["at"] - run.start_unix_time)
+    _add_sampled_start_times(run, by_name)
+    return list(dict.fromkeys(by_id.values())), end_times
 
 
-def _add_sampled_start_times(run: Run, named: dict[str, _Service]) -> None:
+def _add_sampled_start_times(run: Run, by_name: dict[str, _Service]) -> None:
     """Add the containers' start times from the sample files to the services.
 
     These times are more precise than those in the journal, and need no clock correction.
     """
-    seen: dict[str, dict[str, float]] = defaultdict(dict)
+    running_times: dict[str, dict[str, float]] = defaultdict(dict)
     for _name, path in run.files("*-samples"):
         columns = ("container", "service", "scheduling_latency_s", "create_to_running_s")
-        for container, name, scheduling, starting in rows(path, *columns):
+        for container, name, to_placed, to_running in rows(path, *columns):
             if not container:
                 break  # this file has no container samples
-            if name in named:
+            if name in by_name:
                 with contextlib.suppress(ValueError):
-                    named[name].placed[container] = named[name].sent + max(0.0, finite_float(scheduling))
+                    by_name[name].placed[container] = by_name[name].sent + max(0.0, finite_float(to_placed))
                 with contextlib.suppress(ValueError):
-                    seen[name].setdefault(container, named[name].sent + finite_float(starting))
-    for name, times in seen.items():
-        service = named[name]
-        first = min(service.running, default=(math.inf, 0))[0]
-        service.running += [(at, count) for count, at in enumerate(sorted(times.values()), 1) if at < first]
+                    running_times[name].setdefault(container, by_name[name].sent + finite_float(to_running))
+    for name, times in running_times.items():
+        service = by_name[name]
+        first_polled = min(service.running, default=(math.inf, 0))[0]
+        service.running += [
+            (time, count) for count, time in enumerate(sorted(times.values()), 1) if time < first_polled
+        ]
 
 
 def _running_total(run: Run, changes: Points) -> Points:
     """Return the cumulative sum of the (time, change) points, as a curve that spans the whole run."""
     tick = max(0.01, run.end / MAX_CURVE_POINTS)
-    last: dict[int, tuple[float, float]] = {}
+    point_by_tick: dict[int, tuple[float, float]] = {}
     total = 0.0
-    for at, change in sorted(point for point in changes if point[0] <= run.end):
+    for time, change in sorted(point for point in changes if point[0] <= run.end):
         total += change
-        last[int(max(at, 0) / tick)] = (round(max(at, 0), 3), total)
-    return [(0, 0), *last.values(), (run.end, total)]
+        point_by_tick[int(max(time, 0) / tick)] = (round(max(time, 0), 3), total)
+    return [(0, 0), *point_by_tick.values(), (run.end, total)]
 
 
 def _changes(levels: Points, until: float) -> Points:
-    kept = [(0.0, 0.0), *sorted(level for level in levels if level[0] < until), (until, 0.0)]
-    return [(at, level - before) for (_at, before), (at, level) in itertools.pairwise(kept)]
+    points = [(0.0, 0.0), *sorted(level for level in levels if level[0] < until), (until, 0.0)]
+    return [(time, level - before) for (_at, before), (time, level) in itertools.pairwise(points)]
 
 
 def _steps(name: str, points: Points, color: str, **style: object) -> Row:
-    return base.line(name, [round(at, 3) for at, _y in points], [y for _at, y in points], color, shape="hv", **style)
+    return base.line(
+        name, [round(time, 3) for time, _y in points], [y for _at, y in points], color, shape="hv", **style
+    )
 
 
 def _missed_heartbeats_text(run: Run) -> str:
@@ -182,15 +186,15 @@ def _missed_heartbeats_text(run: Run) -> str:
 
 def containers(run: Run) -> Iterator[Chart]:
     """Chart how many containers were requested, scheduled and running."""
-    services, ended = _services(run)
+    services, end_times = _services(run)
     if not services or standalone_phase(run.document):  # a capacity search keeps no samples of its containers
         return
     changes: dict[str, Points] = {"created": [], "scheduled": [], "running": []}
     for service in services:
         changes["created"] += _changes(service.replicas, service.deleted)
         changes["running"] += _changes(service.running, service.deleted)
-        for container, placed in service.placed.items():
-            changes["scheduled"] += _changes([(placed, 1)], min(service.deleted, ended.get(container, math.inf)))
+        for container, placed_at in service.placed.items():
+            changes["scheduled"] += _changes([(placed_at, 1)], min(service.deleted, end_times.get(container, math.inf)))
     curves = {name: _running_total(run, points) for name, points in changes.items()}
     peaks = {name: max(curve, key=lambda point: point[1]) for name, curve in curves.items()}
     data = [
@@ -199,13 +203,13 @@ def containers(run: Run) -> Iterator[Chart]:
         _steps("running", curves["running"], base.GREEN) | {"fill": "tozeroy", "fillcolor": "rgba(22,163,74,0.14)"},
     ]
     # Give all curves the same times, because Plotly's hover box omits a curve that has no point near the cursor.
-    times = sorted({at for trace in data for at in trace["x"]})
+    times = sorted({time for trace in data for time in trace["x"]})
     for trace in data:
-        trace["x"], trace["y"] = times, [trace["y"][bisect.bisect_right(trace["x"], at) - 1] for at in times]
-    at, most = peaks["running"]
+        trace["x"], trace["y"] = times, [trace["y"][bisect.bisect_right(trace["x"], time) - 1] for time in times]
+    peak_time, peak_count = peaks["running"]
     outcome = (
-        f"the peak was {most:.0f} of {peaks['created'][1]:.0f} running, at {number(at)} s"
-        if most
+        f"the peak was {peak_count:.0f} of {peaks['created'][1]:.0f} running, at {number(peak_time)} s"
+        if peak_count
         else "none was seen running"
     )
     yield Chart(
@@ -214,54 +218,62 @@ def containers(run: Run) -> Iterator[Chart]:
         "The number of the run's containers, as seen by polling. Each container is included until its service is "
         f"deleted; {outcome}{_missed_heartbeats_text(run)}.",
         base.over_time(run, data, base.axis("containers"), 290),
-        base.table(["Containers", "Peak", "Reached at (s)"], [(k, int(y), float(x)) for k, (x, y) in peaks.items()]),
+        base.table(
+            ["Containers", "Peak", "Reached at (s)"], [(name, int(y), float(x)) for name, (x, y) in peaks.items()]
+        ),
     )
 
 
 def workers(run: Run) -> Iterator[Chart]:
     """Chart the number of ready and down workers over time. There is no chart if no worker was ever missing."""
     curves: dict[str, Points] = {}
-    first = run.get("environment.workers_ready")
+    ready_at_start = run.get("environment.workers_ready")
     polled = [(event["t"], finite_float(event["ready"])) for event in run.journal if event["event"] == "workers"]
-    down: set[str] = set()
+    down_nodes: set[str] = set()
     for change in run.get("measurements.recovery.changes") or []:
-        down = down | {change["node"]} if change["status"] == "down" else down - {change["node"]}
-        polled.append((change["time"] - run.start_unix_time, run.get("measurements.recovery.ready_most") - len(down)))
+        down_nodes = down_nodes | {change["node"]} if change["status"] == "down" else down_nodes - {change["node"]}
+        polled.append(
+            (change["time"] - run.start_unix_time, run.get("measurements.recovery.ready_most") - len(down_nodes))
+        )
     for event in run.journal:
         ready = ((event.get("result") or {}).get("measurements") or {}).get("nodes_ready")
         if event["event"] == "phase-ended" and ready is not None:
             polled.append((event["t"], finite_float(ready)))
     if polled:
-        curves["ready"] = ([(0.0, finite_float(first))] if first else []) + sorted(polled, key=lambda point: point[0])
+        curves["ready"] = ([(0.0, finite_float(ready_at_start))] if ready_at_start else []) + sorted(
+            polled, key=lambda point: point[0]
+        )
     # Warren's node gauge keeps its last value when a count drops to 0, so use it only to show that workers were lost.
     for process, metrics in run.metrics.items():
         if points := [point for point in metrics.get(NODES + 'role="worker",status="down"}', []) if point[1] > 0]:
             curves[f"down, per {process.name}'s metrics"] = points
-    most = max((count for _at, count in curves.get("ready", [])), default=0)
-    losses = [at for name, points in curves.items() for at, count in points if name != "ready" or count < most]
-    if not losses:
+    most_ready = max((count for _at, count in curves.get("ready", [])), default=0)
+    loss_times = [
+        time for name, points in curves.items() for time, count in points if name != "ready" or count < most_ready
+    ]
+    if not loss_times:
         return
-    summary = f"The first worker went missing at {number(min(losses))} s"
+    summary = f"The first worker went missing at {number(min(loss_times))} s"
     if "ready" in curves:
-        at, fewest = min(curves["ready"], key=lambda point: point[1])
-        summary += f"; the low was {fewest:.0f} of {most:.0f} ready, at {number(at)} s"
+        low_time, fewest = min(curves["ready"], key=lambda point: point[1])
+        summary += f"; the low was {fewest:.0f} of {most_ready:.0f} ready, at {number(low_time)} s"
     data = [
         _steps(name, points, base.GREEN if name == "ready" else base.RED)
         | {"mode": "lines+markers", "marker": {"size": 5}}
         for name, points in curves.items()
     ]
-    changed = [
+    change_rows = [
         (name, *point)
         for name, points in curves.items()
-        for _y, same in itertools.groupby(points, lambda point: point[1])
-        for point in itertools.islice(same, 1)
+        for _y, plateau in itertools.groupby(points, lambda point: point[1])
+        for point in itertools.islice(plateau, 1)
     ]
     yield Chart(
         "workers",
         base.title_with_caveats(run, "Ready workers", "simulator", "hollow"),
         f"{summary}{_missed_heartbeats_text(run)}.",
-        base.over_time(run, data, base.axis("workers", **({"dtick": 1} if 0 < most < 6 else {})), 230),
-        base.table(["Workers", "At (s)", "Count"], [(name, at, int(count)) for name, at, count in changed]),
+        base.over_time(run, data, base.axis("workers", **({"dtick": 1} if 0 < most_ready < 6 else {})), 230),
+        base.table(["Workers", "At (s)", "Count"], [(name, time, int(count)) for name, time, count in change_rows]),
     )
 
 
@@ -271,12 +283,12 @@ def start_time(run: Run) -> Iterator[Chart]:
     if not stages:
         return
     names = [base.escape_label(stage["step"]) for stage in stages]
-    spans = [
+    exact_texts = [
         quantity(stage["high"], "s") if number(stage["low"]) == number(stage["high"]) else None for stage in stages
     ]
     texts = [
         text or f"{number(stage['low'])} to {quantity(stage['high'], 's')}"
-        for text, stage in zip(spans, stages, strict=True)
+        for text, stage in zip(exact_texts, stages, strict=True)
     ]
     trace = {"type": "bar", "orientation": "h", "y": names, "hoverinfo": "skip"}
     data = [

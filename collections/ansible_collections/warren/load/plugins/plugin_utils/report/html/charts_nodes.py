@@ -30,8 +30,8 @@ def _bars(bars: Sequence[tuple[str, float]], colors: str | list[str], unit: str,
     names = [base.escape_label(node, 24) for node, _value in bars]
     trace = {"type": "bar", "y": [value for _node, value in bars], "customdata": names, "marker": {"color": colors}}
     trace["hovertemplate"] = "%{customdata}: %{y}<extra></extra>"
-    every = math.ceil(len(bars) / MAX_LABELS)
-    xaxis = {"tickvals": list(range(0, len(bars), every)), "ticktext": names[::every], "automargin": True}
+    label_step = math.ceil(len(bars) / MAX_LABELS)
+    xaxis = {"tickvals": list(range(0, len(bars), label_step)), "ticktext": names[::label_step], "automargin": True}
     line = base.limit_line(label, level, base.GRAY)
     line["label"] |= {"textposition": "end", "yanchor": "bottom"}
     top = 1.15 * max(level, *(value for _node, value in bars))  # leaves room for the line's label
@@ -44,30 +44,30 @@ def placement(run: Run) -> Iterator[Chart]:
     counts = nodes.containers_by_node(run.document)
     if not counts:
         return
-    used = Counter(counts_at(run.document, "measurements.await.placement")).most_common()
-    even = sum(counts) / len(counts)
-    bars = [*used, *[("(unused)", 0)] * (len(counts) - len(used))]
+    used_nodes = Counter(counts_at(run.document, "measurements.await.placement")).most_common()
+    even_share = sum(counts) / len(counts)
+    bars = [*used_nodes, *[("(unused)", 0)] * (len(counts) - len(used_nodes))]
     yield Chart(
         "placement",
         base.title_with_caveats(run, "Placement by node", "simulator", "hollow"),
         f"{nodes.counts_text(counts)}; {sum(counts)} in all.",
-        _bars(bars, base.BLUE, "containers", f"even share: {number(even)}", even),
-        base.table(["Node", "Containers"], used),
+        _bars(bars, base.BLUE, "containers", f"even share: {number(even_share)}", even_share),
+        base.table(["Node", "Containers"], used_nodes),
     )
 
 
 def start_by_node(run: Run) -> Iterator[Chart]:
     """Chart the start time of each node's slowest container, slowest node first."""
-    starts = nodes.starts(run.document)
-    if not starts:
+    start_times = nodes.starts(run.document)
+    if not start_times:
         return
-    bars, slow = list(starts.seconds.items()), set(starts.slow)
-    colors = [base.ORANGE if node in slow else base.BLUE for node in starts.seconds]
+    bars, slow_nodes = list(start_times.seconds.items()), set(start_times.slow)
+    colors = [base.ORANGE if node in slow_nodes else base.BLUE for node in start_times.seconds]
     yield Chart(
         "start-by-node",
         base.title_with_caveats(run, "Last start by node", "simulator", "hollow"),
         "The longest time from create to running on each node. Timers, scheduling and polling explain up to "
-        f"{number(starts.noise)} s above the median. Slowest node: {nodes.slowest_text(run.document)}.",
-        _bars(bars, colors, "seconds", "a node above this line stands out", starts.median + starts.noise),
+        f"{number(start_times.noise)} s above the median. Slowest node: {nodes.slowest_text(run.document)}.",
+        _bars(bars, colors, "seconds", "a node above this line stands out", start_times.median + start_times.noise),
         base.table(["Node", "Last start (s)"], bars),
     )

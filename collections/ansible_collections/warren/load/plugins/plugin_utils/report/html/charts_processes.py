@@ -50,10 +50,10 @@ def _process_rows(run: Run) -> dict[Process, Row]:
 
 
 def _kinds(run: Run, processes: t.Iterable[Process]) -> dict[Process, str]:
-    known = {process.name: row.get("kind") for process, row in _process_rows(run).items()}
+    recorded = {process.name: row.get("kind") for process, row in _process_rows(run).items()}
     guessed = {manager["name"]: "manager" for manager in run.get("environment.managers") or []}
     guessed |= {"-": "host", "engine": "other", "hollow-workers": "other"}
-    return {process: known.get(process.name) or guessed.get(process.name, "worker") for process in processes}
+    return {process: recorded.get(process.name) or guessed.get(process.name, "worker") for process in processes}
 
 
 def _peaks(run: Run, points: Points, scale: float = 1.0, most: float = math.inf) -> Curve:
@@ -68,41 +68,44 @@ def _rates(points: Points) -> Points:
 
 def _fill_gauge(run: Run, process: Process, points: Points) -> Points:
     """Resample a gauge to one point per time bin while the process ran. The input has points only at changes."""
-    alive = run.usage.get(process, {}).get("rss_bytes")
-    last = alive[-1][0] if alive else max(series[-1][0] for series in run.metrics[process].values())
+    rss_samples = run.usage.get(process, {}).get("rss_bytes")
+    last_time = rss_samples[-1][0] if rss_samples else max(series[-1][0] for series in run.metrics[process].values())
     filled = []
-    for (at, value), (until, _next) in itertools.pairwise([*points, (last, math.nan)]):
+    for (time, value), (until, _next) in itertools.pairwise([*points, (last_time, math.nan)]):
         if not math.isnan(value):
-            starts = range(max(0, math.ceil(at / run.bin_width)), math.ceil(min(until, run.end) / run.bin_width))
-            filled += [(at, value), *((float(index * run.bin_width), value) for index in starts)]
+            bin_indexes = range(max(0, math.ceil(time / run.bin_width)), math.ceil(min(until, run.end) / run.bin_width))
+            filled += [(time, value), *((float(index * run.bin_width), value) for index in bin_indexes)]
     return filled
 
 
 def _curve_points(run: Run, curve: Curve) -> tuple[list[float], Curve]:
     """Return a curve's times and values. The curve is broken only at gaps longer than twice the sampling interval."""
-    filled = [index for index, value in enumerate(curve) if value is not None]
-    pairs = list(itertools.pairwise(filled))
-    usual = statistics.median_low([after - before for before, after in pairs] or [1])
-    shown = sorted(filled + [before + 1 for before, after in pairs if after - before > 2 * usual])
-    return [run.bin_centers[index] for index in shown], [curve[index] for index in shown]
+    filled_indexes = [index for index, value in enumerate(curve) if value is not None]
+    pairs = list(itertools.pairwise(filled_indexes))
+    usual_gap = statistics.median_low([after - before for before, after in pairs] or [1])
+    drawn_indexes = sorted(filled_indexes + [before + 1 for before, after in pairs if after - before > 2 * usual_gap])
+    return [run.bin_centers[index] for index in drawn_indexes], [curve[index] for index in drawn_indexes]
 
 
 def _peak(curve: Curve) -> float:
     return max(value for value in curve if value is not None)
 
 
-def _band(run: Run, what: str, curves: list[Curve]) -> list[Row]:
+def _band(run: Run, label: str, curves: list[Curve]) -> list[Row]:
     columns = [[value for value in column if value is not None] for column in zip(*curves, strict=True)]
 
     def across(name: str, pick: Callable[[list[float]], float], width: float) -> Row:
         values = [pick(column) if column else None for column in columns]
-        return base.line(name, run.bin_centers, values, base.GRAY, width=width) | {"legendgroup": what, "mode": "lines"}
+        return base.line(name, run.bin_centers, values, base.GRAY, width=width) | {
+            "legendgroup": label,
+            "mode": "lines",
+        }
 
     return [
-        across(f"{what}: lowest", min, 0) | {"showlegend": False, "connectgaps": True},
-        across(f"{len(curves)} {what}: range", max, 0)
+        across(f"{label}: lowest", min, 0) | {"showlegend": False, "connectgaps": True},
+        across(f"{len(curves)} {label}: range", max, 0)
         | {"fill": "tonexty", "fillcolor": "rgba(133,142,155,0.35)", "connectgaps": True},
-        across(f"{what}: median", statistics.median, 1.8),
+        across(f"{label}: median", statistics.median, 1.8),
     ]
 
 
@@ -110,7 +113,7 @@ def _chart_by_process(
     run: Run,
     key: str,
     title: str,
-    what: str,
+    description: str,
     unit: str,
     curves: dict[Process, Curve],
     *,
@@ -126,12 +129,12 @@ def _chart_by_process(
     curves = {process: curve for process, curve in curves.items() if any(value is not None for value in curve)}
     if not curves:
         return
-    kinds, repeated = _kinds(run, curves), Counter(process.name for process in curves)
+    kinds, name_counts = _kinds(run, curves), Counter(process.name for process in curves)
     names = {
         process: process.host
         if process.name == "-"
         else f"{process.name} on {process.host}"
-        if repeated[process.name] > 1
+        if name_counts[process.name] > 1
         else process.name
         for process in curves
     }
@@ -143,18 +146,20 @@ def _chart_by_process(
         group = [process for process in ranked if kinds[process] == kind]
         if len(group) > (len(base.PALETTE) if kind == "manager" else MAX_SEPARATE_LINES):
             bands += _band(run, plural, [curves[process] for process in group])
-            usual = statistics.median(peaks[process] for process in group)
-            group = [process for process in group[:OUTLIERS] if peaks[process] > usual + abs(usual) / 4]
+            median_peak = statistics.median(peaks[process] for process in group)
+            group = [process for process in group[:OUTLIERS] if peaks[process] > median_peak + abs(median_peak) / 4]
         style: Row = {"dash": "dot", "width": 1.3} if kind == "other" else {}
         lines += [
             base.line(names[process], *_curve_points(run, curves[process]), next(colors), **style)
             for process in sorted(group)
         ]
-    rows = [
+    table_rows = [
         (names[process], peaks[process], curves[process].index(peaks[process]) * run.bin_width) for process in ranked
     ]
-    top = next((row for process, row in zip(ranked, rows, strict=True) if kinds[process] != "other"), rows[0])
-    summary = f"{what}; {top[0]} peaked at {quantity(top[1], unit)} after {top[2]} s"
+    top_row = next(
+        (row for process, row in zip(ranked, table_rows, strict=True) if kinds[process] != "other"), table_rows[0]
+    )
+    summary = f"{description}; {top_row[0]} peaked at {quantity(top_row[1], unit)} after {top_row[2]} s"
     traces = [trace | {"connectgaps": True} if connect_gaps else trace for trace in bands + lines]
     axis = base.axis(unit or title.lower(), hoverformat=",.1~f") | (yaxis or {})
     yield Chart(
@@ -167,7 +172,7 @@ def _chart_by_process(
             else "."
         ),
         base.over_time(run, traces, axis, height, shapes=shapes),
-        base.table(["Name", f"Peak ({unit})" if unit else "Peak", "At (s)"], rows),
+        base.table(["Name", f"Peak ({unit})" if unit else "Peak", "At (s)"], table_rows),
     )
 
 
@@ -187,16 +192,16 @@ def host_cpu(run: Run) -> Iterator[Chart]:
         for process, metrics in run.metrics.items()
         if "cpu_busy_s" in metrics and cores.get(process.host)
     }
-    what = "CPU use of all programs on a host, where 100 % is all its cores"
-    saturated = {
+    description = "CPU use of all programs on a host, where 100 % is all its cores"
+    saturated_bins = {
         process.host: sum((value or 0) >= SATURATED_CPU_PERCENT for value in curve) for process, curve in curves.items()
     }
-    if any(saturated.values()):
-        host = max(saturated, key=saturated.__getitem__)
-        intervals = f"{saturated[host]} of {len(run.bin_centers)} intervals"
-        what += f"; {clean(host)} reached {SATURATED_CPU_PERCENT} % in {intervals}"
+    if any(saturated_bins.values()):
+        host = max(saturated_bins, key=saturated_bins.__getitem__)
+        intervals = f"{saturated_bins[host]} of {len(run.bin_centers)} intervals"
+        description += f"; {clean(host)} reached {SATURATED_CPU_PERCENT} % in {intervals}"
     yield from _chart_by_process(
-        run, "host-cpu", "CPU by host", what, "%", curves, height=230, yaxis={"range": [0, 105]}
+        run, "host-cpu", "CPU by host", description, "%", curves, height=230, yaxis={"range": [0, 105]}
     )
 
 
@@ -228,10 +233,10 @@ def goroutines(run: Run) -> Iterator[Chart]:
         for process, metrics in run.metrics.items()
         if "go_goroutines" in metrics
     }
-    what = "Goroutines of each process that exports them"
+    description = "Goroutines of each process that exports them"
     if rate := run.get("measurements.resources.goroutines_growth"):
-        what += f"; the fastest sustained growth is {_interval(rate)} per minute"
-    yield from _chart_by_process(run, "goroutines", "Goroutines", what, "", curves)
+        description += f"; the fastest sustained growth is {_interval(rate)} per minute"
+    yield from _chart_by_process(run, "goroutines", "Goroutines", description, "", curves)
 
 
 def raft(run: Run) -> Iterator[Chart]:
@@ -239,18 +244,22 @@ def raft(run: Run) -> Iterator[Chart]:
     curves = {}
     for process, metrics in run.metrics.items():
         sums = dict(metrics.get(f"{RAFT}_sum", []))
-        scrapes = [(at, count, sums[at]) for at, count in metrics.get(f"{RAFT}_count", []) if at in sums]
-        means = [(at, (s1 - s0) / (n1 - n0)) for (_at, n0, s0), (at, n1, s1) in itertools.pairwise(scrapes) if n1 > n0]
+        scrapes = [(time, count, sums[time]) for time, count in metrics.get(f"{RAFT}_count", []) if time in sums]
+        means = [
+            (time, (s1 - s0) / (n1 - n0)) for (_at, n0, s0), (time, n1, s1) in itertools.pairwise(scrapes) if n1 > n0
+        ]
         curves[process] = [
             max(values) * 1e3 if values else None for values in run.binned(p for p in means if p[1] >= 0)
         ]
-    what = "Mean time of a Raft commit, averaged between two metrics scrapes"
-    yield from _chart_by_process(run, "raft", "Raft commit time", what, "ms", curves, height=230, connect_gaps=True)
+    description = "Mean time of a Raft commit, averaged between two metrics scrapes"
+    yield from _chart_by_process(
+        run, "raft", "Raft commit time", description, "ms", curves, height=230, connect_gaps=True
+    )
 
 
 def soak(run: Run) -> Iterator[Chart]:
     """Chart the growth of memory and open files under steady load, with the measured growth rates."""
-    described = {process.name: row for process, row in _process_rows(run).items()}
+    row_by_name = {process.name: row for process, row in _process_rows(run).items()}
     start = run.get("measurements.hold.started")
     if start is None:
         return
@@ -264,30 +273,30 @@ def soak(run: Run) -> Iterator[Chart]:
     ):
         curves = {}
         for process, usage in run.usage.items():
-            held = [point for point in usage[column] if start <= point[0] <= end]
-            if held and described.get(process.name, {}).get("kind") != "other":
-                curves[process] = _peaks(run, [(at, value - held[0][1]) for at, value in held], scale)
-        what = f"Change in {title} since the hold began"
+            hold_points = [point for point in usage[column] if start <= point[0] <= end]
+            if hold_points and row_by_name.get(process.name, {}).get("kind") != "other":
+                curves[process] = _peaks(run, [(time, value - hold_points[0][1]) for time, value in hold_points], scale)
+        description = f"Change in {title} since the hold began"
         rate = run.get(f"measurements.resources.{key}_growth")
         if rate:
-            what += f"; the fastest sustained growth is {_interval(rate)} {unit or 'files'} per minute"
+            description += f"; the fastest sustained growth is {_interval(rate)} {unit or 'files'} per minute"
         name, yaxis = f"soak-{key.replace('_', '-')}", base.axis(f"change ({unit or 'files'})")
-        for chart in _chart_by_process(run, name, f"Soak trend: {title}", what, unit, curves, yaxis=yaxis):
-            yield dataclasses.replace(chart, summary=f"{what}.")
+        for chart in _chart_by_process(run, name, f"Soak trend: {title}", description, unit, curves, yaxis=yaxis):
+            yield dataclasses.replace(chart, summary=f"{description}.")
 
 
 def _interval(figure: Row) -> str:
-    bounds = figure["low"] is not None and figure["high"] is not None and figure["low"] != figure["high"]
-    return number(figure["value"]) + (f" ({number(figure['low'])} to {number(figure['high'])})" if bounds else "")
+    has_bounds = figure["low"] is not None and figure["high"] is not None and figure["low"] != figure["high"]
+    return number(figure["value"]) + (f" ({number(figure['low'])} to {number(figure['high'])})" if has_bounds else "")
 
 
 def leaks(run: Run) -> Iterator[Chart]:
     """Chart the resources that each process still held after each round of creating and deleting services."""
-    things = defaultdict(list)
+    rows_by_resource = defaultdict(list)
     for row in run.get("measurements.leaks.held") or []:
-        things[row["what"]].append(row)
-    for thing, title in LEAKS.items():
-        rows = sorted(things[thing], key=lambda row: (not row["grew"], -row["per_service"]["value"]))
+        rows_by_resource[row["what"]].append(row)
+    for resource, title in LEAKS.items():
+        rows = sorted(rows_by_resource[resource], key=lambda row: (not row["grew"], -row["per_service"]["value"]))
         if not rows:
             continue
         data = [
@@ -295,13 +304,13 @@ def leaks(run: Run) -> Iterator[Chart]:
             | {"mode": "lines+markers"}
             for row, color in zip(rows, base.PALETTE, strict=False)
         ]
-        unit, growing = rows[0]["unit"], sum(row["grew"] for row in rows)
+        unit, growing_count = rows[0]["unit"], sum(row["grew"] for row in rows)
         layout = {"height": 270, "showlegend": True, "yaxis": base.axis(base.escape_label(unit), fixedrange=True)}
         yield Chart(
-            f"leak-{thing.replace('_', '-')}",
+            f"leak-{resource.replace('_', '-')}",
             base.title_with_caveats(run, f"Leak trend: {title.lower()}", "simulator"),
             f"{title} after each round, plotted against the number of services deleted so far; it keeps growing in "
-            f"{growing} of {len(rows)} processes.",
+            f"{growing_count} of {len(rows)} processes.",
             {"data": data, "layout": layout | {"xaxis": base.axis("services deleted", fixedrange=True)}},
             base.table(
                 ["Process", f"Before ({unit})", f"After ({unit})", "Per service"],

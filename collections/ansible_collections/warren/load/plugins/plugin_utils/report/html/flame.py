@@ -49,11 +49,11 @@ def flame_graphs(run: Run) -> Iterator[Chart]:
         ]
         for row in sorted(candidates, key=lambda row: -(row.get("cpu" if profile == "cpu" else "rss_before") or 0)):
             try:
-                read = reading.read(run.folder / "profiles" / Path(row["file"]).name)
+                parsed = reading.read(run.folder / "profiles" / Path(row["file"]).name)
             except ProfileError:
                 continue
-            if any(sample.values[read.column()] > 0 for sample in read.samples):
-                yield _chart(run, row, read)
+            if any(sample.values[parsed.column()] > 0 for sample in parsed.samples):
+                yield _chart(run, row, parsed)
                 break
 
 
@@ -61,23 +61,23 @@ def _widest_frames(root: Node) -> list[tuple[Node, int, int]]:
     """Return the widest frames as (frame, index of its caller, depth), callers first."""
     frames: list[tuple[Node, int, int]] = []
     order = itertools.count()
-    waiting = [(-root.width, next(order), root, -1, 1)]
-    while waiting and len(frames) < MAX_FRAMES:
-        _width, _order, node, caller, depth = heapq.heappop(waiting)
-        for called in node.called.values():
-            heapq.heappush(waiting, (-called.width, next(order), called, len(frames), depth + 1))
+    queue = [(-root.width, next(order), root, -1, 1)]
+    while queue and len(frames) < MAX_FRAMES:
+        _width, _order, node, caller, depth = heapq.heappop(queue)
+        for callee in node.called.values():
+            heapq.heappush(queue, (-callee.width, next(order), callee, len(frames), depth + 1))
         frames.append((node, caller, depth))
     return frames
 
 
 def _chart(run: Run, row: Row, profile: Profile) -> Chart:
     column = profile.column()
-    text = profile.types[column].text
+    format_value = profile.types[column].text
     root, flat = Node("all"), Counter[str]()
     for sample in profile.samples:
         if (value := sample.values[column]) > 0:
             root.add(sample, value, value, 0, 0.0)
-            flat[next((frame.function for place in sample.stack for frame in place.frames), "all")] += value
+            flat[next((frame.function for location in sample.stack for frame in location.frames), "all")] += value
     frames = _widest_frames(root)
     nodes = [node for node, _caller, _depth in frames]
     icicle = {
@@ -95,7 +95,7 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
         ],
         "textinfo": "text",
         "values": [node.width for node in nodes],
-        "customdata": [text(node.width) for node in nodes],
+        "customdata": [format_value(node.width) for node in nodes],
         "hovertemplate": "%{label}<br>%{customdata}, %{percentRoot:.1%}<extra></extra>",
         "marker": {
             "colors": [COLORS["warren" if node.name.startswith(MODULE) else origin(node.name)] for node in nodes],
@@ -108,15 +108,18 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
     }
     levels = min(VISIBLE_LEVELS, max(depth for _node, _caller, depth in frames))
     layout = {"height": 40 + 22 * levels, "margin": {"l": 0, "r": 0, "t": 28, "b": 0}}
-    what = "CPU time" if row["profile"] == "cpu" else "heap in use"
+    subject = "CPU time" if row["profile"] == "cpu" else "heap in use"
     return Chart(
         f"flame-{row['kind']}-{row['profile']}",
-        base.title_with_caveats(run, f"Flame graph: {what} of {clean(row['process'])}", "simulator"),
-        f"{text(root.width)} of {what} under load. Callers are drawn above callees, and Warren's own code is dark "
+        base.title_with_caveats(run, f"Flame graph: {subject} of {clean(row['process'])}", "simulator"),
+        f"{format_value(root.width)} of {subject} under load. Callers are drawn above callees, and Warren's own code is dark "
         "orange. Click a frame to zoom.",
         {"data": [icicle], "layout": layout | {"uniformtext": {"minsize": 9, "mode": "hide"}}},
         base.table(
             ["Function", "Self", "Share (%)"],
-            [(strip_import_path(name), text(value), 100 * value / root.width) for name, value in flat.most_common(10)],
+            [
+                (strip_import_path(name), format_value(value), 100 * value / root.width)
+                for name, value in flat.most_common(10)
+            ],
         ),
     )

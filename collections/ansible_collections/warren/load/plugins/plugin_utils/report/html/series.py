@@ -102,11 +102,11 @@ def rows(path: Path, *columns: str) -> Iterator[list[str]]:
     with contextlib.suppress(csv.Error):
         reader = csv.reader(_lines(path))
         header = next(reader, [])
-        places = [header.index(name) if name in header else -1 for name in columns]
+        indexes = [header.index(name) if name in header else -1 for name in columns]
         for row in reader:
             if len(row) == len(header):
                 row.append("")
-                yield [row[place] for place in places]
+                yield [row[index] for index in indexes]
 
 
 class Run:
@@ -177,22 +177,22 @@ class Run:
         if "done_s" not in header:
             return calls
         # Sample files from the first release lack the column origin_unix_s, so fall back to the time of the first call.
-        fallback, zero = self.get(f"measurements.{name}.first_sent") or "nan", self.start_unix_time
+        fallback_origin, run_start = self.get(f"measurements.{name}.first_sent") or "nan", self.start_unix_time
         is_redirect = functools.cache(lambda text: isinstance(from_message(text), NotLeader))
         columns = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error", "status")
         for origin, intended, sent, done, error, status in rows(path, *columns):
             try:
                 due = float(intended or sent)
-                at, took = float(origin or fallback) - zero + due, (float(done) - due) * 1e3
+                time, took = float(origin or fallback_origin) - run_start + due, (float(done) - due) * 1e3
             except (TypeError, ValueError):
                 continue
-            if not 0 <= took < LONGEST_RUN * 1e3 or abs(at) > LONGEST_RUN:
+            if not 0 <= took < LONGEST_RUN * 1e3 or abs(time) > LONGEST_RUN:
                 continue
             if not error or status in ("created", "found"):
-                calls.answered.append((at, took))
+                calls.answered.append((time, took))
             # Outage polls write to followers on purpose, so their "not the leader" errors are not failures.
             elif kind != "polls" or not is_redirect(error):
-                calls.failed.append((at, took, error))
+                calls.failed.append((time, took, error))
         return calls
 
     def _sampler_files(self, stem: str) -> Iterator[tuple[str, float, Path]]:
@@ -214,7 +214,7 @@ class Run:
         """Each process's time series of ``rss_bytes``, ``private_bytes``, ``cpu_s`` and ``open_files``."""
         by_process: dict[Process, dict[str, Points]] = {}
         columns = ("rss_bytes", "private_bytes", "cpu_s", "open_files")
-        for host, zero, path in self._sampler_files("resources"):
+        for host, run_start, path in self._sampler_files("resources"):
             by_name = defaultdict(list)
             for row in rows(path, "name", "time", *columns):
                 by_name[row[0]].append(row)
@@ -222,7 +222,7 @@ class Run:
             for name, samples in by_name.items():
                 _names, times, *values = zip(*samples, strict=True)
                 by_process[Process(host, name)] = {
-                    column: _points(zip(times, cells, strict=True), zero)
+                    column: _points(zip(times, cells, strict=True), run_start)
                     for column, cells in zip(columns, values, strict=True)
                 }
         return by_process
@@ -234,12 +234,12 @@ class Run:
         A series has a point only where its value changed. A NaN value marks the end of a series.
         """
         by_process: dict[Process, dict[str, Points]] = defaultdict(lambda: defaultdict(list))
-        wanted = (*GAUGES, f"{RAFT}_sum", f"{RAFT}_count", NODES)
-        for host, zero, path in self._sampler_files("metrics"):
+        prefixes = (*GAUGES, f"{RAFT}_sum", f"{RAFT}_count", NODES)
+        for host, run_start, path in self._sampler_files("metrics"):
             for time, name, metric, value in rows(path, "time", "name", "metric", "value"):
-                if metric.startswith(wanted):
+                if metric.startswith(prefixes):
                     try:
-                        point = (float(time) - zero, finite_float(value) if value else math.nan)
+                        point = (float(time) - run_start, finite_float(value) if value else math.nan)
                     except ValueError:
                         continue
                     if abs(point[0]) < LONGEST_RUN:
@@ -261,8 +261,8 @@ class Run:
     @functools.cached_property
     def bin_width(self) -> int:
         """The width of one bin of the time axis, in seconds."""
-        least = self.end / MAX_TIME_BINS
-        return next((size for size in (1, 2, 5, 10, 15, 30) if size >= least), 60 * math.ceil(least / 60))
+        min_width = self.end / MAX_TIME_BINS
+        return next((size for size in (1, 2, 5, 10, 15, 30) if size >= min_width), 60 * math.ceil(min_width / 60))
 
     @functools.cached_property
     def bin_centers(self) -> list[float]:
@@ -273,38 +273,38 @@ class Run:
         """Return the values in each time bin. Points outside the time axis are dropped."""
         bins: list[list[float]] = [[] for _center in self.bin_centers]
         end, width = self.end, self.bin_width
-        for at, value in points:
-            if 0 <= at < end:
-                bins[int(at // width)].append(value)
+        for time, value in points:
+            if 0 <= time < end:
+                bins[int(time // width)].append(value)
         return bins
 
     @functools.cached_property
     def spans(self) -> list[Span]:
         """The run's steps, faults and outages, sorted by start time. Background steps have the kind "beside"."""
         spans: list[Span] = []
-        running: dict[str, int] = {}
-        marked = {str(event.get("phase")) for event in self.journal if event["event"] == "phase-begins"}
+        index_by_step: dict[str, int] = {}
+        marked_phases = {str(event.get("phase")) for event in self.journal if event["event"] == "phase-begins"}
         for event in self.journal:
             phase, begins = str(event.get("phase")), event["event"] == "phase-begins"
             name = str(event.get("step") or phase)
             if phase in PHASES and PHASES[phase].injects_fault:
                 continue
             # Journals from the first release do not mark a step's start and end, so use a step's first and last event.
-            if begins or (phase not in marked and name not in running):
-                running[name] = len(spans)
-                beside = phase in PHASES and PHASES[phase].beside == "must"
-                spans.append(Span("beside" if beside else "step", name, event["t"], None))
-            if name in running and (event["event"] == "phase-ended" or phase not in marked):
-                spans[running[name]] = spans[running[name]]._replace(end=event["t"])
+            if begins or (phase not in marked_phases and name not in index_by_step):
+                index_by_step[name] = len(spans)
+                in_background = phase in PHASES and PHASES[phase].beside == "must"
+                spans.append(Span("beside" if in_background else "step", name, event["t"], None))
+            if name in index_by_step and (event["event"] == "phase-ended" or phase not in marked_phases):
+                spans[index_by_step[name]] = spans[index_by_step[name]]._replace(end=event["t"])
         with contextlib.suppress(*MALFORMED_DATA_ERRORS):
             spans += self._incidents()
         return sorted(spans, key=lambda span: span.start)
 
     def _incidents(self) -> Iterator[Span]:
         for interval in self.get("timeline.intervals") or []:
-            kind, what, target = interval["kind"], interval["what"], interval["target"]
+            kind, fault, target = interval["kind"], interval["what"], interval["target"]
             name = {
-                "fault": f"{what} {target}",
+                "fault": f"{fault} {target}",
                 "outage": f"{target} does not answer" if target else "no writes",
                 "leader": f"{target} leads",
                 "node": "workers down",
@@ -324,13 +324,13 @@ def host_label(host: str) -> str:
     return re.sub(r"[^A-Za-z0-9._-]+", "_", host)
 
 
-def _points(cells: Iterable[tuple[str, str]], zero: float) -> Points:
+def _points(cells: Iterable[tuple[str, str]], run_start: float) -> Points:
     points = []
-    for time, cell in cells:
+    for unix_time, cell in cells:
         try:
-            at, value = float(time) - zero, float(cell)
+            time, value = float(unix_time) - run_start, float(cell)
         except ValueError:
             continue
-        if abs(at) < LONGEST_RUN and 0 <= value < 1e18:
-            points.append((at, value))
+        if abs(time) < LONGEST_RUN and 0 <= value < 1e18:
+            points.append((time, value))
     return points
