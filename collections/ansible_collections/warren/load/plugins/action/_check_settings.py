@@ -127,6 +127,7 @@ class _Check:
         return list(other_account.cluster_problems(self.playbook, self.public, cluster, other_uid))
 
     def _mistyped(self) -> Iterator[Problem]:
+        """Report variables that were probably meant as settings or arguments, but have the wrong name or place."""
         scopes = [self.variables, *(raw for raw, _template in self.raw.values())]
         # A variable used in a setting's value is not a typo, such as `binary` in `warren_load_binary: "{{ binary }}"`.
         values = (scope[name] for scope in scopes for name in scope if name.startswith(PREFIX))
@@ -217,6 +218,7 @@ class _Check:
             yield from (Problem(error, True) for error in sandbox_network.machine_errors())
 
     def _unused(self) -> Iterator[str]:
+        """Yield a warning for each setting that has no effect."""
         typed_names = {
             setting_of(name): name for name, value in self.typed.items() if setting_of(name) and value not in EMPTY
         }

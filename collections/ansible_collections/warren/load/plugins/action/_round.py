@@ -14,7 +14,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 
-class _Hidden(StepProgress):
+class _SilentProgress(StepProgress):
     def update(self, text: str, status: dict[str, object]) -> None:
         pass
 
@@ -32,8 +32,8 @@ class ActionModule(ProgressAction):
             self.on_status(status)
 
     def _progress(self) -> StepProgress:
-        return _Hidden(self.phase)
+        return _SilentProgress(self.phase)
 
     def _failure(self, reason: str, *consequences: str) -> dict[str, object]:
-        """A round has no journal, and leaves nothing for cleanup.yml."""
+        """Return a failure with only the reason: a round has no journal, and leaves nothing for cleanup.yml."""
         return {"failed": True, "msg": reason}

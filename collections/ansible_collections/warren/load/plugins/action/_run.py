@@ -54,7 +54,7 @@ class ActionModule(ProgressAction):
 
     def act(self, task_vars: Result) -> Result:
         options = self.validate_argument_spec(SPEC)[1]
-        self._task_vars, self._for_ansible = task_vars, Result()
+        self._task_vars, self._task_result_extras = task_vars, Result()
         self._run = Run(Variables(task_vars, self._templar, self._loader))
         self._run.adopt_variables()
         try:
@@ -62,7 +62,7 @@ class ActionModule(ProgressAction):
         except StageError as error:
             result = {**error.result, "failed": True, "msg": str(error), "phase": error.phase}
             result.pop("unreachable", None)  # Ansible's `rescue` blocks handle failed hosts, not unreachable ones
-        return {"changed": False, **result, **self._for_ansible}
+        return {"changed": False, **result, **self._task_result_extras}
 
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
         full_arguments = self._with_defaults(module, arguments)
@@ -82,11 +82,12 @@ class ActionModule(ProgressAction):
     def _with_defaults(self, module: str, arguments: Arguments) -> Result:
         name, all_defaults = f"warren.load.{module}", reversed(self._task.module_defaults or [])
         defaults: Result = next((by_module[name] for by_module in all_defaults if name in by_module), {})
-        return dict(self._templar.template(defaults) | _given(arguments))
+        return dict(self._templar.template(defaults) | _without_none(arguments))
 
     def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
         self.phase, self._polled = label, polled
-        return self._strip_ansible_keys(self.follow(f"warren.load.{module}", _given(arguments), self._with_python()))
+        result = self.follow(f"warren.load.{module}", _without_none(arguments), self._with_python())
+        return self._strip_ansible_keys(result)
 
     def polled(self, status: Result) -> None:
         self._polled(status)
@@ -95,6 +96,7 @@ class ActionModule(ProgressAction):
         return steps.must_stop(self._run, self, is_silent=is_silent)
 
     def append(self, path: str, text: str) -> bool:
+        """Append text to a file on the task's host, and return whether that succeeded."""
         folder, file, content = (shlex.quote(str(word)) for word in (PurePosixPath(path).parent, path, text))
         with contextlib.suppress(AnsibleError):
             result = self._low_level_execute_command(f"umask 077; mkdir -p {folder} && printf %s {content} >>{file}")
@@ -114,7 +116,7 @@ class ActionModule(ProgressAction):
         screen.show(lines)
 
     def warn(self, text: str) -> None:
-        self._for_ansible.setdefault("warnings", []).append(text)
+        self._task_result_extras.setdefault("warnings", []).append(text)
 
     def sleep(self, seconds: float) -> None:
         end = time.monotonic() + seconds
@@ -123,6 +125,7 @@ class ActionModule(ProgressAction):
             time.sleep(min(seconds_left, POLL_INTERVAL))
 
     def _with_python(self) -> Result:
+        """Return the task's variables, with the load engine's Python as the interpreter for modules."""
         python = self._run.variables.get("generator_python") or self._run.settings["python"]
         return {**self._task_vars, "ansible_python_interpreter": python}
 
@@ -133,9 +136,9 @@ class ActionModule(ProgressAction):
         """
         for key in ("warnings", "deprecations"):
             if result.get(key):
-                self._for_ansible.setdefault(key, []).extend(result[key])
+                self._task_result_extras.setdefault(key, []).extend(result[key])
         if result.get("ansible_facts") and not self._task.delegate_to:
-            self._for_ansible["ansible_facts"] = result["ansible_facts"]
+            self._task_result_extras["ansible_facts"] = result["ansible_facts"]
         stripped = {
             key: value
             for key, value in result.items()
@@ -144,5 +147,5 @@ class ActionModule(ProgressAction):
         return {"failed": False, **stripped}
 
 
-def _given(arguments: Arguments) -> Result:
+def _without_none(arguments: Arguments) -> Result:
     return {name: value for name, value in arguments.items() if value is not None}

@@ -108,7 +108,7 @@ class ActionModule(ControllerAction):
         request.check_cluster(kind, cluster, running)
         has_leftovers = {node.get("labels", {}).get("run") for node in running} == {"yes"}
         if kind == "qualify":
-            return self._qualify(cluster, only_part, left_behind=has_leftovers, task_vars=task_vars)
+            return self._qualify(cluster, only_part, has_leftovers=has_leftovers, task_vars=task_vars)
         playbook, variables = request.resolve_playbook(text_at(options, "playbook"), cluster)
         identity |= inputs(kind, playbook, task_vars, self._templar, self._loader)
         series = _series(kind, cluster, runs, identity)
@@ -153,9 +153,8 @@ class ActionModule(ControllerAction):
                 launcher.remove_left_nodes(programs["base"].variables() if programs else {})
             if series.method == SIDE_BY_SIDE:
                 with raise_on_signals(), contextlib.closing(host):
-                    stop_reason = SideBySide(
-                        series, programs, Rounds(host, programs, lookup_context), display, threshold
-                    ).run()
+                    rounds = Rounds(host, programs, lookup_context)
+                    stop_reason = SideBySide(series, programs, rounds, display, threshold).run()
             else:
                 verify = _verifier(t.cast(Children, children), playbook, lambda _side: variables)
                 stop_reason = Driver(series, programs, launcher, display.say, verify=verify).run()
@@ -166,7 +165,7 @@ class ActionModule(ControllerAction):
             return _publish(series, report)
 
     def _qualify(
-        self, cluster: Settings, only_part: str, *, left_behind: bool, task_vars: dict[str, object]
+        self, cluster: Settings, only_part: str, *, has_leftovers: bool, task_vars: dict[str, object]
     ) -> dict[str, object]:
         lookup_context = (task_vars, self._templar, self._loader)
         if cluster["binary"] and not self._task.check_mode:  # the parts depend on the program's API, so download it
@@ -198,7 +197,7 @@ class ActionModule(ControllerAction):
             return overall_verdict.outcome_text(overall_verdict.read_part(series, attempt))
 
         with _launcher(SCENARIO, series, cluster, display, children, {}) as launcher:
-            if left_behind:
+            if has_leftovers:
                 launcher.remove_left_nodes({})
             part_namespaces.remove_folders(cluster, series.folder)
             Driver(
@@ -243,6 +242,7 @@ class ActionModule(ControllerAction):
 
 
 def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, object]) -> Series:
+    """Return a new series, or the stored one that the user asked to resume."""
     home = Path(cluster["results_dir"])
     if not cluster["resume"]:
         return Series.new(home, kind, runs, cluster["seed"], identity)
@@ -271,6 +271,7 @@ def _method_text(series: Series) -> str:
 
 
 def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterator[str]:
+    """Yield the lines that announce what the series will run."""
     runs = pluralize(series.runs, "run")
     if series.method == SIDE_BY_SIDE:
         default_rounds = f"{series.min_rounds} rounds, or up to {MAX_ROUNDS} if they fit in 5 minutes"

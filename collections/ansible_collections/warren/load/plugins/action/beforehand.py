@@ -78,9 +78,10 @@ class ActionModule(ControllerAction):
         if options["state_dir"]:
             # On a local sandbox cluster, the state folder also holds the managers' data.
             data_mb = round(options["managers_here"] * disk_needed(options["containers"], options["processes"], hold))
-            problems.append(
-                check_disk_space("warren_load_state_dir", options["state_dir"], needed_mb + data_mb, hold)[1]
+            _free_mb, disk_error = check_disk_space(
+                "warren_load_state_dir", options["state_dir"], needed_mb + data_mb, hold
             )
+            problems.append(disk_error)
         message = "\n".join(problem for problem in problems if problem)
         if message:
             return {"failed": True, "msg": message}

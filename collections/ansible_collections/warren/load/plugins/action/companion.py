@@ -33,7 +33,7 @@ class ActionModule(add_host.ActionModule):
         task_vars = task_vars or {}
         options = self.validate_argument_spec(argument_spec=SPEC)[1]
         host = task_vars["inventory_hostname"]
-        host_vars, names_to_copy = task_vars["hostvars"][host], {*COPIED_VARIABLES, *self._declared()}
+        host_vars, names_to_copy = task_vars["hostvars"][host], {*COPIED_VARIABLES, *self._connection_variable_names()}
         copied = {"ansible_host": host}
         for name in host_vars:
             if name in names_to_copy or name.startswith(PREFIXES):
@@ -42,7 +42,7 @@ class ActionModule(add_host.ActionModule):
         self._task.args = {**copied, **options["variables"], "name": options["name"], "groups": options["groups"]}
         return dict(super().run(tmp, task_vars))
 
-    def _declared(self) -> t.Iterator[str]:
+    def _connection_variable_names(self) -> t.Iterator[str]:
         for plugin in filter(None, (self._connection, self._connection._shell, self._connection.become)):
             names = (var["name"] for option in plugin.option_definitions.values() for var in option.get("vars") or ())
             yield from (name for name in names if name.startswith("ansible_"))

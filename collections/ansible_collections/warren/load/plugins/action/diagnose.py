@@ -31,6 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 
 
 def _failure(result: dict[str, t.Any]) -> HostEvidence:
+    """Return the evidence of a host that could not be inspected: the error, and whether the host was reached."""
     # Prefer the reason that the login found, because a broken pipe can hide why ssh ended in a later task.
     result = result.get("_trouble") or result
     error = result.get("_error") or result.get("msg") or "the host was not queried"

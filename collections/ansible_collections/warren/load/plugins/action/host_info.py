@@ -40,7 +40,6 @@ class ActionModule(FramedAction):
             # A local connection shares the controller's clock, so the offset is zero.
             local = self._connection.transport == "local"
             host_times = (started_at, started_at) if local else result["clock"]
-            result["host"]["clock_offset"] = estimate_clock_offset(
-                started_at, started_at if local else time.time(), host_times
-            )
+            finished_at = started_at if local else time.time()
+            result["host"]["clock_offset"] = estimate_clock_offset(started_at, finished_at, host_times)
         return result

@@ -94,7 +94,7 @@ class ActionModule(ControllerAction):
         return result | _refusal(reason)
 
     def _run_command(self, script: str) -> dict[str, object]:
-        """Run the command that finds the host's folders. Retry if sudo times out, as it may on a slow host."""
+        """Run ``script`` on the host, and return its result. Retry if sudo times out, as it may on a slow host."""
         # Follow Ansible's pipelining setting, because a pipelined command has no terminal and sudo may require one.
         piped = ansible_compat.is_pipelining_enabled(self)
         command, data = ("/bin/sh", script.encode()) if piped else (script, None)

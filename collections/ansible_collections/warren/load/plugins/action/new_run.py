@@ -18,10 +18,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 
 def skipped_load_error(variables: t.Mapping[str, t.Any], tag: str) -> str:
     """Return an error message if --tags, --skip-tags or --limit would skip the tasks that generate load, or ""."""
-    run_tags, skip_tags = (
-        set(variables.get("ansible_run_tags") or ["all"]),
-        set(variables.get("ansible_skip_tags") or []),
-    )
+    run_tags = set(variables.get("ansible_run_tags") or ["all"])
+    skip_tags = set(variables.get("ansible_skip_tags") or [])
     if not run_tags & {"all", "tagged", tag}:
         return (
             f"--tags {','.join(sorted(run_tags))} skips the tasks that send the load, so nothing would be tested: "

@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling im
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, plain, run_folder
 
-_POSITIVE = (
+_POSITIVE_OPTIONS = (
     "services",
     "replicas",
     "latency_calls",
@@ -45,7 +45,7 @@ class ActionModule(ControllerAction):
         # Mask secrets in all options except the steps and the paths, which would break if they were altered.
         options = plain(options) | {name: options[name] for name in ("steps", "results_dir", "work_dir")}
         options["containers"] = options["containers"] or options["services"] * options["replicas"]
-        for name in _POSITIVE:
+        for name in _POSITIVE_OPTIONS:
             if options[name] <= 0:
                 return {"failed": True, "msg": f"{name} is {options[name]}: it must be greater than 0."}
         try:

@@ -64,9 +64,8 @@ class ActionModule(ReportAction):
         fetch_errors = []
         if not self._task.check_mode:
             work_dir = unfinished.read_begun(folder)["work_dir"]
-            fetch_errors = self._fetch(
-                work_dir, folder / "samples", (*FETCHED_SUFFIXES, unfinished.STATUS_FILE, FAULT_OVER)
-            )
+            suffixes = (*FETCHED_SUFFIXES, unfinished.STATUS_FILE, FAULT_OVER)
+            fetch_errors = self._fetch(work_dir, folder / "samples", suffixes)
             if fetch_errors and self._connection.transport == "local":
                 for text in other_account.journal_warnings(work_dir):
                     self._display.warning(text)

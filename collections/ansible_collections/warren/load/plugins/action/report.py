@@ -126,7 +126,7 @@ class ActionModule(ControllerAction):
         return {**result, "failed": True, "msg": problem} if problem else result
 
     def _fetch(self, work_dir: str | None, folder: Path, suffixes: tuple[str, ...] = FETCHED_SUFFIXES) -> list[str]:
-        """Copy the sample files and the journal from the load generator. Return an error message on failure."""
+        """Copy the sample files and the journal from the load generator. Return a list with the error, or []."""
         if not work_dir:
             return []
         shell = self._connection._shell
@@ -195,7 +195,7 @@ def _mask_samples(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]
 
 
 def _mask_file(path: Path, secrets: Secrets) -> str:
-    """Mask the secrets in a fetched file. If the file cannot be read, delete it and return the reason."""
+    """Mask the secrets in a fetched file, and return "". If it cannot be read, delete it and return the reason."""
     try:
         content = untrusted.read_file(path, MAX_SAMPLES_BYTES)
         masked = mask_file_content(path.name, content, secrets)

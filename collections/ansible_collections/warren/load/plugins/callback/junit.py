@@ -111,7 +111,7 @@ PHASE_OF = {
 }
 """Maps the short name of each of this collection's modules to the phase that it belongs to."""
 
-OF_EVERY_RUN = ("preflight", "plan", "cleanup", "resources", "judge", "report")
+PHASES_OF_EVERY_RUN = ("preflight", "plan", "cleanup", "resources", "judge", "report")
 LOAD_ROLE = "warren.load.load"
 _VERDICT_ACTIONS = ("ansible.builtin.fail", "ansible.builtin.assert", "fail", "assert", "_fail")
 _MASKED = "$REDACTED$"  # the placeholder that ansible-core 2.22 puts in task results in place of vaulted values
@@ -129,17 +129,17 @@ class CallbackModule(CallbackBase):
         self._cases: dict[tuple[str, str], Case] = {}
         self._task_start_times: dict[tuple[str, str], float] = {}
         self._properties: dict[str, str] = {}
-        self._suite = "warren.load"
+        self._suite_name = "warren.load"
         self._green: bool | None = None
         self._folder = ""
         self._path = ""
         self._case_properties = False
         self._timestamp = ""
-        self._playbook: Case | None = None
+        self._playbook_case: Case | None = None
         self._play: t.Any = None
-        self._load_test = False
+        self._is_load_test = False
         self._secrets = SecretCollector()
-        self._logged: dict[str, PhaseLog] = {}
+        self._recorded_logs: dict[str, PhaseLog] = {}
         self._default_path_checked = False
 
     # Each hook below catches its own exceptions; otherwise Ansible would only warn, and the report would be lost.
@@ -190,7 +190,7 @@ class CallbackModule(CallbackBase):
         self._case_properties = bool(self.get_option("case_properties"))
         self._timestamp = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S")
         name = os.path.splitext(os.path.basename(ansible_compat.playbook_path(playbook)))[0].replace("_", "-")
-        self._playbook = Case(
+        self._playbook_case = Case(
             classname=PLAYBOOK,
             name=f"{name or 'playbook'} runs to its end",
             state="error",
@@ -198,8 +198,8 @@ class CallbackModule(CallbackBase):
             message="The run was interrupted, or is still running.",
         )
         plays = playbook.get_plays()
-        self._load_test = any(_has_plan(play.tasks) or LOAD_ROLE in map(str, play.roles) for play in plays)
-        self._add_case(self._playbook)
+        self._is_load_test = any(_has_plan(play.tasks) or LOAD_ROLE in map(str, play.roles) for play in plays)
+        self._add_case(self._playbook_case)
 
     def _on_task_start(self, host: t.Any, task: t.Any) -> None:
         self._task_start_times[ansible_compat.task_id(task), host.get_name()] = time.monotonic()
@@ -210,7 +210,7 @@ class CallbackModule(CallbackBase):
         if self._default_path_checked or self._play is None:
             return
         self._default_path_checked = True
-        if self._load_test and not self._path:
+        if self._is_load_test and not self._path:
             host = host or ansible_compat.first_host(self._play)  # its group variables may set the results folder
             variables = ansible_compat.play_variables(self._play, host=host)
             templar = ansible_compat.play_templar(self._play, variables)
@@ -270,7 +270,7 @@ class CallbackModule(CallbackBase):
         if ignore_errors or data.get("reraised"):
             return
         red_messages = [
-            case.message for case in self._cases.values() if case.state in RED and case is not self._playbook
+            case.message for case in self._cases.values() if case.state in RED and case is not self._playbook_case
         ]
         if action in _VERDICT_ACTIONS and red_messages and (self._green is False or message in red_messages):
             return  # the failure is already reported in the test case of an objective or a phase
@@ -295,20 +295,21 @@ class CallbackModule(CallbackBase):
             self._record_phase(result, phase, "skipped", "the phase was skipped")
 
     def _on_playbook_end(self, stats: t.Any) -> None:
-        if self._playbook is None:
+        if self._playbook_case is None:
             return
         summaries = {host: stats.summarize(host) for host in stats.processed}
         failed_hosts = [
             host for host, counts in summaries.items() if counts.get("failures") or counts.get("unreachable")
         ]
-        has_red_case = any(case.state in RED and case is not self._playbook for case in self._cases.values())
+        has_red_case = any(case.state in RED and case is not self._playbook_case for case in self._cases.values())
         if failed_hosts and not has_red_case:
-            self._playbook.kind, self._playbook.message = "failed", f"Failed on {', '.join(sorted(failed_hosts))}."
-        elif self._load_test and self._green is None and not has_red_case:
+            self._playbook_case.kind = "failed"
+            self._playbook_case.message = f"Failed on {', '.join(sorted(failed_hosts))}."
+        elif self._is_load_test and self._green is None and not has_red_case:
             self._set_default_path()
-            self._playbook.kind, self._playbook.message = "no-verdict", _no_verdict_message()
+            self._playbook_case.kind, self._playbook_case.message = "no-verdict", _no_verdict_message()
         else:
-            self._playbook.state, self._playbook.kind, self._playbook.message = "passed", "", ""
+            self._playbook_case.state, self._playbook_case.kind, self._playbook_case.message = "passed", "", ""
         self._write()
 
     def _record_stage(self, result: t.Any, failure: str = "") -> bool:
@@ -320,9 +321,9 @@ class CallbackModule(CallbackBase):
         # Steps can run at the same time, so a newly logged phase may belong to another task.
         failed_phase = result.result.get("phase") if failure else None
         for phase, log in state.phases.items():
-            if self._logged.get(phase) == log:
+            if self._recorded_logs.get(phase) == log:
                 continue
-            self._logged[phase] = log
+            self._recorded_logs[phase] = log
             if log["error"] is None:
                 self._record_phase(result, phase, "passed", seconds=log["seconds"])
             else:
@@ -332,8 +333,9 @@ class CallbackModule(CallbackBase):
             if stage == "conclude":
                 self._record_judgement(state.judgement)
             self._record_run("report" if state.report else "plan", {**state.report, **(state.identity or {})})
-            for phase in (name for name in OF_EVERY_RUN if stage == "finish" and (PHASES, name) not in self._cases):
-                self._record_phase(result, phase, "skipped", "the phase was skipped", 0.0)
+            for phase in PHASES_OF_EVERY_RUN:
+                if stage == "finish" and (PHASES, phase) not in self._cases:
+                    self._record_phase(result, phase, "skipped", "the phase was skipped", 0.0)
             self._write()
         return bool(failed_phase and failed_phase in state.phases and state.phases[failed_phase]["error"] is not None)
 
@@ -371,7 +373,7 @@ class CallbackModule(CallbackBase):
         for name in ("run_id", "scale", "scenario"):
             if data.get(name):
                 self._properties[name] = str(data[name])
-        self._suite = suite_name(self._properties)
+        self._suite_name = suite_name(self._properties)
         if action != "report":
             return
         self._green = data.get("green", self._green)
@@ -382,7 +384,7 @@ class CallbackModule(CallbackBase):
         except ResultsError:
             return  # results.json could not be written, which the report task already reports
         self._green = document["judgement"]["green"]
-        self._suite = suite_name(document["run"])
+        self._suite_name = suite_name(document["run"])
         self._properties = suite_properties(document, self._folder)
         cases = document_cases(document, self._folder)
         # Drop skipped phases that are not part of this scenario.
@@ -428,7 +430,7 @@ class CallbackModule(CallbackBase):
             return
         content = build(
             list(self._cases.values()),
-            name=self._suite,
+            name=self._suite_name,
             timestamp=self._timestamp,
             hostname=platform.node(),
             properties=self._properties,

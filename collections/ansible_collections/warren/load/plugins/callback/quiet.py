@@ -98,7 +98,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.lost_output im
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_display import next_sign_of_life
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import SecretCollector, masked_verdict
 
-SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
+DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their own final progress line, so the callback prints no "changed" line for them.
 STEP_ACTIONS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
 # No "still running" line is printed for these actions, because progress is already displayed while they run.
@@ -264,9 +264,8 @@ class CallbackModule(Default):
 
     def _report(self, word: str, host: str, task: Any, details: Sequence[str] = ()) -> None:
         """Print a change or a failure, or keep it until the task has ended on all hosts that may share its line."""
-        max_ungrouped = (
-            MAX_LISTED_HOSTS if details or word == "retrying" else 1
-        )  # trouble should not wait for a slow host
+        # Trouble should not wait for a slow host.
+        max_ungrouped = MAX_LISTED_HOSTS if details or word == "retrying" else 1
         # Failed hosts drop out of the play, so the host count is only reliable at the task's first report.
         should_group = bool(self._groups) or self._count_play_hosts() > max_ungrouped
         self._groups.add(word, host, task, details)
@@ -402,13 +401,13 @@ class CallbackModule(Default):
             sys.stdout.write(f"{line}\n")
             self._display.display(line, log_only=True)
             return
-        if self._display.verbosity or result.task.action in SAYING:
+        if self._display.verbosity or result.task.action in DEBUG_ACTIONS:
             self._collect_secrets(result)
         if self._display.verbosity:
             super().v2_runner_on_ok(result)
             return
         show_warnings(self, result)
-        if result.task.action in SAYING:
+        if result.task.action in DEBUG_ACTIONS:
             message = result.result.get("msg")
             self._display.display(
                 untrusted.sanitise_text(message)

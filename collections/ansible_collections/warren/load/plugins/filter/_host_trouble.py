@@ -18,6 +18,7 @@ SENTENCE = "{hosts} {predicate}: {cause}."
 def host_trouble(
     hosts: Iterable[str], host_vars: Mapping[str, Mapping[str, t.Any]], registered: str, form: str = SENTENCE
 ) -> list[str]:
+    """Return one sentence for each reason why the task that registered ``registered`` failed on some of ``hosts``."""
     failures = []
     for host in hosts:
         variables = host_vars[host]

@@ -259,7 +259,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         )
         existing_host = self.inventory.get_host(host)
         existing_dir = existing_host.get_vars().get(f"{prefix}dir") if existing_host else None
-        # `other` is None if the host is new, or if another inventory source defined it.
+        # `existing_dir` is None if the host is new, or if another inventory source defined it.
         if existing_dir not in (None, instance["dir"]):
             raise AnsibleParserError(
                 f"The instances in {existing_dir} and {instance['dir']} would both get the host name {host}: give them "

@@ -131,9 +131,8 @@ class LookupModule(LookupBase):
         facts["_other_regions"] = other_regions.notes(facts)
         api_error = self.get_option("refused")
         if api_error is not None:
-            facts["sentence"] = failures.explain_api_error(
-                cloud_hosts.CLOUDS[facts["provider"]], facts, api_error, existing_hosts
-            )
+            cloud = cloud_hosts.CLOUDS[facts["provider"]]
+            facts["sentence"] = failures.explain_api_error(cloud, facts, api_error, existing_hosts)
         login = self.get_option("_login")
         if login is not None:
             facts["sentence"] = failures.login_failure(facts, login)

@@ -34,6 +34,7 @@ class Excused(t.NamedTuple):
 
 
 def excuse(document: Results) -> Excused:
+    """Return a run's results, judged again without the misses that the known defects it saw explain."""
     measurements, fixed = document["measurements"], texts_at(document, "run.fixed")
     sightings = tree_at(measurements, "defects")
     defects = [name for name in DEFECTS if text_at(sightings.get(name), "state") == SEEN and name not in fixed]
@@ -69,5 +70,8 @@ def excuse(document: Results) -> Excused:
 
 
 def _may_be_excused(row: Judgement) -> bool:
-    """An `invalid` miss is not Warren's fault, and a `not judged` one lacks evidence, so neither is excused."""
+    """Return whether a known defect may excuse this miss. It never excuses one of the guide's targets.
+
+    An `invalid` miss is not Warren's fault, and a `not judged` one lacks evidence, so neither is excused.
+    """
     return row["verdict"] in ("fail", "inconclusive") and causes.objective(row) not in TARGETS

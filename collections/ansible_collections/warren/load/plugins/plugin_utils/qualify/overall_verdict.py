@@ -100,7 +100,7 @@ def outcome_text(part: PartResult) -> str:
 
 
 def of_part(problem: Problem, part: str) -> Problem:
-    """Name the part in a problem, and add the command that repeats it."""
+    """Return a copy of the problem with the part's name in its title, and with the command that repeats the part."""
     command = command_line.typed().without_secrets()
     variables = {name: value for name, value in command.variables.items() if setting_of(name) not in RISKY}
     repeat_command = dataclasses.replace(command, variables=variables).setting(part=part)

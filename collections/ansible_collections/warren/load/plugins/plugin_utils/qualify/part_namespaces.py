@@ -47,7 +47,10 @@ def obstacle(cluster: Settings, children: Children) -> str:
 
 
 def _can_read_settings(cluster: Settings, children: Children) -> bool:
-    """Try to read the settings inside the namespaces: a vault password, inventory or lookup may need the network."""
+    """Return whether the settings can be read inside the namespaces.
+
+    A vault password, an inventory or a lookup may need the network.
+    """
     with tempfile.TemporaryDirectory(prefix="warren-load-") as folder:
         variables = children.variables | {"warren_load_results_dir": folder, "settings_playbook": "qualify"}
         job = launch.new_job("warren.load.settings", children.arguments, variables, Path(folder, "log"))

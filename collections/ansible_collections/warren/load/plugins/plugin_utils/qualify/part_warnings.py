@@ -54,7 +54,7 @@ def of_parts(parts: Sequence[PartResult]) -> Iterator[tuple[PartResult, Finding]
     assumed = _assumed_defects([document for _part, document in runs])
     shown_ids: set[str] = set()
     for part, document in runs:
-        warnings = run_warnings(document, functools.partial(_is_news, document, assumed))
+        warnings = run_warnings(document, functools.partial(_should_show, document, assumed))
         yield from ((part, warning) for warning in warnings if warning.id not in shown_ids)
         shown_ids.update(warning.id for warning in warnings)
 
@@ -68,7 +68,7 @@ def _assumed_defects(documents: Sequence[Results]) -> set[str]:
     return assumed - fixed
 
 
-def _is_news(document: Results, assumed: set[str], finding: Finding) -> bool:
+def _should_show(document: Results, assumed: set[str], finding: Finding) -> bool:
     if finding.role == BUSY or finding.id.startswith(_ABOUT_THE_TEST):
         return False
     causes = [

@@ -59,7 +59,7 @@ MAX_AT_ONCE = 4  # parts side by side. They mostly wait for Warren's timers, so 
 # writes before the restart use all of it.
 ALONE = (LOAD, LEADER_LOSS, RESTART)
 # The defects that each part can find absent.
-_TESTS = {
+_DEFECTS_BY_PART = {
     LOAD: (known.PLACEMENT, known.HEARTBEATS, known.RECORDS, known.ORPHANS),
     SERVICES: (known.ROLLING_UPDATE, known.FORGOTTEN_CONTAINERS),
     LEADER_LOSS: (known.MANAGER_JOIN, known.FAILOVER),
@@ -111,12 +111,16 @@ class Planner:
         self._variables, self._templar, self._loader = variables, templar, loader
         self._public = public_variables(templar, loader, variables)
         ignored = set(unused.USED["run"]).difference(unused.USED["qualify"])
-        self._unset: dict[str, object] = {name: "" for name in sorted(ignored) if self._public.given(name) is not None}
+        self._common_overrides: dict[str, object] = {
+            name: "" for name in sorted(ignored) if self._public.given(name) is not None
+        }
         self._cluster = cluster = cluster_lookup.derive(variables, templar, loader)
-        self._real = bool(cluster["_network"]["workers"] or not (cluster["hollow_workers"] or cluster["hollow_hosts"]))
-        self._small = SMALL_LOAD | ({"workers": SANDBOX_WORKERS} if cluster["_embedded"] else {})
+        self._has_real_workers = bool(
+            cluster["_network"]["workers"] or not (cluster["hollow_workers"] or cluster["hollow_hosts"])
+        )
+        self._small_load = SMALL_LOAD | ({"workers": SANDBOX_WORKERS} if cluster["_embedded"] else {})
         # As many as a fault on the leader would get: the sandbox starts three if they can join.
-        self._managers = len(self._derive(self._small | {"fault_target": "leader"})["manager_hosts"])
+        self._managers = len(self._derive(self._small_load | {"fault_target": "leader"})["manager_hosts"])
 
     def plan(self, only: str = "") -> Qualification:
         """Return the plan for all parts, or for the one named. Raises ResultsError or ScenarioError."""
@@ -130,13 +134,13 @@ class Planner:
     def _settings(self, obstacles: Mapping[str, str]) -> dict[str, dict[str, object]]:
         """Return the settings that each part overrides."""
         cluster = self._cluster
-        one_manager, replicated = self._small | {"managers": 1}, self._small | {"managers": self._managers}
+        one_manager, replicated = self._small_load | {"managers": 1}, self._small_load | {"managers": self._managers}
         load: dict[str, object] = {"scenario_file": LOAD}
-        if known.PLACEMENT.id in cluster["fixed"] and cluster["hollow_workers"] and not self._real:
+        if known.PLACEMENT.id in cluster["fixed"] and cluster["hollow_workers"] and not self._has_real_workers:
             load["workers"] = max(SPREAD_WORKERS, cluster["hollow_workers"])
         services = one_manager if cluster["simulated"] else replicated  # simulated managers that can update cannot join
         if UPDATE in obstacles:
-            services = services | {"scenario_file": _file("services-without-update")}
+            services = services | {"scenario_file": _scenario_file("services-without-update")}
         settings = {
             LOAD: load,
             SERVICES: services,
@@ -147,11 +151,15 @@ class Planner:
             RESTART: replicated | {"fault_target": "follower" if self._managers > 1 else "leader"},
             POWER_CUT: one_manager,
         }
-        if not self._real and self._managers > 1:
-            self._unset["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], known.FAILOVER.id]))
-        return {name: self._unset | {"scenario_file": _file(name)} | overrides for name, overrides in settings.items()}
+        if not self._has_real_workers and self._managers > 1:
+            self._common_overrides["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], known.FAILOVER.id]))
+        return {
+            name: self._common_overrides | {"scenario_file": _scenario_file(name)} | overrides
+            for name, overrides in settings.items()
+        }
 
     def _obstacles(self) -> Iterator[tuple[str, str]]:
+        """Yield ``(name, reason)`` for the parts, and for UPDATE, that may be unable to run. "" means no obstacle."""
         cluster = self._cluster
         if cluster["simulated"]:
             can_update = self._public.get("dialect") != Dialect.TASKS
@@ -189,7 +197,9 @@ class Planner:
             raise ResultsError(errors[0])
         managers, workers = len(run.settings["manager_hosts"]), run.workers.hollow + run.workers.real
         low, high = Plan(run.schedule, "", managers, workers, "", {}, ()).durations()["total"]
-        tests = [defect.id for defect in _TESTS.get(name, ()) if self._can_rule_out(defect, workers, obstacles)]
+        tests = [
+            defect.id for defect in _DEFECTS_BY_PART.get(name, ()) if self._can_rule_out(defect, workers, obstacles)
+        ]
         seconds = low + SET_UP_SECONDS[0], high + SET_UP_SECONDS[1]
         return Part(name, _describe(name, run.settings, obstacles), variables, seconds, tuple(tests))
 
@@ -200,7 +210,7 @@ class Planner:
             known.MANAGER_JOIN: self._cluster["tls"] != "plaintext",
         }
         simulated = self._cluster["simulated"] and defect.switch != "simulator"
-        return needs.get(defect, True) and not simulated and (self._real or not defect.of_worker)
+        return needs.get(defect, True) and not simulated and (self._has_real_workers or not defect.of_worker)
 
     def _variables_for(self, settings: Mapping[str, object]) -> dict[str, object]:
         """Return the variables that override these settings, also if the user gave them by their short names."""
@@ -208,11 +218,11 @@ class Planner:
         return {**blank_short_names, **{PREFIX + name: value for name, value in settings.items()}}
 
     def _derive(self, settings: Mapping[str, object]) -> Settings:
-        variables = {**self._variables, **self._variables_for({**self._unset, **settings})}
+        variables = {**self._variables, **self._variables_for({**self._common_overrides, **settings})}
         return cluster_lookup.derive(variables, self._templar, self._loader)
 
 
-def _file(name: str) -> str:
+def _scenario_file(name: str) -> str:
     return str(FILES / "qualify" / f"{name}.yml")
 
 
@@ -221,6 +231,7 @@ def _not_listed(defect: known.Defect) -> str:
 
 
 def _cut_obstacle() -> str:
+    """Return why this machine cannot cut a sandbox's manager off, or ""."""
     if sys.platform != "linux":
         return "it needs Linux"
     if os.geteuid():

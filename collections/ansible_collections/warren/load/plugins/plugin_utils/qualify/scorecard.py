@@ -233,7 +233,7 @@ def _case(row: Score) -> Case:
     return dataclasses.replace(case, output=", target ".join(filter(None, _target_cells(row))))
 
 
-def _page(part: PartResult | None, home: Path) -> str | None:
+def _page_path(part: PartResult | None, home: Path) -> str | None:
     return os.path.relpath(part.folder / reports.PAGE, home) if part and part.folder else None
 
 
@@ -245,7 +245,7 @@ def _row_data(row: Score, home: Path) -> dict[str, object]:
         "target": row.judgement["limits"].get("target"),
         "level": row.judgement["level"] if row.state != NOT_TESTED else None,
     }
-    source = {"defects": list(row.defects), "part": row.part and row.part.name, "page": _page(row.part, home)}
+    source = {"defects": list(row.defects), "part": row.part and row.part.name, "page": _page_path(row.part, home)}
     return {**data, **(measured or {}), **source}
 
 
@@ -256,7 +256,7 @@ def _part_data(part: PartResult, home: Path) -> dict[str, object]:
         "verdict": part.verdict,
         "seconds": part.seconds,
         "excused": excused,
-        "page": _page(part, home),
+        "page": _page_path(part, home),
     }
 
 

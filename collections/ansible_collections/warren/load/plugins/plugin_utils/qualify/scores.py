@@ -160,8 +160,8 @@ def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
     misses = [row for row in part.judgements if row["verdict"] == "fail"]
     failures = []
     for miss in sorted(misses, key=lambda row: row["id"] in effect_ids):
-        check = _owner(part.name, miss)
-        is_proof = check is not OTHERS and part.name in check.parts and _proves(miss, check)
+        check = _check_failed_by(part.name, miss)
+        is_proof = check is not OTHERS and part.name in check.parts and _is_evidence_for(miss, check)
         if is_proof or "defect" in miss or miss["id"] not in effect_ids:
             failures.append((check, miss))
     specific = {miss["id"] for check, miss in failures if check is not OTHERS}
@@ -169,21 +169,21 @@ def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
     return [
         (check, miss)
         for check, miss in failures
-        if check is not OTHERS or miss["id"] not in covered or "defect" in miss or _proves(miss, OTHERS)
+        if check is not OTHERS or miss["id"] not in covered or "defect" in miss or _is_evidence_for(miss, OTHERS)
     ]
 
 
-def _proves(judgement: Judgement, check: Check) -> bool:
+def _is_evidence_for(judgement: Judgement, check: Check) -> bool:
     return causes.objective(judgement) in check.proof or judgement.get("step") in check.steps
 
 
-def _owner(part: str, miss: Judgement) -> Check:
+def _check_failed_by(part: str, miss: Judgement) -> Check:
     if "defect" in miss:
         return _check_of(miss["defect"])
     name, family = causes.objective(miss), causes.family(miss)
     checks = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check is not OTHERS]
     for check in checks:
-        if _proves(miss, check) or name in check.also or family in check.also:
+        if _is_evidence_for(miss, check) or name in check.also or family in check.also:
             return check
     if part != POWER_CUT and family in ("writes", "replies"):
         return WRITES if family == "writes" else REPLIES
@@ -231,7 +231,10 @@ def _score(
 
 
 def outage_too_short(parts: Sequence[PartResult]) -> str:
-    """Return why the outage could not have made the build mark a worker down, judging by the part `worker-loss`."""
+    """Return why the outage could not have made the build mark a worker down, or "".
+
+    The part `worker-loss` shows how long the build takes to do that.
+    """
     by_part = {part.name: part.run.document["measurements"] for part in parts if part.run}
     faults = rows_at(by_part.get(OUTAGE), "faults.faults")
     outage_seconds = max(
@@ -248,17 +251,18 @@ def outage_too_short(parts: Sequence[PartResult]) -> str:
 
 
 def _obstacle(check: Check, plan: Qualification) -> str:
+    """Return why no part can test the check here, or ""."""
     if all(name in plan.obstacles for name in check.parts):
         return plan.obstacles[OUTAGE if check is WRITES else check.parts[0]]
     return plan.obstacles.get(UPDATE, "") if check is UPDATES else ""
 
 
 def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
-    """Return why a part did not decide a check, and whether it should have. Return None if it did."""
+    """Return None if the part decided the check, or else ``(reason, owed)``. ``owed`` is True if it should have."""
     if part.run is None:
         return f"the part {part.name} was aborted", True
     excused = {causes.objective(miss) for miss, _defect in part.run.misses}
-    judgements = [row for row in part.judgements if _proves(row, check)]
+    judgements = [row for row in part.judgements if _is_evidence_for(row, check)]
     for name in dict.fromkeys([*check.proof, *map(causes.objective, judgements)]):
         rows = [row for row in judgements if causes.objective(row) == name]
         row = next((row for row in rows if row["verdict"] != "pass"), None)
@@ -287,7 +291,7 @@ def _why_not_judged(row: Judgement, run: Excused) -> str:
 
 
 def untested_defects(plan: Qualification, parts: Sequence[PartResult]) -> Mapping[str, tuple[str, str]]:
-    """Return the part and the reason for each listed defect that a part should have tested, but that none did."""
+    """Return ``{defect: (part, reason)}`` for each defect listed as fixed that was to be tested, but was not."""
     judged = {row.get("defect") for part in parts for row in part.judgements if row["verdict"] in ("pass", "fail")}
     notes = {(part.name, row.get("defect")): row["note"] for part in parts for row in part.judgements}
     return {

@@ -44,30 +44,30 @@ class Children:
     def __init__(
         self, cluster: Settings, play_vars: Variables, lookup_context: tuple[Variables, Templar, DataLoader]
     ) -> None:
-        self._parent, self._templar, self._loader = lookup_context
+        self._parent_vars, self._templar, self._loader = lookup_context
         if not cluster["sandbox"]:  # each run adds the sandbox's hosts itself
-            inheritance.check_hosts(self._parent)
+            inheritance.check_hosts(self._parent_vars)
         typed = load_extra_vars(self._loader)
-        missing = inheritance.missing_variables(self._parent, play_vars, self._loader)
-        self._forced = set(map(setting_of, [*typed, *missing]))
+        missing = inheritance.missing_variables(self._parent_vars, play_vars, self._loader)
+        self._extra_var_settings = set(map(setting_of, [*typed, *missing]))
         self.arguments = launch.inherited_arguments(context.CLIARGS)
         self.variables = {
             **launch.streamed_variables(context.CLIARGS, typed),
             **missing,
-            "_load_secrets": find_secret_values(self._parent, self._templar.template),  # for the run to mask
+            "_load_secrets": find_secret_values(self._parent_vars, self._templar.template),  # for the run to mask
         }
         if cluster["resume"]:  # a run must not take the `resume` of its series for its own
             self.variables |= dict.fromkeys({"warren_load_resume", *typed.keys() & {"resume"}}, "")
 
     def plan(self, playbook: str, variables: Variables) -> dict[str, object]:
         """Return the variables of a run of ``playbook`` to which the series gives ``variables``."""
-        return planned_variables(playbook, {**self._parent, **variables})
+        return planned_variables(playbook, {**self._parent_vars, **variables})
 
     def mismatch(self, playbook: str, variables: Variables, results: Results) -> str:
         """Return an error if a run's recorded settings are not the planned ones, or else ""."""
         lookup_context = (self.plan(playbook, variables), self._templar, self._loader)
         planned = recorded.settings_and_digests(*lookup_context, cluster_lookup.derive(*lookup_context))
-        forced = self._forced | set(map(setting_of, variables))
+        forced = self._extra_var_settings | set(map(setting_of, variables))
         lost = [
             PREFIX + name
             for name in inputs.lost_settings(planned, results["run"])

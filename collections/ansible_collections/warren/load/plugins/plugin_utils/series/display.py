@@ -74,7 +74,7 @@ class SeriesDisplay:
             self.on_end(progress)
 
     def _row_name(self, progress: Progress) -> str:
-        """Parts can run side by side, so each has a row of its own."""
+        """Return the name of a run's row. Parts can run side by side, so each has a row of its own."""
         return f"{self._name:<{NAME_WIDTH}} {progress.side:<{PART_WIDTH}}" if progress.unit == PART else self._name
 
     def _row(self, progress: Progress, step: str, now: float) -> Row:

@@ -254,7 +254,7 @@ def _outcome(folder: Path, run: str, code: int, log: Path) -> tuple[str, str]:
 
 
 def _junit_error(junit: Path) -> str:
-    """Return the error message in the JUnit report of a run that has no results."""
+    """Return the error message in the JUnit report of a run that has no results, or ""."""
     with contextlib.suppress(OSError, ET.ParseError):
         for node in ET.parse(junit).iter():
             if node.tag in ("error", "failure") and node.get("type") != "interrupted":

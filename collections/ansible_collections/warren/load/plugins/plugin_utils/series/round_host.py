@@ -57,29 +57,29 @@ class RoundHost:
         self._call, self._cluster, self._programs, self._context = call, cluster, programs, context
         self._name, self._run_id = cluster["generator"], work_folder.PREFIX + secrets.token_hex(4)
         self.work_dir = f"{cluster['dir']}/runs/{self._run_id}"
-        self._place = {"work_dir": self.work_dir, "lock_file": cluster["lock_file"]}
+        self._paths = {"work_dir": self.work_dir, "lock_file": cluster["lock_file"]}
         self._locked = False
 
     def obstacles(self) -> list[Obstacle]:
         """Return the reasons why the host cannot run two clusters. Raises ResultsError."""
         name = "this machine" if self._cluster["local"] else self._name
-        return [Obstacle(f"{name} {reason}", remedy) for reason, remedy in self._checked["obstacles"]]
+        return [Obstacle(f"{name} {reason}", remedy) for reason, remedy in self._check_result["obstacles"]]
 
     def refuse_running_nodes(self) -> None:
         """Raise ResultsError if Warren runs on an inventory's host. The rounds would take the CPUs from it."""
-        if not self._cluster["sandbox"] and (nodes := self._checked["nodes"]):
+        if not self._cluster["sandbox"] and (nodes := self._check_result["nodes"]):
             raise ResultsError(
                 f"Warren is running on {self._name} (process {nodes[0]}), and ab.yml needs that host for itself: "
                 "stop it, or put another host first in the group generators."
             )
 
     @functools.cached_property
-    def _checked(self) -> Result:
-        return self._require("_round_host", {"state": "checked", **self._place})
+    def _check_result(self) -> Result:
+        return self._require("_round_host", {"state": "checked", **self._paths})
 
     @functools.cached_property
     def installed(self) -> Installed:
-        """Raises ResultsError."""
+        """What the rounds need on the host. The first use locks the host and installs it. Raises ResultsError."""
         cluster, self._locked = self._cluster, True
         lock = {"cluster": cluster["name"], "run_id": self._run_id, "expiry": LOCK_EXPIRY}
         self._require("run_lock", {"path": cluster["lock_file"], "runs_dir": f"{cluster['dir']}/runs", **lock})
@@ -118,9 +118,9 @@ class RoundHost:
         return str(self._require("python_libraries", arguments)["python"])
 
     def run(self, spec: Spec, on_status: Callable[[Result], None]) -> dict[str, SideResult]:
-        """Run a round. Raises StoppedError if it fails for a reason that is not Warren's."""
+        """Run a round, and return each side's result. Raises StoppedError if a failure is not Warren's fault."""
         arguments = {"spec": spec | {"kinds": ""}, "kinds": spec["kinds"], "deadline": DEADLINE + spec["seconds"]}
-        result = self._call("_round", arguments | self._place, self.installed.python, on_status)
+        result = self._call("_round", arguments | self._paths, self.installed.python, on_status)
         if result.get("failed"):
             raise StoppedError(f"A round failed on {self._name}: {str(result.get('msg')).rstrip('.')}.")
         return result["sides"]
@@ -128,9 +128,10 @@ class RoundHost:
     def close(self) -> None:
         """Remove the comparison's folder and its lock. If the host does not answer, its last round does that."""
         if self._locked:
-            self._call("_round_host", {"state": "absent", **self._place})
+            self._call("_round_host", {"state": "absent", **self._paths})
 
     def _require(self, module: str, arguments: Result) -> Result:
+        """Run a module on the host, and return its result. Raises ResultsError if it fails."""
         result = self._call(module, arguments)
         if result.get("failed"):
             raise ResultsError(str(result.get("msg")))

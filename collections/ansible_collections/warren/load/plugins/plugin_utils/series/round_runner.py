@@ -98,7 +98,7 @@ class Rounds:
         objectives = self._context[2].load_from_file(f"{COLLECTION}/roles/load/files/objectives.yml", unsafe=True)
         documents = {}
         for side in (side for side in spec["sides"] if side["name"] in sides):
-            run_facts = self._known(batch, side, reads_back=bool(spec["read_back"]))
+            run_facts = self._run_facts(batch, side, reads_back=bool(spec["read_back"]))
             run_facts.run.update(started=started, finished=_now().isoformat(), seed=spec["seed"])
             documents[side["name"]] = round_results.judge(sides[side["name"]], run_facts, objectives, self._secrets)
         _check_test_bed(list(documents.values()))
@@ -169,9 +169,9 @@ class Rounds:
         settings["environment"] = {"GODEBUG": f"memprofilerate={rate}"} if rate else {}
         return side_spec(name, f"{_now():%Y%m%d-%H%M%S}-{secrets.token_hex(2)}", settings, program, self._context)
 
-    def _known(self, batch: Batch, side: SideSpec, *, reads_back: bool) -> round_results.Known:
+    def _run_facts(self, batch: Batch, side: SideSpec, *, reads_back: bool) -> round_results.Known:
         cluster, load, program_side = self._cluster, batch.load, batch.program_of(side["name"])
-        program, recorded_inputs = self._host.installed.programs[program_side], self._recorded
+        program, recorded_inputs = self._host.installed.programs[program_side], self._recorded_inputs
         run: Measurements = {
             "id": side["id"],
             "cluster": cluster["name"],
@@ -206,7 +206,7 @@ class Rounds:
         return round_results.Known(run, environment, marks, reads_back)
 
     @functools.cached_property
-    def _recorded(self) -> dict[str, t.Any]:
+    def _recorded_inputs(self) -> dict[str, t.Any]:
         return recorded.settings_and_digests(*self._context, self._cluster)
 
     @functools.cached_property

@@ -66,6 +66,8 @@ class SideBySide:
         return ""
 
     def _drive(self, batch: Batch, label: str = "", is_decided: Callable[[], bool] = lambda: False) -> str:
+        """Run a batch's remaining rounds. Return the reason if they stopped early, else ""."""
+
         def play(specs: list[RunSpec], progress: Progress) -> int:
             self.rounds.play(batch, specs[0].log, functools.partial(self.display.on_output, progress))
             self.display.on_end(progress)

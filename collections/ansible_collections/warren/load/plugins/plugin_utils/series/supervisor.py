@@ -90,6 +90,7 @@ def _served(variables: str) -> t.Iterator[list[str]]:
 
 
 def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
+    """Run a playbook, pass each line to ``relay``, and return the exit code. Kill it once ``cancel`` returns True."""
     # Never auto-confirm the prompts of cleanup.yml, or it could stop another user's run.
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
     # Do not use ansible-runner: it always writes the environment and the arguments to a file, secrets included.

@@ -137,9 +137,9 @@ class Images:
             twin_tag = reference.removesuffix(UPDATE_SUFFIX)
         else:
             twin_tag = reference + UPDATE_SUFFIX
-        return self._tagged(repository, reference) or self._tagged(repository, twin_tag)
+        return self._digest_of_tag(repository, reference) or self._digest_of_tag(repository, twin_tag)
 
-    def _tagged(self, repository: str, reference: str) -> str:
+    def _digest_of_tag(self, repository: str, reference: str) -> str:
         full_name = f"{repository}:{reference}"
         candidates = (
             *([prefix + full_name] for prefix in IMPLIED_PREFIXES),
@@ -188,9 +188,8 @@ class Images:
             image = self._pullable_part(descriptor)
             if not self._is_attachment(descriptor):
                 annotations = descriptor.get("annotations") or {}
-                listed_names.append(
-                    name := str(annotations.get(FULL_NAME) or annotations.get(NAME) or descriptor["digest"])
-                )
+                name = str(annotations.get(FULL_NAME) or annotations.get(NAME) or descriptor["digest"])
+                listed_names.append(name)
                 if image:
                     images.setdefault(name, {})[image["digest"]] = image
         for name, variants in images.items():
@@ -258,7 +257,7 @@ class Images:
         return {"platform": platform, **descriptor} if platform else descriptor
 
     def _add_manifest(self, fields: dict[str, Any], kind: str) -> Descriptor:
-        """Generate a manifest or an index that the archive does not have."""
+        """Generate a manifest or an index that the archive does not have, and return its descriptor."""
         document: dict[str, Any] = {"schemaVersion": 2, "mediaType": f"{OCI}{kind}.v1+json", **fields}
         content = json.dumps(document).encode()
         digest = f"sha256:{hashlib.sha256(content).hexdigest()}"
@@ -294,7 +293,7 @@ class Handler(BoundedHandler):
 
     protocol_version = "HTTP/1.1"
     images: Images
-    reading = threading.Lock()
+    reload_lock = threading.Lock()
 
     def do_GET(self) -> None:  # noqa: N802
         self._respond(with_body=True)
@@ -325,7 +324,7 @@ class Handler(BoundedHandler):
     @classmethod
     def _current_images(cls) -> Images:
         """Return the archive's images, reloading the archive first if the file has changed."""
-        with cls.reading:
+        with cls.reload_lock:
             if cls.images.has_changed():
                 cls.images = Images(cls.images.path)
             return cls.images
@@ -357,9 +356,7 @@ class Handler(BoundedHandler):
 def _decompressed(stream: IO[bytes], path: str) -> IO[bytes]:
     """Return ``stream`` if it is not compressed, or else an unnamed temporary file with its content."""
     head = os.pread(stream.fileno(), 10, 0)
-    module_and_program = next(
-        (module_and_program for pattern, module_and_program in COMPRESSIONS.items() if re.match(pattern, head)), None
-    )
+    module_and_program = next((pair for pattern, pair in COMPRESSIONS.items() if re.match(pattern, head)), None)
     if module_and_program is None:
         return stream
     # Prefer /var/tmp, because /tmp is often in memory, which the containers need.

@@ -74,7 +74,7 @@ class MeasuredCosts:
         self.rates = rates
         self._clock = clock
         self._queue: deque[asyncio.Future[None]] = deque()
-        self._runner: asyncio.Task[None] | None = None
+        self._drain_task: asyncio.Task[None] | None = None
         self._free_at = 0.0
         self._scanned = 0.0  # seconds recently spent scanning, with exponential decay
         self._scanned_at = 0.0
@@ -96,8 +96,8 @@ class MeasuredCosts:
         """Queue for the simulated disk, and wait for as long as one commit takes."""
         turn: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._queue.append(turn)
-        if self._runner is None or self._runner.done():
-            self._runner = asyncio.create_task(self._drain_queue())
+        if self._drain_task is None or self._drain_task.done():
+            self._drain_task = asyncio.create_task(self._drain_queue())
         await turn
 
     async def _drain_queue(self) -> None:

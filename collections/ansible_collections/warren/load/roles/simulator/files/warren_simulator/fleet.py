@@ -142,14 +142,14 @@ class Fleet:
             worker.on_change = self._log.add if self._log else None
             worker.on_exit = self._log.add_exit if self._log else None
         self._started = time.monotonic()
-        self._deadline = max(MIN_CALL_TIMEOUT, CALL_DEADLINE / options.clock_factor)
+        self._call_timeout = max(MIN_CALL_TIMEOUT, CALL_DEADLINE / options.clock_factor)
         self._address = options.manager
         self._stop = asyncio.Event()
         self._switch_lock = asyncio.Lock()
         self._search = LeaderSearch(options.managers, options.security)
         self._next_search = 0.0  # as a time.monotonic() value
-        self._has_choice = bool(set(options.managers.values()) - {options.manager})
-        self._follows = self._has_choice and FAILOVER.id in options.behaviour.repairs
+        self._has_other_managers = bool(set(options.managers.values()) - {options.manager})
+        self._follows_leader = self._has_other_managers and FAILOVER.id in options.behaviour.repairs
         self._call_failed = asyncio.Event()
         self._stranded_calls = 0  # calls that failed while the workers would not try another manager
         self._refusal: WarrenError | None = None  # the last answer to a registration since one succeeded
@@ -198,7 +198,7 @@ class Fleet:
             await self._register_all(dialect)
             if not self._stop.is_set():
                 tasks += self._start_timers()
-                tasks += [asyncio.create_task(self._follow_leader())] if self._follows else []
+                tasks += [asyncio.create_task(self._follow_leader())] if self._follows_leader else []
                 summary = f"Hollow workers are running: {len(self.registered)} registered with {self._address}."
                 for line in (self.options.ready_text or summary).splitlines():
                     self.say(line)
@@ -298,7 +298,7 @@ class Fleet:
     async def _switch_to_leader(self, failed_address: str, raft_address: str | None = None) -> None:
         """Switch from ``failed_address`` to the leader, if any. ``raft_address`` is the leader that it named."""
         async with self._switch_lock:
-            if not self._has_choice or self._address != failed_address or time.monotonic() < self._next_search:
+            if not self._has_other_managers or self._address != failed_address or time.monotonic() < self._next_search:
                 return
             if leader := self.options.managers.get(raft_address or "") or await self._search.find():
                 try:
@@ -360,16 +360,17 @@ class Fleet:
                 next_tick += lag // interval * interval
 
     async def _call(self, method: str, request: bytes, kind: str, node_id: str) -> bytes | None:
+        """Make a worker's call, and return the reply, or None if it failed. ``kind`` is "heartbeats" or "polls"."""
         counts: Counts = getattr(self, kind)
         counts.sent += 1
         started, connection = time.monotonic(), self._connections[node_id]
         if connection.address != self._address:  # each worker moves on its own timer, which spreads the handshakes
             connection.move(self._address, self._resolved)
         try:
-            reply = await connection.call(method, request, self._deadline)
+            reply = await connection.call(method, request, self._call_timeout)
         except WarrenError as error:
             self._call_failed.set()
-            if self._has_choice and not self._follows:
+            if self._has_other_managers and not self._follows_leader:
                 self._stranded_calls += 1
             self.times.add_failure(method, error)
             counts.failed += 1

@@ -121,7 +121,8 @@ class HollowWorker:
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
         self._random = random.Random(f"{seed}/{node_id}")
         self._leaks_shutdowns = STOP_REPORTS.id not in behaviour.repairs or "leaked-shutdown" in behaviour.defects
-        self._due: list[tuple[float, str]] = []  # heap of (due time, container id) of the containers' next changes
+        # Heap of (due time, container id) of the containers' next changes.
+        self._change_queue: list[tuple[float, str]] = []
         self._last_reply: bytes | None = None
         self._empty_beat = EncodedHeartbeat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
         # Cached heartbeat with all container states, which is slow to encode.
@@ -146,7 +147,7 @@ class HollowWorker:
                     self._note_foreign(record)
                 elif record.desired_state == "running" and container is None:
                     exits = run_id_of_failing(record.service_name) is not None
-                    self._hold(record.id, LocalContainer(PENDING, record.image, exits=exits))
+                    self._put_container(record.id, LocalContainer(PENDING, record.image, exits=exits))
                     self._start(record.id, record.image, now)
                 elif record.desired_state == "shutdown":
                     self._stop(record.id, container, record.actual_state, now)
@@ -191,7 +192,7 @@ class HollowWorker:
     def _stop(self, container_id: str, container: LocalContainer | None, actual: str, now: float) -> None:
         if container is None:
             if not self._leaks_shutdowns and actual != COMPLETE:
-                self._hold(container_id, LocalContainer(COMPLETE, stopped=True))
+                self._put_container(container_id, LocalContainer(COMPLETE, stopped=True))
         elif not (container.stopping or container.stopped):
             container.stopping = True
             self._begin_stop(container_id, now)
@@ -200,19 +201,19 @@ class HollowWorker:
         self._schedule(container_id, now + STOP_TIME)
 
     def _finish_stop(self, container_id: str, now: float) -> None:
-        self._hold(container_id, LocalContainer(COMPLETE, stopped=True, exits=self.held[container_id].exits))
+        self._put_container(container_id, LocalContainer(COMPLETE, stopped=True, exits=self.held[container_id].exits))
         if self._leaks_shutdowns:
             self._schedule(container_id, now + STOPPED_RETENTION)
 
     def _schedule(self, container_id: str, due: float) -> None:
         """Schedule a container's next change, in place of any that was scheduled before."""
         self.held[container_id].due = due
-        heapq.heappush(self._due, (due, container_id))
+        heapq.heappush(self._change_queue, (due, container_id))
 
     def advance(self, now: float) -> None:
         """Advance to time ``now``: start, fail, stop and forget the containers that are due."""
-        while self._due and self._due[0][0] <= now:
-            due, container_id = heapq.heappop(self._due)
+        while self._change_queue and self._change_queue[0][0] <= now:
+            due, container_id = heapq.heappop(self._change_queue)
             container = self.held.get(container_id)
             if container is None or container.due != due:
                 continue
@@ -247,7 +248,7 @@ class HollowWorker:
         """Set a container's state, unless the container has been stopped or forgotten."""
         container = self.held.get(container_id)
         if container is not None and not container.stopped:
-            self._hold(container_id, dataclasses.replace(container, state=state, sent=False, reported=False))
+            self._put_container(container_id, dataclasses.replace(container, state=state, sent=False, reported=False))
 
     def _state_after_start(self, image: str) -> str:
         if "pull-failure" in self.behaviour.defects and not has_registry(image):
@@ -257,7 +258,7 @@ class HollowWorker:
             return COMPLETE
         return FAILED if self._random.random() < self.behaviour.fail_fraction else RUNNING
 
-    def _hold(self, container_id: str, container: LocalContainer) -> None:
+    def _put_container(self, container_id: str, container: LocalContainer) -> None:
         if before := self.held.get(container_id):
             self.states[before.state] -= 1
         self.states[container.state] += 1
@@ -291,9 +292,8 @@ class HollowWorker:
         if not self.held:
             return [self._empty_beat]
         if quiet:
-            return [
-                self._encode_beat(name for name, container in self.held.items() if container.exits or container.stopped)
-            ]
+            ids = (name for name, container in self.held.items() if container.exits or container.stopped)
+            return [self._encode_beat(ids)]
         if self.behaviour.heartbeats == "full":
             if self._full_beat is None:
                 self._full_beat = self._encode_beat(self.held)

@@ -47,6 +47,7 @@ class LeaderSearch:
             await asyncio.gather(*questions, return_exceptions=True)
 
     async def _ask(self, address: str) -> str | None:
+        """Return ``address`` if the manager there says that it leads, or else None."""
         try:
             if address not in self._clients:
                 resolved = await self.resolved(address)
@@ -62,9 +63,8 @@ class LeaderSearch:
             members.Listed(api, api, raft, self._resolved.get(api, PLAINTEXT).certificate)
             for raft, api in self._managers.items()
         ]
-        ids = await asyncio.to_thread(
-            members.match, listed_managers, {server.id: server.address for server in info.servers}
-        )
+        raft_addresses = {server.id: server.address for server in info.servers}
+        ids = await asyncio.to_thread(members.match, listed_managers, raft_addresses)
         return address if ids.get(address) == info.leader_id else None
 
     async def close(self) -> None:

@@ -74,7 +74,7 @@ class Manager:
             self.metrics.observe("warren_raft_commit_duration_seconds", time.perf_counter() - start)
 
     async def try_commit_all(self, commands: list[Command]) -> bool:
-        """Commit ``commands``, in batches if the cost model allows. Return False if leadership is lost."""
+        """Commit ``commands``, in batches if the cost model allows. Return True, or False if leadership is lost."""
         step = MAX_COMMANDS_PER_ENTRY if self.costs.batches else 1
         try:
             for start in range(0, len(commands), step):

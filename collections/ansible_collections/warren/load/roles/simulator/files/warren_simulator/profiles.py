@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
 SAMPLE_PERIOD = 0.01  # seconds between CPU samples, which matches pprof's 100 Hz
-DEEPEST = 64
+MAX_STACK_DEPTH = 64
 
 Stack = tuple[tuple[str, str, int], ...]  # (function, file, line), innermost first
 
@@ -161,7 +161,7 @@ def _function_name(code: types.CodeType) -> str:
 
 def _stack(frame: types.FrameType | None) -> Stack:
     stack: list[tuple[str, str, int]] = []
-    while frame is not None and len(stack) < DEEPEST:
+    while frame is not None and len(stack) < MAX_STACK_DEPTH:
         code = frame.f_code
         stack.append((_function_name(code), code.co_filename, frame.f_lineno or 0))
         frame = frame.f_back

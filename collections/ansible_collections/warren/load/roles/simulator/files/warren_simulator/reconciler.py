@@ -72,8 +72,8 @@ class Reconciler:
                 self._orphans.add(record_id)
         return record_id in self._orphans
 
-    def _delete_healthy_record(self) -> list[Command]:
-        """Return a command that deletes a healthy container's record, to simulate the bug `collect`."""
+    def _plan_healthy_delete(self) -> list[Command]:
+        """Return a list with a command that deletes a healthy container's record (the bug `collect`), or []."""
         manager = self._manager
         if "collect" not in manager.defects:
             return []
@@ -97,7 +97,7 @@ class Reconciler:
                 await manager.try_commit_all(plan_nodes(manager.store, time.time_ns(), down_after))
             await manager.costs.scan(2 * len(manager.store.containers), loop=True)
             commands = (
-                plan_containers(manager.store, stranded="stranded" in manager.defects) + self._delete_healthy_record()
+                plan_containers(manager.store, stranded="stranded" in manager.defects) + self._plan_healthy_delete()
             )
             await manager.try_commit_all([command for command in commands if not self._deletes_orphan(command)])
         manager.metrics.observe("warren_reconciliation_duration_seconds", time.perf_counter() - start)

@@ -142,7 +142,7 @@ class Scheduler:
                 commands = plan_global(service, node_ids, containers)
             else:
                 spread = "placement" in manager.defects.repairs
-                withheld = int(self._is_older(service, "short-handed"))
+                withheld = int(self._is_past_defect_age(service, "short-handed"))
                 withheld -= int(manager.defects.switches.get("extra-replica", 0))
                 if "stuck-scale" in manager.defects:
                     withheld += service.replicas - self._initial_replicas.setdefault(service.id, service.replicas)
@@ -177,7 +177,7 @@ class Scheduler:
         defects = self._manager.defects
         return defect in defects and _age(service) < defects.number(defect)
 
-    def _is_older(self, service: t.Any, defect: str) -> bool:
+    def _is_past_defect_age(self, service: t.Any, defect: str) -> bool:
         defects = self._manager.defects
         return defect in defects and _age(service) >= defects.number(defect)
 

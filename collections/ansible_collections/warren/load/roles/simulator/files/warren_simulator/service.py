@@ -183,7 +183,7 @@ class Service:
 
     # -- services
 
-    def _stored_service(self, request: t.Any) -> t.Any:
+    def _build_service_record(self, request: t.Any) -> t.Any:
         """Build the service record that Warren stores for a CreateServiceRequest.
 
         Warren drops the command, the volumes, the stop timeout, and all but three of the update settings.
@@ -222,7 +222,7 @@ class Service:
         try:
             self._require_leader()
             await self._hold_lock("list-lock")
-            service = self._stored_service(request)
+            service = self._build_service_record(request)
             encoded = service.SerializeToString()
             self.creates += 1
             if defects.triggers("refused-create", self.creates) or self.manager.limits.refuses_create():

@@ -46,6 +46,8 @@ class _Peer:
     """The leader's replication state for one follower.
 
     ``awaited`` is the sequence number of the message that the follower has not yet answered, or 0 if there is none.
+    ``next`` is the index of the next entry to send, and ``match`` that of the last entry that the follower is known to
+    have. ``heard`` is the time of its last reply.
     """
 
     next: int
@@ -76,7 +78,7 @@ class Core:
         self.members = frozenset(members)
         self.outbox: list[tuple[str, Message]] = []
         self.restored: bytes | None = None  # a snapshot that the caller must load before calling committed()
-        self._state = state
+        self._take_snapshot = state
         self._random = rng
         self._applied_members = self.members  # the membership as of the last applied entry
         self._voted_for = ""
@@ -120,9 +122,9 @@ class Core:
         if isinstance(message, Vote):
             self._on_vote(now, sender, message)
         elif isinstance(message, VoteReply):
-            self._on_voted(now, sender, message)
+            self._on_vote_reply(now, sender, message)
         elif isinstance(message, AppendReply):
-            self._on_appended(now, sender, message)
+            self._on_append_reply(now, sender, message)
         elif message.term < self.term:
             self.outbox.append((sender, AppendReply(self.term, message.number, False, self.commit)))
         else:
@@ -231,7 +233,7 @@ class Core:
                 self.wake_at = now + self._random.uniform(*ELECTION_TIMEOUT)
         self.outbox.append((sender, VoteReply(message.term if granted else self.term, message.pre_vote, granted)))
 
-    def _on_voted(self, now: float, sender: str, message: VoteReply) -> None:
+    def _on_vote_reply(self, now: float, sender: str, message: VoteReply) -> None:
         if not message.granted:
             if message.term > self.term:
                 self._follow(message.term, "", now)
@@ -257,7 +259,8 @@ class Core:
             term = log.term(self.applied)
             assert term is not None
             members = tuple(sorted(self._applied_members))
-            message: Message = Snapshot(self.term, self._message_number, self.applied, term, members, self._state())
+            state = self._take_snapshot()
+            message: Message = Snapshot(self.term, self._message_number, self.applied, term, members, state)
         else:
             previous = max(peer.next - 1, log.start)
             term = log.term(previous)
@@ -268,7 +271,7 @@ class Core:
             peer.awaited = self._message_number
         self.outbox.append((name, message))
 
-    def _on_appended(self, now: float, sender: str, message: AppendReply) -> None:
+    def _on_append_reply(self, now: float, sender: str, message: AppendReply) -> None:
         if message.term > self.term:
             self._follow(message.term, "", now)
         peer = self._peers.get(sender)
@@ -293,6 +296,7 @@ class Core:
     # -- log replication: follower side
 
     def _append_entries(self, message: Append) -> tuple[bool, int]:
+        """Append the leader's entries. Return ``(True, last matching index)`` or ``(False, index to retry from)``."""
         log, previous, entries = self.log, message.previous, message.entries
         if previous < log.start:  # compacted entries were committed, so they must match the leader's
             entries = entries[log.start - previous :]
@@ -315,6 +319,7 @@ class Core:
         return True, last_index
 
     def _install_snapshot(self, message: Snapshot) -> tuple[bool, int]:
+        """Adopt the leader's snapshot, unless the log covers it. Return ``(True, last matching index)``."""
         if message.last <= self.commit:
             return True, self.commit
         if self.log.term(message.last) == message.last_term:

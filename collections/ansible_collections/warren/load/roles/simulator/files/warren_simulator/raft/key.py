@@ -12,7 +12,7 @@ import secrets
 import stat
 from pathlib import Path
 
-FORM = re.compile(r"[0-9a-f]{64}")
+KEY_PATTERN = re.compile(r"[0-9a-f]{64}")
 
 
 class KeyFileError(Exception):
@@ -54,6 +54,6 @@ def read_key(path: Path) -> bytes:
             f"--raft-key-file {path} must be owned by the user who runs the manager, and readable by nobody else: "
             "chown it, and chmod it to 600"
         )
-    if not FORM.fullmatch(text):
+    if not KEY_PATTERN.fullmatch(text):
         raise KeyFileError(f"--raft-key-file {path} does not hold 64 hex digits: copy it from the first manager again")
     return bytes.fromhex(text)

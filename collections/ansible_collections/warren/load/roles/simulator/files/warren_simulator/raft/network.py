@@ -26,8 +26,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 MAGIC = b"warrenR1"
-NONCE = CODE = 32
-LIFE = 8
+NONCE = CODE = 32  # bytes of a nonce, and of an HMAC
+LIFE = 8  # bytes of the random id of a process
 HELLO = len(MAGIC) + NONCE
 ANSWER = NONCE + LIFE + CODE
 HEAD = struct.Struct(">I")
