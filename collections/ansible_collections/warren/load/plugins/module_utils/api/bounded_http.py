@@ -25,12 +25,12 @@ class _LimitedReader:
 
     def __init__(self, stream: t.Any) -> None:
         self._stream = stream
-        self.left = MAX_REQUEST_BYTES
+        self.bytes_left = MAX_REQUEST_BYTES
 
     def readline(self, limit: int = -1) -> bytes:
-        line: bytes = self._stream.readline(self.left if limit < 0 else min(limit, self.left))
-        self.left -= len(line)
-        if not self.left:
+        line: bytes = self._stream.readline(self.bytes_left if limit < 0 else min(limit, self.bytes_left))
+        self.bytes_left -= len(line)
+        if not self.bytes_left:
             raise TimeoutError("the request is too large")  # TimeoutError makes the handler close the connection
         return line
 
@@ -51,11 +51,11 @@ class BoundedHandler(BaseHTTPRequestHandler):
 
     def handle_one_request(self) -> None:
         """Reset the size limit, then handle the connection's next request."""
-        t.cast("_LimitedReader", self.rfile).left = MAX_REQUEST_BYTES
+        t.cast("_LimitedReader", self.rfile).bytes_left = MAX_REQUEST_BYTES
         super().handle_one_request()
 
     def parse_request(self) -> bool:
-        """Parse the request. If it is valid, mark the connection as active, which protects it from eviction."""
+        """Parse the request, and return whether it is valid. A valid one protects its connection from eviction."""
         is_valid = super().parse_request()
         if is_valid:
             self.server.mark_active(self.connection)
@@ -73,36 +73,36 @@ class BoundedServer(ThreadingHTTPServer):
 
     def __init__(self, address: tuple[str, int], handler: type[BoundedHandler]) -> None:
         self._lock = threading.Lock()
-        self._open: dict[t.Any, bool] = {}  # connection -> whether it has sent a request
+        self._is_active: dict[t.Any, bool] = {}  # connection -> whether it has sent a request
         super().__init__(address, handler)
 
     def mark_active(self, connection: t.Any) -> None:
         """Record that ``connection`` has sent a complete request."""
         with self._lock:
-            if connection in self._open:
-                self._open[connection] = True
+            if connection in self._is_active:
+                self._is_active[connection] = True
 
     def verify_request(self, request: t.Any, client_address: t.Any) -> bool:
         """Admit a new connection, closing an idle one if at the limit. Return False if all connections are busy."""
         with self._lock:
-            if len(self._open) >= MAX_CONNECTIONS:
+            if len(self._is_active) >= MAX_CONNECTIONS:
                 idle_connection = next(
-                    (connection for connection, is_active in self._open.items() if not is_active), None
+                    (connection for connection, active in self._is_active.items() if not active), None
                 )
                 if idle_connection is None:
                     return False
-                del self._open[idle_connection]
+                del self._is_active[idle_connection]
                 try:
                     idle_connection.shutdown(socket.SHUT_RDWR)  # this ends the idle connection's handler thread
                 except OSError:
                     pass
-            self._open[request] = False
+            self._is_active[request] = False
         return True
 
     def shutdown_request(self, request: t.Any) -> None:
         """Close a connection and stop tracking it."""
         with self._lock:
-            self._open.pop(request, None)
+            self._is_active.pop(request, None)
         super().shutdown_request(request)
 
     def handle_error(self, request: t.Any, client_address: t.Any) -> None:

@@ -62,9 +62,9 @@ class CallTimes:
             self.add_failure(method, error)
 
     def add_failure(self, method: str, error: WarrenError) -> None:
-        _count(self._failed[method], text_of(error), 1)
+        _count_message(self._failed[method], text_of(error), 1)
         if not is_transient(error):
-            _count(self._refused[method], str(error), 1)
+            _count_message(self._refused[method], str(error), 1)
 
     def add_many(self, method: str, times: Iterable[float], errors: Mapping[str, int], *, judged: bool = True) -> None:
         """Record a batch of calls that were timed elsewhere.
@@ -75,18 +75,18 @@ class CallTimes:
         """
         self._answered[method].update(map(_bucket, times))
         for text, count in errors.items():
-            _count(self._failed[method], text, count)
+            _count_message(self._failed[method], text, count)
             if not judged and REFUSAL in facts_of(text):
-                _count(self._refused[method], str(text), count)
+                _count_message(self._refused[method], str(text), count)
 
     def add_hung(self, method: str, errors: Mapping[str, int]) -> None:
         """Count the errors of a call that timed out or lost its connection on every retry as Warren's fault."""
         for text, count in errors.items():
-            _count(self._refused[method], text, count)
+            _count_message(self._refused[method], text, count)
 
     def add_wrong(self, method: str, defect: str) -> None:
         """Record that the reply to an earlier call has turned out to be wrong."""
-        _count(self._wrong[method], defect, 1)
+        _count_message(self._wrong[method], defect, 1)
 
     def counts(self) -> dict[str, Counts]:
         return {
@@ -142,5 +142,6 @@ def _bucket(ms: float) -> int:
     return round(math.log(max(MIN_LATENCY_MS, ms)) * LOG_RESOLUTION)
 
 
-def _count(counts: Counter[str], text: str, times: int) -> None:
+def _count_message(counts: Counter[str], text: str, times: int) -> None:
+    """Add ``times`` to a message's count. Beyond MAX_ERROR_MESSAGES, new messages count as "other errors"."""
     counts[text if text in counts or len(counts) < MAX_ERROR_MESSAGES else "other errors"] += times

@@ -285,10 +285,8 @@ def _certificate_names(address: str, name: str, context: ssl.SSLContext, timeout
                 alt_names = (tls.getpeercert() or {}).get("subjectAltName", ())
         except OSError:
             alt_names = ()
-    return (
-        untrusted.sanitise_line(", ".join(str(value) for _kind, value in t.cast("t.Any", alt_names))[:200])
-        or "no other"
-    )
+    names_text = ", ".join(str(value) for _kind, value in t.cast("t.Any", alt_names))
+    return untrusted.sanitise_line(names_text[:200]) or "no other"
 
 
 def _rejection_message(address: str, ca_file: str | None, error: ssl.SSLCertVerificationError) -> str:
@@ -379,7 +377,7 @@ def _check_or_save_pin(address: str, digest: str, pin_file: str) -> bool:
 
 
 def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
-    """Detect whether ``address`` speaks TLS or plaintext, and verify the server as ``security`` requires.
+    """Return the connection settings for ``address``: detect TLS or plaintext, and verify it as ``security`` requires.
 
     Blocks for up to a few times ``timeout`` seconds. Raises Unreachable if nothing answers, and SecurityError, with the
     remedy, if the server does not match the settings.

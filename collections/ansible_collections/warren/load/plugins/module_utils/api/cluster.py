@@ -87,8 +87,8 @@ class Cluster:
         self.clients: dict[str, Client] = {}
         self._node_ids: dict[str, str] = {}  # of the managers that have been identified, by name
         self._leader: str | None = None
-        self._listed = frozenset(self.managers)
-        self._replaced: list[Client] = []  # still open, because closing would cancel other tasks' calls
+        self._listed_names = frozenset(self.managers)
+        self._replaced_clients: list[Client] = []  # still open, because closing would cancel other tasks' calls
 
     @classmethod
     async def connect(
@@ -121,7 +121,7 @@ class Cluster:
         else:
             cluster.dialect = Dialect(dialect)
         for name in cluster.resolved:
-            cluster._open(name)
+            cluster._open_client(name)
         return cluster
 
     async def __aenter__(self) -> Cluster:
@@ -132,15 +132,15 @@ class Cluster:
 
     async def close(self) -> None:
         """Close every connection."""
-        await asyncio.gather(*(client.close() for client in (*self.clients.values(), *self._replaced)))
+        await asyncio.gather(*(client.close() for client in (*self.clients.values(), *self._replaced_clients)))
 
-    def _open(self, name: str) -> Client:
+    def _open_client(self, name: str) -> Client:
         client = Client(self.managers[name].api_address, self.resolved[name], self.dialect, name=name)
         self.clients[name] = client
         return client
 
     async def reconnect(self, seconds: float) -> bool:
-        """Open new connections until a manager answers on one, and use that. Return False after ``seconds``.
+        """Open new connections until a manager answers on one, and use it. Return whether one did within ``seconds``.
 
         After a network cut, TCP backs off on an old connection, and on an old attempt to connect, for about as long as
         the cut has lasted. So a new attempt starts every RECONNECT_INTERVAL.
@@ -165,7 +165,7 @@ class Cluster:
             for finished in asyncio.as_completed(attempts):
                 if client := await finished:
                     new_clients.remove(client)
-                    self._replaced.append(self.clients[client.name])
+                    self._replaced_clients.append(self.clients[client.name])
                     self.clients[client.name] = client
                     return True
             return False
@@ -178,11 +178,11 @@ class Cluster:
         """Return a manager's client, connecting first if necessary. Raises Unreachable or SecurityError."""
         if name not in self.clients:
             address = self.managers[name].api_address
-            first_use = name in self._listed or self.security.may_pin
+            first_use = name in self._listed_names or self.security.may_pin
             security = dataclasses.replace(self.security, first_use=first_use)
             self.resolved[name] = await asyncio.to_thread(resolve, address, security, 2.0)
             if name not in self.clients:  # another task may have connected during the await
-                self._open(name)
+                self._open_client(name)
         return self.clients[name]
 
     async def info(self, manager: str | None = None, timeout: float = CALL_TIMEOUT) -> t.Any:
@@ -192,7 +192,7 @@ class Cluster:
     async def read(
         self, method: str, request: t.Any = None, manager: str | None = None, timeout: float = CALL_TIMEOUT
     ) -> t.Any:
-        """Send a read to ``manager``. By default, try the last known leader first, then the other managers."""
+        """Send a read to ``manager`` and return the response. By default, try the last known leader, then the rest."""
         if manager is not None:
             return await (await self.reach(manager)).call(method, request, timeout)
         last_error: WarrenError = Unreachable("no manager is connected", sent=False)
@@ -206,7 +206,7 @@ class Cluster:
                 last_error = error
         raise last_error
 
-    def _by_raft_address(self, raft_address: str | None) -> str | None:
+    def _name_by_raft_address(self, raft_address: str | None) -> str | None:
         for name, manager in self.managers.items():
             if raft_address and manager.raft_address == raft_address:
                 return name
@@ -230,9 +230,9 @@ class Cluster:
                 await asyncio.to_thread(members.match, unidentified, unmatched) if unidentified and unmatched else {}
             )
         for name, node in node_ids.items():
-            self._record(name, node, servers[node])
+            self._record_identity(name, node, servers[node])
 
-    def _record(self, name: str, node_id: str, raft_address: str) -> None:
+    def _record_identity(self, name: str, node_id: str, raft_address: str) -> None:
         self._node_ids[name] = node_id
         self.managers[name] = dataclasses.replace(self.managers[name], raft_address=raft_address)
 
@@ -244,12 +244,11 @@ class Cluster:
             return name
         # Behind NAT or a tunnel, the addresses do not identify the leader.
         unidentified = [name for name in self.managers if name not in self._node_ids]
-        accepts_writes = dict(
-            zip(unidentified, await asyncio.gather(*map(self._accepts_writes, unidentified)), strict=True)
-        )
+        probe_results = await asyncio.gather(*map(self._accepts_writes, unidentified))
+        accepts_writes = dict(zip(unidentified, probe_results, strict=True))
         if accepting := [name for name in unidentified if accepts_writes[name]]:
             if len(accepting) == 1:  # otherwise followers forward writes, and any of them will do
-                self._record(accepting[0], info.leader_id, info.leader_addr)
+                self._record_identity(accepting[0], info.leader_id, info.leader_addr)
             return str(info.leader_id) if info.leader_id in accepting else accepting[0]
         # A manager that does not answer may be a leader that has just died. Only the inventory can tell.
         for name in (name for name in unidentified if accepts_writes[name] is None):
@@ -290,7 +289,7 @@ class Cluster:
             )
         name = leader_id if leader_id and leader_id not in self.managers else raft_address
         self.managers[name] = Manager(name, f"{raft_address.rpartition(':')[0]}:{split_address(api_address)[1]}")
-        self._record(name, leader_id, raft_address)
+        self._record_identity(name, leader_id, raft_address)
         return name
 
     async def leader(self, deadline_s: float = 10.0) -> tuple[str, Client]:
@@ -335,13 +334,12 @@ class Cluster:
                 attempts += 1
                 sent_at = time.monotonic()
                 time_left = max(0.1, end - time.monotonic())
-                return Answer(
-                    await self._send(client, method, request, min(timeout, time_left)), name, attempts, redirects
-                )
+                response = await self._send(client, method, request, min(timeout, time_left))
+                return Answer(response, name, attempts, redirects)
             except NotLeader as error:
                 redirects += 1
                 last_error: WarrenError = error
-                named_leader = self._by_raft_address(error.raft_address)
+                named_leader = self._name_by_raft_address(error.raft_address)
                 # Managers with stale leader information could redirect us to each other forever.
                 # To break a redirect loop, ignore every second redirect and look up the leader again.
                 self._leader = named_leader if redirects % 2 else None

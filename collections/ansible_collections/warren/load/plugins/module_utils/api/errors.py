@@ -198,18 +198,19 @@ _TAKE_A_TOKEN = ("RequestCertificate", "JoinCluster")
 _DELETES = {"DeleteService": "service", "DeleteSecret": "secret", "DeleteVolume": "volume", "RemoveNode": "node"}
 
 
-def _innermost(code: str, details: str) -> tuple[str, str]:
-    """Return the code and the lower-case text of a forwarded call, or else those of the call itself."""
+def _innermost_status(code: str, details: str) -> tuple[str, str]:
+    """Return ``(code, lower-case text)`` of the forwarded call that ``details`` quotes, or else of the call itself."""
     wrapped = _WRAPPED.fullmatch(details)
     if wrapped and code not in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
         if wrapped[2] in ("Unavailable", "DeadlineExceeded", "Canceled"):
             return "ABORTED", wrapped[3].lower()  # our own connection is healthy
         if not wrapped[1] or _FORWARDING.search(wrapped[1]):
-            return _innermost(re.sub(r"\B(?=[A-Z])", "_", wrapped[2]).upper(), wrapped[3])
+            return _innermost_status(re.sub(r"\B(?=[A-Z])", "_", wrapped[2]).upper(), wrapped[3])
     return code, details.lower()
 
 
 def _leadership_kind(code: str, text: str) -> type[WarrenError] | None:
+    """Return the class of an error that concerns the leadership, or None for any other error."""
     if _UNKNOWN_OUTCOME.search(text) or (code != "UNAVAILABLE" and _FORWARDING.search(text) and _BROKEN.search(text)):
         return OutcomeUnknown
     if _NO_LEADER.search(text):
@@ -255,7 +256,7 @@ def _unreachable(details: str, method: str) -> Unreachable:
 def classify(code: str, details: str, method: str = "") -> WarrenError:
     """Return the typed error for a gRPC status. ``code`` is its name (``"UNKNOWN"``), ``details`` the server's text."""
     details = untrusted.sanitise_line(details[:MAX_ERROR_LENGTH])
-    kind = _kind(*_innermost(code, details))
+    kind = _kind(*_innermost_status(code, details))
     if kind is Unreachable:
         return _unreachable(details, method)
     if kind is NotLeader:
@@ -269,7 +270,7 @@ def is_already_deleted(error: WarrenError) -> bool:
     """Return whether a delete found nothing to delete. Both clients take that for a success with an empty reply."""
     if not isinstance(error, NotFound) or error.method not in _DELETES:
         return False
-    code, text = _innermost(error.code, error.details)
+    code, text = _innermost_status(error.code, error.details)
     return code == "NOT_FOUND" or _NOT_FOUND.findall(text)[-1:] == [_DELETES[error.method]]
 
 

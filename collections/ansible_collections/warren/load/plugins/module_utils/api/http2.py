@@ -173,7 +173,7 @@ class Connection(asyncio.Protocol):
         self._waiting = owner.waiting
         self._next_stream = 1
         self._leftover = b""  # received bytes of an incomplete frame
-        self._out: list[bytes] = []
+        self._send_buffer: list[bytes] = []
         self._flushing = False  # whether _flush() is already scheduled
         self._last_headers = b""  # the header block of the most recent reply
         self._reply_template: _ReplyTemplate | None = None
@@ -301,7 +301,7 @@ class Connection(asyncio.Protocol):
     # --- sending, cancelling and completing calls
 
     def send(self, call: Call) -> bool:
-        """Send a call, or return False if the server's limit on concurrent streams is reached.
+        """Send a call and return True, or return False if the server's limit on concurrent streams is reached.
 
         Data that exceeds the flow-control windows is sent later.
         """
@@ -314,7 +314,7 @@ class Connection(asyncio.Protocol):
         size = len(call.request.message)
         if size <= self._window and size <= self._stream_window and size <= FRAME_MAX:
             self._window -= size
-            self._out.append(stream.to_bytes(4, "big").join(call.request.frames))
+            self._send_buffer.append(stream.to_bytes(4, "big").join(call.request.frames))
             if not self._flushing:
                 self._write()
         else:
@@ -346,13 +346,13 @@ class Connection(asyncio.Protocol):
         if not self._flushing:
             self._flushing = True
             self.loop.call_soon(self._flush)
-        self._out += data
+        self._send_buffer += data
 
     def _flush(self) -> None:
         self._flushing = False
-        if self._out and self.transport and not self.lost:
-            self.transport.write(b"".join(self._out))
-        self._out.clear()
+        if self._send_buffer and self.transport and not self.lost:
+            self.transport.write(b"".join(self._send_buffer))
+        self._send_buffer.clear()
 
     def _pop_call(self, stream: int) -> Call | None:
         """Remove and return the call on a finished stream, or return None if the call was already removed."""

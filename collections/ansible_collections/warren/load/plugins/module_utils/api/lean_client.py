@@ -126,7 +126,7 @@ class LeanClient:
         self._context = _shared_tls_context(resolved) if resolved.tls else None
         self._connection: Connection | None = None  # the connection that takes new calls
         self._connections: list[Connection] = []  # all connections that may have calls in flight
-        self._opening: asyncio.Task[None] | None = None
+        self._reconnect_task: asyncio.Task[None] | None = None
         self._connect_error = ""  # the error of the last connection attempt; empty if it succeeded or none was made
         self._next_check_at = math.inf  # time of the next deadline check, in event loop time
         self._check_timer: asyncio.TimerHandle | None = None
@@ -140,8 +140,8 @@ class LeanClient:
 
     async def close(self) -> None:
         """Stop reconnecting, close the connections, and fail the calls in flight."""
-        if self._opening:
-            self._opening.cancel()
+        if self._reconnect_task:
+            self._reconnect_task.cancel()
         if self._check_timer:
             self._check_timer.cancel()
         self._connection = None
@@ -186,9 +186,9 @@ class LeanClient:
 
     def reconnect(self) -> None:
         """Send further calls on a new connection. Calls in flight stay on the old one until they end or time out."""
-        if self._opening:
-            self._opening.cancel()
-        self._connection, self._opening, self._connect_error = None, None, ""
+        if self._reconnect_task:
+            self._reconnect_task.cancel()
+        self._connection, self._reconnect_task, self._connect_error = None, None, ""
         self._reconnect()
 
     def move(self, address: str, resolved: Resolved) -> None:
@@ -200,8 +200,8 @@ class LeanClient:
             connection.end("the connection was closed")
 
     def _reconnect(self) -> None:
-        if self._opening is None or self._opening.done():
-            self._opening = asyncio.ensure_future(self._reopen())
+        if self._reconnect_task is None or self._reconnect_task.done():
+            self._reconnect_task = asyncio.ensure_future(self._reopen())
 
     async def _reopen(self) -> None:
         while self._connection is None:
@@ -248,10 +248,8 @@ class LeanClient:
             call = self.waiting[0]
             if not call.over:
                 now = self._connection.loop.time()
-                old_request = call.request
-                call.request = request(
-                    old_request.method, old_request.fields, _timeout_header(call.deadline - now), old_request.message
-                )
+                old_request, timeout_header = call.request, _timeout_header(call.deadline - now)
+                call.request = request(old_request.method, old_request.fields, timeout_header, old_request.message)
                 if not self._connection.send(call):
                     return
                 if not call.left:

@@ -63,7 +63,7 @@ def failed_creates(failed: int, sent: int, errors: Mapping[str, int]) -> Failure
     return Failure(cause="creates", of=WARREN, evidence=evidence, timed_out=TIMEOUT in facts_of(error))
 
 
-def _is_lateness(failure: Failure) -> bool:
+def _starvation_can_cause(failure: Failure) -> bool:
     return failure.get("timed_out", failure["cause"] not in CPU_INDEPENDENT_CAUSES)
 
 
@@ -79,7 +79,7 @@ def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
         excuse = f", while a manager waited {wait_percent:.0f} % of the time for a CPU that other programs used"
         failures = [
             Failure(cause=failure["cause"], of=CPU, evidence=failure["evidence"] + excuse)
-            if failure["of"] == WARREN and _is_lateness(failure)
+            if failure["of"] == WARREN and _starvation_can_cause(failure)
             else failure
             for failure in failures
         ]
@@ -87,9 +87,9 @@ def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
 
 
 def bracketing_rows(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
-    """Return the result rows of the largest load size that passed and the smallest that failed.
+    """Return ``(held_row, failed_row)``: the rows of the largest size that passed and of the smallest that failed.
 
-    Rows of recovery checks, which repeat a smaller size after a failure, are ignored.
+    Each is None if there is no such size. Recovery checks, which repeat a smaller size after a failure, are ignored.
     """
     search_rows = [row for row in rows if not row["recovery"]]
     failed_row = min((row for row in search_rows if row["failures"]), key=lambda row: row["size"], default=None)
@@ -179,7 +179,7 @@ def _capacity_measurement(name: str, conclusions: Data, held_row: Data | None, f
 
 
 def fit_growth_curves(rows: Sequence[Data]) -> dict[str, Growth]:
-    """Fit a curve of each metric against load size. Metrics with too few data points are skipped.
+    """Return each metric's curve against load size, by name. Metrics with too few data points are skipped.
 
     Load sizes that failed are left out, because measurements of an overloaded cluster would distort the curve.
     """

@@ -68,9 +68,8 @@ class Census:
             for node, count in self.lacking.most_common(1):
                 other_nodes = len(self.lacking) - 1
                 problems["scheduler"] += f": {node} lacked {count}"
-                problems["scheduler"] += (
-                    f", and {pluralize(other_nodes, 'other node')} lacked some" if other_nodes else ""
-                )
+                if other_nodes:
+                    problems["scheduler"] += f", and {pluralize(other_nodes, 'other node')} lacked some"
         return problems
 
 

@@ -63,16 +63,16 @@ class WorkerProcesses:
         self._command = command
         self._prefix = node_prefix(run_id)
         self._folder = folder
-        self._added: list[_WorkerProcess] = []
+        self._added_fleets: list[_WorkerProcess] = []
         self._next_number = 1
 
     @property
     def added(self) -> int:
-        return sum(fleet.count for fleet in self._added)
+        return sum(fleet.count for fleet in self._added_fleets)
 
     def is_running(self, node_id: str) -> bool:
         """Return whether the capacity search started a simulated worker with this node id and has not stopped it."""
-        return any(node_id in fleet.node_ids for fleet in self._added)
+        return any(node_id in fleet.node_ids for fleet in self._added_fleets)
 
     async def resize(self, count: int, manager: str) -> None:
         """Start or stop extra hollow workers until ``count`` of them run. New workers register with ``manager``.
@@ -81,16 +81,16 @@ class WorkerProcesses:
         start does not count against Warren.
         """
         while self.added > count:
-            await self._stop(self._added.pop())
+            await self._stop(self._added_fleets.pop())
         while self.added < count:
             self._start(min(WORKERS_PER_PROCESS, count - self.added), manager)
         end = time.monotonic() + START_TIMEOUT
-        while self._starting and time.monotonic() < end:  # noqa: ASYNC110 - other processes cannot set an event
+        while self._any_starting and time.monotonic() < end:  # noqa: ASYNC110 - other processes cannot set an event
             await asyncio.sleep(START_POLL_INTERVAL)
 
     @property
-    def _starting(self) -> bool:
-        return any(fleet.process.poll() is None and not fleet.stats_file.exists() for fleet in self._added)
+    def _any_starting(self) -> bool:
+        return any(fleet.process.poll() is None and not fleet.stats_file.exists() for fleet in self._added_fleets)
 
     def _start(self, count: int, manager: str) -> None:
         stats_file = self._folder / f"hollow-workers-{self._next_number}.json"
@@ -105,7 +105,7 @@ class WorkerProcesses:
         node_ids = frozenset(
             f"{self._prefix}{number}" for number in range(self._next_number, self._next_number + count)
         )
-        self._added.append(_WorkerProcess(process, count, stats_file, node_ids))
+        self._added_fleets.append(_WorkerProcess(process, count, stats_file, node_ids))
         self._next_number += count
 
     @staticmethod
@@ -119,7 +119,7 @@ class WorkerProcesses:
 
     def snapshot(self) -> Snapshot:
         snapshot = {}
-        for path in filter(None, (self._stats_file, *(fleet.stats_file for fleet in self._added))):
+        for path in filter(None, (self._stats_file, *(fleet.stats_file for fleet in self._added_fleets))):
             try:
                 snapshot[str(path)] = json.loads(path.read_text(encoding="utf-8"))
             except (OSError, ValueError):
@@ -131,9 +131,9 @@ class WorkerProcesses:
 
         Return "" if all processes were healthy.
         """
-        if any(fleet.process.poll() is not None for fleet in self._added):
+        if any(fleet.process.poll() is not None for fleet in self._added_fleets):
             return f"a process that runs hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
-        if self._starting:
+        if self._any_starting:
             return f"a process that runs hollow workers has not started (see {self._folder / 'hollow-workers.log'})"
         for path, stats in after.items():
             if time.time() - stats["time"] > STALE_AFTER:
@@ -158,7 +158,8 @@ def failed_calls(snapshot: Snapshot) -> int:
     return sum(stats[kind]["failed"] for stats in snapshot.values() for kind in CALLS)
 
 
-def _gained(before: Snapshot, after: Snapshot, *keys: str) -> Counter[str]:
+def _counter_increase(before: Snapshot, after: Snapshot, *keys: str) -> Counter[str]:
+    """Return how much the counts under the nested ``keys`` rose between two snapshots, summed over the processes."""
     total: Counter[str] = Counter()
     for path, stats in after.items():
         old_stats = before.get(path, {})
@@ -178,7 +179,7 @@ def time_calls(before: Snapshot, after: Snapshot, nodes: int) -> WorkerCalls | N
         if path not in before or (seconds := stats["time"] - before[path]["time"]) <= 0:
             continue
         beats, polls = (
-            _gained(before, {path: stats}, "rpcs", rpc, "answered") for rpc in ("Heartbeat", "ListContainers")
+            _counter_increase(before, {path: stats}, "rpcs", rpc, "answered") for rpc in ("Heartbeat", "ListContainers")
         )
         timed_workers += min(stats["nodes"], beats.total())
         share += sum(count * bucket_to_ms(bucket) for bucket, count in beats.items()) / 1e3 / seconds
@@ -188,7 +189,7 @@ def time_calls(before: Snapshot, after: Snapshot, nodes: int) -> WorkerCalls | N
 
 def describe_failed_calls(before: Snapshot, after: Snapshot) -> str:
     """Describe the worker calls that failed between two snapshots, or return "" if too few failed to matter."""
-    increase_of = functools.partial(_gained, before, after)
+    increase_of = functools.partial(_counter_increase, before, after)
     for kind, call in CALLS.items():
         counts = increase_of(kind)
         if counts["failed"] < MIN_FAILED_CALLS:

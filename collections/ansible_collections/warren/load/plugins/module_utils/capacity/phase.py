@@ -98,7 +98,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
         reporter.end_early()
     record = {name: getattr(options, name) for name in ("dimension", "budget", "predict", "seconds")}
     record |= {
-        "max_size": search.most,
+        "max_size": search.max_size,
         "sizes": search.rows,
         "ended": early_end_reason,
         "memory_limit": trials.memory_limit,
@@ -117,7 +117,7 @@ class _Search:
         self._trials = trials
         self._reporter = reporter
         self._min_size = max(1, load.nodes) if options.dimension == "nodes" else 1
-        self.most = max(self._min_size, options.largest_size)
+        self.max_size = max(self._min_size, options.largest_size)
         self._deadline = time.monotonic() + options.budget
 
     async def run(self) -> str:
@@ -131,10 +131,8 @@ class _Search:
                 if (row := await self._try_size(held_row["size"], recovery=True)) is None:
                     return self._reporter.stopped() or out_of_budget
                 if row["failures"]:
-                    size_text, evidence = (
-                        format_load_size(held_row["size"], options.dimension),
-                        rank_failures(row)[0]["evidence"],
-                    )
+                    size_text = format_load_size(held_row["size"], options.dimension)
+                    evidence = rank_failures(row)[0]["evidence"]
                     return f"after the failure it went back to {size_text}, which no longer held. This time, {evidence}"
             if (row := await self._try_size(size, recovery=False)) is None:
                 return self._reporter.stopped() or out_of_budget
@@ -147,7 +145,7 @@ class _Search:
                 held_row["size"] if held_row else 0,
                 failed_row["size"] if failed_row else None,
                 self._min_size,
-                self.most,
+                self.max_size,
                 self._objective_sizes(),
                 factor=row["next_step"]["factor"] or GROWTH,
             )
@@ -179,10 +177,10 @@ class _Search:
         """Return how far the search may grow from ``size``, which it has just tried."""
         if any(row["failures"] for row in self.rows):
             return NextStep(factor=None, limited_by="failure")
-        if size >= self.most:
+        if size >= self.max_size:
             return NextStep(factor=None, limited_by="max-size")
         step = next_step(self._trials.signs)
-        if step["factor"] == DOUBLE and len(self.rows) + sizes_after_doubling(size, self.most) < MIN_SIZES:
+        if step["factor"] == DOUBLE and len(self.rows) + sizes_after_doubling(size, self.max_size) < MIN_SIZES:
             return NextStep(factor=GROWTH, limited_by="growth-curves")
         return step
 
@@ -226,7 +224,7 @@ class _Search:
 
     def _smallest_size_with(self, count: float, target: str) -> int:
         """Return the smallest size that has ``count`` nodes, services or containers, or else one beyond the largest."""
-        low, high = 1, self.most + 1
+        low, high = 1, self.max_size + 1
         while low < high:
             middle = (low + high) // 2
             low, high = (low, middle) if self._counts(self._shape(middle))[target] >= count else (middle + 1, high)

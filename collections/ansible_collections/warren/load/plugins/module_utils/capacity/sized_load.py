@@ -88,7 +88,7 @@ class Load:
         elif self.services:
             # Start deleting the container records of earlier probe services, so that they do not accumulate.
             # Do not wait for the old container records to be deleted, because Warren finishes that in the background.
-            await self._cleanup(reporter).step()
+            await self._new_cleanup(reporter).step()
         if shape < old_shape and self.services:
             await self.resize_fleets(shape.nodes)  # first, because an overloaded manager may not list its containers
             if await self._was_disturbed():
@@ -125,7 +125,7 @@ class Load:
         """Delete all but the oldest ``keep_count`` services, and wait until their container records are gone."""
         self.services = dict(list(self.services.items())[:keep_count])
         reporter.progress(0, 0, "", "deleting services and their container records", now=True)
-        cleanup = self._cleanup(reporter)
+        cleanup = self._new_cleanup(reporter)
         cleanup.leftovers.waiting = False  # only the cleanup phase needs to see what Warren removes by itself
         async with suppress_container_reports(self._options.hollow_workers):
             await cleanup.run()
@@ -175,7 +175,7 @@ class Load:
         failed = result["failed"] + result["ambiguous"]
         return failed_creates(failed, count, result["causes"]) if failed else None
 
-    def _cleanup(self, reporter: Reporter) -> Cleanup:
+    def _new_cleanup(self, reporter: Reporter) -> Cleanup:
         """Return a Cleanup that deletes the probe services and any services that are no longer part of the load."""
         options = self._options
 

@@ -99,7 +99,7 @@ class TrialRunner:
         # Do not blame Warren for replacing containers if the search itself removed or overloaded their workers.
         if removes_nodes:
             reporter.event(EXCUSED, since=since, until=None, services=None)
-        row = await self._try(shape, reporter, recovery)
+        row = await self._apply_and_measure(shape, reporter, recovery)
         if (
             removes_nodes
             or reporter.stopped()
@@ -116,7 +116,7 @@ class TrialRunner:
             reporter.event(EXCUSED, since=since, until=time.time(), services=None)
         return row
 
-    async def _try(self, shape: LoadSize, reporter: Reporter, recovery: bool) -> Data:
+    async def _apply_and_measure(self, shape: LoadSize, reporter: Reporter, recovery: bool) -> Data:
         began = time.time()
         self.signs, self._failed_before_size = [], failed_calls(self._fleets.snapshot())
         try:
@@ -203,7 +203,7 @@ class TrialRunner:
         return failures
 
     async def _measure(self, shape: LoadSize, reporter: Reporter, step: str) -> tuple[Data, bool]:
-        """Measure API latency at one load size. Return the result row and whether it shows a definite failure."""
+        """Measure API latency at one size. Return ``(row, certain)``; ``certain`` means that Warren clearly failed."""
         options = self._options
         seconds = min(options.seconds, MAX_OPEN_LOOP_CALLS / shape.rate)
         latency_options = latency.Options(
@@ -227,7 +227,7 @@ class TrialRunner:
         census, after = await self._poll(shape), self._fleets.snapshot()
         worker_failures = self._worker_failures(census, before, after, " after the timed calls")
         row = self._row(timings["started"], timings["ended"], worker_failures)
-        row |= {name: _value(timings, path) for name, path in FIGURES.items()}
+        row |= {name: _value_at(timings, path) for name, path in FIGURES.items()}
         any_failed = failed_calls(after) > self._failed_before_size
         self.signs = [
             cpu_sign(row["cpu"], os.cpu_count() or 1),
@@ -236,9 +236,8 @@ class TrialRunner:
         ]
         objective_failures, certain = self._check_objectives(timings, part.audit, row["memory"])
         row["failures"] += objective_failures
-        return row, certain and not worker_failures and all(
-            failure["of"] == WARREN for failure in rank_failures(row)[:1]
-        )
+        certain = certain and not worker_failures
+        return row, certain and all(failure["of"] == WARREN for failure in rank_failures(row)[:1])
 
     def _check_objectives(self, timings: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
         """Check the objectives and add their signs. Return (failures, whether any failure is statistically certain)."""
@@ -317,7 +316,7 @@ def _objective_failure(cause: str, judgement: Data, generator: ResourceUsage | N
     return _failure(cause, f"{text}, but the generator's own delay may be the cause", GENERATOR)
 
 
-def _value(tree: t.Any, path: tuple[str, ...]) -> float | None:
+def _value_at(tree: t.Any, path: tuple[str, ...]) -> float | None:
     for key in path:
         tree = tree[key]
     return t.cast("float | None", tree["value"])

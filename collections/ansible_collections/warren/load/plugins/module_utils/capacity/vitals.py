@@ -67,7 +67,7 @@ class ResourceMonitor:
             for manager in managers
         }
         self._pids = {name: pid for name, pid in pids.items() if pid} | {OWN: os.getpid()}
-        self._starts = {name: process_table.start_time(pid) for name, pid in self._pids.items()}
+        self._start_times = {name: process_table.start_time(pid) for name, pid in self._pids.items()}
         self._interval = interval if process_table.has_proc() else 5 * interval  # without /proc, each reading runs ps
         self._readings: dict[str, list[_Reading]] = {}
 
@@ -93,7 +93,7 @@ class ResourceMonitor:
         machine, stolen = process_table.machine_cpu_seconds() or 0.0, process_table.steal_seconds() or 0.0
         for name, pid in self._pids.items():
             usage = process_table.usage(pid)
-            if usage is not None and usage.start == self._starts[name]:
+            if usage is not None and usage.start == self._start_times[name]:
                 cpu, waited = (
                     process_table.cpu_clock(pid) or usage.cpu or 0.0,
                     process_table.cpu_wait_seconds(pid) or 0.0,
@@ -103,18 +103,18 @@ class ResourceMonitor:
 
     def exited_managers(self) -> list[str]:
         """Return the names of the managers whose process has exited."""
-        return [name for name, pid in self._pids.items() if process_table.start_time(pid) != self._starts[name]]
+        return [name for name, pid in self._pids.items() if process_table.start_time(pid) != self._start_times[name]]
 
     def generator_usage(self, start: float, end: float) -> ResourceUsage | None:
         """Return the resource use of the load generator (this process) between two Unix times."""
-        return self._use(OWN, start, end)
+        return self._usage(OWN, start, end)
 
     def manager_usage(self, start: float, end: float) -> ResourceUsage | None:
         """Return the highest CPU and memory use of this host's managers between two Unix times, if it has any."""
-        usages = [usage for name in self._pids if name != OWN and (usage := self._use(name, start, end))]
+        usages = [usage for name in self._pids if name != OWN and (usage := self._usage(name, start, end))]
         return ResourceUsage(*map(max, zip(*usages, strict=True))) if usages else None
 
-    def _use(self, name: str, start: float, end: float) -> ResourceUsage | None:
+    def _usage(self, name: str, start: float, end: float) -> ResourceUsage | None:
         readings = self._readings.get(name, [])
         window = [reading for reading in readings if start <= reading.time <= end]
         window = window if len(window) > 1 else readings
@@ -123,9 +123,8 @@ class ResourceMonitor:
         delta = _Reading(*(last - first for first, last in zip(window[0], window[-1], strict=True)))
         # The CPU wait of a process includes the time that its threads wait for each other.
         # Cap the CPU wait at the CPU time used by other programs, which is the most delay they can have caused.
-        waited = max(0.0, min(delta.waited, delta.machine - delta.cpu)) + delta.stolen * min(
-            1.0, delta.cpu / delta.time
-        )
+        waited = max(0.0, min(delta.waited, delta.machine - delta.cpu))
+        waited += delta.stolen * min(1.0, delta.cpu / delta.time)
         return ResourceUsage(
             max(reading.memory for reading in window),
             100 * delta.cpu / delta.time,

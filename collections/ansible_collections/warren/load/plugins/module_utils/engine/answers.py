@@ -34,13 +34,8 @@ def answers(recording: Recording) -> dict[str, t.Any] | None:
     if seconds <= 0:
         return None
     reply_times = sorted(moment for moment in recording.answered().done if moment <= seconds)
-    marks_ms = [
-        0,
-        *(
-            round(1e3 * reply_times[rank - 1])
-            for rank in _evenly_spaced_ranks(len(reply_times), min(MARKS, len(reply_times)))
-        ),
-    ]
+    ranks = _evenly_spaced_ranks(len(reply_times), min(MARKS, len(reply_times)))
+    marks_ms = [0, *(round(1e3 * reply_times[rank - 1]) for rank in ranks)]
     gaps = " ".join(str(later_ms - earlier_ms) for earlier_ms, later_ms in itertools.pairwise(marks_ms))
     return {"start": recording.origin, "end": recording.origin + seconds, "count": len(reply_times), "gaps": gaps}
 
@@ -67,8 +62,6 @@ class Answers:
         next_index = bisect.bisect(self._moments, moment)
         if next_index in (0, len(self._moments)):
             return self._totals[-1] if next_index else 0
-        (begin, end), (begin_count, end_count) = (
-            self._moments[next_index - 1 : next_index + 1],
-            self._totals[next_index - 1 : next_index + 1],
-        )
+        begin, end = self._moments[next_index - 1 : next_index + 1]
+        begin_count, end_count = self._totals[next_index - 1 : next_index + 1]
         return begin_count + (end_count - begin_count) * (moment - begin) / (end - begin)

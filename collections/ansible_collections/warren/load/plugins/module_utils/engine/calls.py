@@ -102,12 +102,12 @@ class _Monitor:
     ) -> None:
         self.stop = False
         self._keep = keep
-        self._ended = should_stop
+        self._should_stop = should_stop
         self._hopeless = hopeless
         self._progress = progress
 
     @contextlib.asynccontextmanager
-    async def over(self, recording: Recording) -> AsyncIterator[None]:
+    async def watching(self, recording: Recording) -> AsyncIterator[None]:
         task = asyncio.create_task(self._poll(recording))
         try:
             yield
@@ -119,7 +119,7 @@ class _Monitor:
             recording.flush()
             if self._hopeless is not None and self._hopeless(recording):
                 recording.gave_up = True
-            self.stop = recording.gave_up or bool(self._ended())
+            self.stop = recording.gave_up or bool(self._should_stop())
             self._progress(len(recording))
             self._keep(recording)
             await asyncio.sleep(WATCH_PERIOD)
@@ -225,6 +225,8 @@ async def open_loop(
 ) -> Recording:
     """Start ``call(index)`` at each time in ``offsets`` (seconds, ascending), without waiting for earlier replies.
 
+    Return the recording of the calls.
+
     Args:
         share: The subset of the calls that this generator sends.
         outstanding: The maximum number of calls in flight. Calls over this limit are skipped. They are recorded as
@@ -244,13 +246,13 @@ async def open_loop(
     def forget(task: asyncio.Task[None]) -> None:
         pending.pop(task, None)
 
-    async with monitor.over(recording):
+    async with monitor.watching(recording):
         start = recording.began = clock() + LEAD if share.start is None else share.start
         recording.origin = time.time() + start - clock()
         caller = _TimedCaller(call, recording, start, describe)
         for index, offset in itertools.islice(enumerate(offsets), share.place, None, share.of):
             due_at = start + offset
-            while (delay := due_at - clock()) > 0 and not monitor.stop:  # noqa: ASYNC110 - waits for a time, not an event
+            while (delay := due_at - clock()) > 0 and not monitor.stop:  # noqa: ASYNC110 - waits for a time
                 await asyncio.sleep(min(delay, WATCH_PERIOD))
             while patient and len(pending) >= outstanding and not monitor.stop:
                 await asyncio.wait(pending, timeout=WATCH_PERIOD, return_when=asyncio.FIRST_COMPLETED)
@@ -292,6 +294,8 @@ async def closed_loop(
 ) -> Recording:
     """Send a fixed number of calls, ``concurrency`` at a time, starting each call as soon as another ends.
 
+    Return the recording of the calls.
+
     When the ``ended`` callback returns true, stop sending and wait up to ``drain`` seconds for the calls in flight. The
     ``keep`` callback receives the recording periodically and at the end, so that it can save new calls.
     """
@@ -316,7 +320,7 @@ async def closed_loop(
             if recording.outcome[-1]:
                 await asyncio.sleep(FAILURE_PAUSE)
 
-    async with monitor.over(recording):
+    async with monitor.watching(recording):
         start = recording.began = clock()
         recording.origin = time.time()
         caller = _TimedCaller(call, recording, start, describe)

@@ -61,7 +61,7 @@ def acknowledged(writes: Iterable[CanaryWrite]) -> Acknowledged:
 
 
 def measurements(writes: Sequence[CanaryWrite], names_by_id: Mapping[str, str] | None) -> dict[str, object]:
-    """Compare the writes with the names of the services that exist, by id. With None, only count the writes.
+    """Return counts of the writes and of their defects, given the existing services. With None, only count the writes.
 
     The keys are those of the write check. ``undeleted`` counts the acknowledged deletes whose service exists.
     ``lost_by`` and ``undeleted_by`` count by the manager that acknowledged them.

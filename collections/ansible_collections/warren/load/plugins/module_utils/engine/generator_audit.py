@@ -40,13 +40,13 @@ class Stalls:
     def __init__(self) -> None:
         self._begins: list[float] = []
         self._ends: list[float] = []
-        self._before = [0.0]  # prefix sums: entry i is the total duration of the first i stalls, in seconds
+        self._prefix_sums = [0.0]  # prefix sums: entry i is the total duration of the first i stalls, in seconds
 
     def add(self, begin: float, end: float) -> None:
         """Record a stall. Stalls must be added in chronological order."""
         self._begins.append(begin)
         self._ends.append(end)
-        self._before.append(self._before[-1] + end - begin)
+        self._prefix_sums.append(self._prefix_sums[-1] + end - begin)
 
     def spans(self) -> list[tuple[float, float]]:
         """Return ``(begin, end)`` of each stall, in order."""
@@ -55,7 +55,7 @@ class Stalls:
     @property
     def total(self) -> float:
         """The total duration of all stalls, in seconds."""
-        return self._before[-1]
+        return self._prefix_sums[-1]
 
     def within(self, begin: float, end: float) -> float:
         """Return how many seconds the generator was stalled between two times.
@@ -66,7 +66,7 @@ class Stalls:
         first_index, end_index = bisect.bisect_right(self._ends, begin), bisect.bisect_left(self._begins, end)
         if first_index >= end_index:
             return 0.0
-        total_seconds = self._before[end_index] - self._before[first_index]
+        total_seconds = self._prefix_sums[end_index] - self._prefix_sums[first_index]
         return total_seconds - max(0.0, begin - self._begins[first_index]) - max(0.0, self._ends[end_index - 1] - end)
 
 

@@ -83,6 +83,7 @@ class Recording:
         self.outcome.append(outcome)
 
     def _count_failure(self, failure: str) -> int:
+        """Count a failed call, and return the index of its message in ``texts``."""
         self.failed += 1
         text_index = self._text_indexes.setdefault(failure, len(self.texts))
         if text_index == len(self.texts):

@@ -69,14 +69,14 @@ class Reporter:
         self.ended_early: str | None = None
         self.test_bed: dict[str, str] = {}  # how the test bed broke, if it did; see results/bed_failures.py
         self.limits: dict[str, float] = {}  # each objective's limit; exceeding one triggers profiling of the managers
-        self._requested: dict[str, float] = {}  # time of the latest profiling request, by objective group
+        self._requested_at: dict[str, float] = {}  # time of the latest profiling request, by objective group
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
         self._lease = Lease(self.work_dir, deadline)
         if phase != "cleanup":
             self._lease.veto = self.run_dir / FAULT_STAYS, "a fault was not undone"
         self._label: str | None = None  # the progress prefix of a nested phase; None at the top level
-        self._part_ends = math.inf
+        self._part_deadline = math.inf
         self._root = self
         self.journal = Journal(self.run_dir / "journal.jsonl")
 
@@ -96,12 +96,12 @@ class Reporter:
         part = copy.copy(self)
         part.step, part.problems, part.audit, part.returned = step, [], {}, {}
         part._label = (self._label or "") + label
-        part._part_ends = min(self._part_ends, time.monotonic() + seconds)
+        part._part_deadline = min(self._part_deadline, time.monotonic() + seconds)
         return part
 
     def stopped(self) -> str | None:
         """Return the reason why the phase must stop now, or None if it may continue."""
-        timeout_reason = "the time for this part has passed" if time.monotonic() >= self._part_ends else None
+        timeout_reason = "the time for this part has passed" if time.monotonic() >= self._part_deadline else None
         return self._stop.reason or self._lease.ended() or timeout_reason
 
     def stop(self, reason: str) -> None:
@@ -122,7 +122,7 @@ class Reporter:
 
     def time_left(self) -> float:
         """Return the seconds until the deadline, or infinity if there is no deadline."""
-        return min(self._lease.time_left(), self._part_ends - time.monotonic())
+        return min(self._lease.time_left(), self._part_deadline - time.monotonic())
 
     def extend(self) -> None:
         """Restart the countdown to the deadline. Used by phases that should time out only when progress stops."""
@@ -160,9 +160,9 @@ class Reporter:
         if not self.limits:
             return
         now = time.monotonic()
-        self._requested.update(dict.fromkeys(families, now))
+        self._requested_at.update(dict.fromkeys(families, now))
         # The controller reads only the latest request, so include recent requests that it may have missed.
-        recent = [family for family, requested_at in self._requested.items() if now - requested_at < CAPTURE_LEAD]
+        recent = [family for family, requested_at in self._requested_at.items() if now - requested_at < CAPTURE_LEAD]
         self._status.request_capture("+".join(recent), seconds)
 
     def event(self, event: str, **details: t.Any) -> None:

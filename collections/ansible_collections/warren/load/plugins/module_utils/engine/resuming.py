@@ -107,9 +107,8 @@ def _resume_blocker(
             continue
         interrupted = [step for step in group if step["key"] in begun_keys]
         remaining_steps = [step for later_group in groups[index:] for step in later_group]
-        if any(step["creates"] for step in interrupted) or (
-            await_pending and any(step["awaits"] for step in remaining_steps)
-        ):
+        await_remains = await_pending and any(step["awaits"] for step in remaining_steps)
+        if any(step["creates"] for step in interrupted) or await_remains:
             return "before all its containers ran, and their startup can be measured only once"
         unrepeatable = any(step["resume"] != "again" or step["key"] in ended_keys for step in interrupted)
         if unrepeatable or any(step["key"] in begun_keys for step in remaining_steps[len(group) :]):

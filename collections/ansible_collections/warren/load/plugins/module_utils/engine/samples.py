@@ -34,10 +34,10 @@ class Table:
     def __init__(self, path: str | os.PathLike[str], columns: Sequence[str]) -> None:
         self.path = Path(path)
         self.error: str | None = None
-        self._packed = Path(f"{self.path}.gz")
+        self._gzip_path = Path(f"{self.path}.gz")
         self._file: int | None = None
         try:
-            self._packed.unlink(missing_ok=True)  # a resumed run that repeats this phase may find an old .gz file
+            self._gzip_path.unlink(missing_ok=True)  # a resumed run that repeats this phase may find an old .gz file
             self._file = os.open(self.path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o644)
         except OSError as error:
             self._record_error(error)
@@ -75,7 +75,7 @@ class Table:
         os.close(self._file)
         self._file = None
         try:
-            with self.path.open("rb") as rows, replacing(self._packed) as file, gzip.open(file, "wb", 5) as target:
+            with self.path.open("rb") as rows, replacing(self._gzip_path) as file, gzip.open(file, "wb", 5) as target:
                 shutil.copyfileobj(rows, target, 1 << 20)
             self.path.unlink()
         except OSError as error:
@@ -104,10 +104,10 @@ def write(path: str | os.PathLike[str], columns: Sequence[str], rows: Iterable[S
 
 def lines(rows: Iterable[Sequence[t.Any]]) -> str:
     """Format rows as CSV. Floats get six decimals (microseconds), and text is escaped against spreadsheet formulas."""
-    return "".join(",".join(map(_value, row)) + "\n" for row in rows)
+    return "".join(",".join(map(_format_value, row)) + "\n" for row in rows)
 
 
-def _value(value: t.Any) -> str:
+def _format_value(value: t.Any) -> str:
     if isinstance(value, float):
         return f"{value:.6f}"
     return "" if value is None else _cell(str(value))
@@ -139,14 +139,11 @@ def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Ca
             sent_cells = _format_seconds(sent)
             times = (sent_cells if intended == sent else _format_seconds(intended), sent_cells, _format_seconds(done))
             new_rows = zip(*times, recording.outcome[batch], recording.index[batch], strict=True)
-            table.append(
-                "".join(
-                    [
-                        f"{prefix},{a},{b},{c},{failures[outcome]},{what(index)}\n"
-                        for a, b, c, outcome, index in new_rows
-                    ]
-                )
-            )
+            csv_rows = [
+                f"{prefix},{intended_cell},{sent_cell},{done_cell},{failures[outcome]},{what(index)}\n"
+                for intended_cell, sent_cell, done_cell, outcome, index in new_rows
+            ]
+            table.append("".join(csv_rows))
         written_rows = len(recording)
 
     return keep

@@ -53,25 +53,25 @@ class Status:
         self._phase = phase
         self._clock = clock
         self._started = clock()
-        self._written = 0.0
+        self._written_at = 0.0
         self.asks: dict[str, t.Any] = {}  # the engine's pending request to the controller
         self._capture: dict[str, object] = {}  # the engine's latest request for profiles
-        self._captures = 0
+        self._capture_count = 0
         self._progress = (0, 0, "", "")
         self._pid_start = process_table.start_time(os.getpid())
 
     def request_capture(self, reason: str, seconds: float) -> None:
         """Ask the controller to capture profiles of the managers."""
-        self._captures += 1
-        self._capture = {"number": self._captures, "reason": reason, "seconds": seconds}
+        self._capture_count += 1
+        self._capture = {"number": self._capture_count, "reason": reason, "seconds": seconds}
         self.update(*self._progress, now=True)
 
     def update(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
         """Write the phase's progress, at most twice a second unless ``now`` is set. Write errors are ignored."""
         time_now, self._progress = self._clock(), (done, total, unit, text)
-        if not now and 0.0 <= time_now - self._written < STATUS_PERIOD:
+        if not now and 0.0 <= time_now - self._written_at < STATUS_PERIOD:
             return
-        self._written = time_now
+        self._written_at = time_now
         document = {
             "phase": self._phase,
             "pid": os.getpid(),
@@ -114,48 +114,49 @@ class Lease:
         self._path = work_dir / "lease"
         self._clock = clock
         self._deadline = deadline
-        self._since = clock()  # when the countdown to the deadline started
-        self._began = self._since
+        self._countdown_start = clock()  # when the countdown to the deadline started
+        self._began = self._countdown_start
         self._extended = False
         self.extra = 0.0  # seconds that a phase with much to do may take beyond MAX_DEADLINE_FACTOR deadlines
-        self._held = os.path.lexists(self._path)
-        self._checked_at = self._since - LEASE_PERIOD
+        self._has_file = os.path.lexists(self._path)
+        self._checked_at = self._countdown_start - LEASE_PERIOD
         self._mtime = 0
-        self._renewed = self._since
-        self._lost: str | None = None
+        self._renewed_at = self._countdown_start
+        self._stop_reason: str | None = None
         self.veto: tuple[Path, str] | None = None  # a file that stops the phase if it exists, and the reason
         self.needs_space = False  # whether a full disk stops the phase
         self.saw_full_disk = False
 
     def time_left(self) -> float:
         """Return the seconds until the deadline, or infinity if there is no deadline."""
-        return float("inf") if self._deadline is None else self._since + self._deadline - self._clock()
+        return float("inf") if self._deadline is None else self._countdown_start + self._deadline - self._clock()
 
     def extend(self) -> None:
         """Postpone the phase's deadline by restarting its countdown from now."""
-        self._since, self._extended = self._clock(), True
+        self._countdown_start, self._extended = self._clock(), True
 
     def ended(self) -> str | None:
         """Return the reason why the phase must stop, or None if it may continue."""
         now = self._clock()
-        if self._deadline is not None and now - self._since >= self._deadline:
+        if self._deadline is not None and now - self._countdown_start >= self._deadline:
             if self._extended:
                 return f"nothing has changed for {self._deadline:g} s, so the deadline was reached"
             return f"the deadline of {self._deadline:g} s has passed"
         if self._deadline is not None and now - self._began >= MAX_DEADLINE_FACTOR * self._deadline + self.extra:
             qualifier = "over " if self.extra else ""
             return f"it has taken {qualifier}{MAX_DEADLINE_FACTOR} times its deadline of {self._deadline:g} s"
-        if self._lost is None and now - self._checked_at >= LEASE_PERIOD:
+        if self._stop_reason is None and now - self._checked_at >= LEASE_PERIOD:
             self._checked_at = now
             if self.veto and self.veto[0].exists():
-                self._lost = self.veto[1]
+                self._stop_reason = self.veto[1]
             elif self.needs_space and state_folder.is_disk_full(str(self._path.parent)):
-                self._lost, self.saw_full_disk = "the disk is full", True
-            elif self._held:
-                self._lost = self._check_file(now)
-        return self._lost
+                self._stop_reason, self.saw_full_disk = "the disk is full", True
+            elif self._has_file:
+                self._stop_reason = self._check_file(now)
+        return self._stop_reason
 
     def _check_file(self, now: float) -> str | None:
+        """Return the reason why the lease file is no longer valid, or None if it is."""
         try:
             mtime = self._path.stat().st_mtime_ns
             owner = self._path.read_text(encoding="utf-8").splitlines()
@@ -165,8 +166,8 @@ class Lease:
         if names_owner and (is_alive := process_table.owner_alive(owner[0], int(owner[1]), owner[2])) is not None:
             return None if is_alive else "ansible-playbook has ended"
         if mtime != self._mtime:
-            self._mtime, self._renewed = mtime, now
-        lease_age = now - self._renewed
+            self._mtime, self._renewed_at = mtime, now
+        lease_age = now - self._renewed_at
         return f"the lease has not been renewed for {lease_age:.0f} s" if lease_age > LEASE_AGE else None
 
 

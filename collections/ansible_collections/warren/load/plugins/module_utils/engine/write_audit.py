@@ -122,7 +122,7 @@ def audit(said: Mapping[str, Write], there: Iterable[tuple[str, str]], settles: 
         acknowledged=len(by_outcome[ACKNOWLEDGED]),
         refused=len(by_outcome[REFUSED]),
         ambiguous=len(by_outcome[AMBIGUOUS]),
-        lost=sorted(write.service for write in by_outcome[ACKNOWLEDGED] if not _is_there(write, ids_by_name)),
+        lost=sorted(write.service for write in by_outcome[ACKNOWLEDGED] if not _service_exists(write, ids_by_name)),
         doubled=[name for name in duplicates if name not in resent],
         resent_doubled=resent,
         resurrected=sorted(write.service for write in by_outcome[REFUSED] if write.service in ids_by_name),
@@ -170,7 +170,7 @@ def sentences(found: WriteAudit) -> list[str]:
     return lines
 
 
-def _is_there(write: Write, ids_by_name: Mapping[str, list[str]]) -> bool:
+def _service_exists(write: Write, ids_by_name: Mapping[str, list[str]]) -> bool:
     ids = ids_by_name.get(write.service, [])
     return write.id in ids if write.id else bool(ids)
 

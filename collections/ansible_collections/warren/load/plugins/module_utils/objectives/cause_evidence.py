@@ -89,8 +89,9 @@ def has(*traits: str) -> Need:
 
 
 def few_got_the_old_image(case: Case) -> bool:
-    """An update races with the scheduler, which may place the old image, and with heartbeats, which may undo a stop.
+    """Return whether only a few services did not converge, and as many were left with the old image.
 
+    An update races with the scheduler, which may place the old image, and with heartbeats, which may undo a stop.
     Either race hits only a few services.
     """
     services, unfinished, outdated = (
@@ -123,15 +124,17 @@ def times_seen(case: Case) -> float:
 
 
 def replacements_after_outage(case: Case) -> float:
-    """The workers go down one after the other, so a replacement may be placed on the next one to go.
+    """Return the most replacements that a manager's outage can explain.
 
-    If the scheduler races with the reconciler's second pass, that happens twice: v1.6.0 has made 84 for 30.
+    The workers go down one after the other, so a replacement may be placed on the next one to go. If the scheduler
+    races with the reconciler's second pass, that happens twice: v1.6.0 has made 84 for 30.
     """
     healthy, starting = case.number("loss.bystanders"), case.number("recovery.bystanders_starting")
     return healthy * (3 if starting > healthy else 2)
 
 
 def on_rejecting_workers(case: Case) -> float:
+    """Return the number of containers on the n fullest workers, where n is how often the cause was seen."""
     count_by_node = t.cast("Mapping[str, int]", as_dict(_at(case.measurements, "await.placement")))
     return sum(sorted(count_by_node.values(), reverse=True)[: int(times_seen(case))])
 
@@ -152,31 +155,31 @@ def nodes_of(name: str, measurements: Tree) -> frozenset[str]:
 
 
 def exited_at_restart(case: Case) -> bool:
-    """A manager exited when a fault restarted it, and the miss names no other node."""
+    """Return whether a manager exited when a fault restarted it, and the miss names no other node."""
     exited = {fault["target"] for fault in _rows(case.measurements, "faults.faults") if _at(fault, "evidence.crash")}
     return bool(exited) and case.miss.nodes <= exited
 
 
-def _workers(measurements: Tree) -> set[object]:
+def _worker_names(measurements: Tree) -> set[object]:
     absent = [row for row in _rows(measurements, "resources.not_found") if row.get("kind") == "worker"]
     return {row.get("name") for row in _rows(measurements, "resources.workers") + absent}
 
 
 def hit_a_worker(case: Case) -> bool:
-    return bool(names(case.seen, "nodes") & _workers(case.measurements))
+    return bool(names(case.seen, "nodes") & _worker_names(case.measurements))
 
 
 def hit_only_workers(case: Case) -> bool:
-    return hit_a_worker(case) and names(case.seen, "nodes") <= _workers(case.measurements)
+    return hit_a_worker(case) and names(case.seen, "nodes") <= _worker_names(case.measurements)
 
 
 def host_of(*roles: str) -> Need:
-    """Require that the host had one of these roles. Releases up to 0.6 did not record them."""
+    """Return the need that the host had one of these roles. Results up to release 0.6 lack roles, and meet it."""
     return lambda case: "roles" not in case.seen or not names(case.seen, "roles").isdisjoint(roles)
 
 
 def _profiled_a_worker(case: Case) -> bool:
-    return case.seen.get("process") in _workers(case.measurements)
+    return case.seen.get("process") in _worker_names(case.measurements)
 
 
 def same_kind_of_node(case: Case) -> bool:
@@ -187,6 +190,7 @@ def same_kind_of_node(case: Case) -> bool:
 
 
 def unanswered_calls(entry: Mapping[str, object]) -> float:
+    """Return by how many calls a judgement of `calls-answered` is below its limit, or 0 for any other judgement."""
     answered = _number(entry, "value")
     if objective(entry) != "calls-answered" or answered is None:
         return 0.0
@@ -198,18 +202,21 @@ def calls_went_unanswered(case: Case) -> bool:
 
 
 def enough_wrong_replies(case: Case) -> bool:
-    """Releases up to 0.2 also counted each wrong reply as a timeout."""
+    """Return whether wrong replies can account for all unanswered calls.
+
+    Each accounts for two, because releases up to 0.2 also counted each wrong reply as a timeout.
+    """
     return 2 * (_number(case.seen, "value") or 0) >= sum(map(unanswered_calls, case.missed))
 
 
-def _is_timed(case: Case) -> bool:
+def _rpc_was_timed(case: Case) -> bool:
     return any(
         case.seen.get("rpc") in as_dict(_at(case.measurements, f"{step}.mix")) for step in ("latency", "throughput")
     )
 
 
 def same_rpc(case: Case) -> bool:
-    return _is_timed(case) if case.miss.family == "calls" else case.seen.get("rpc") == _RPCS.get(case.miss.family)
+    return _rpc_was_timed(case) if case.miss.family == "calls" else case.seen.get("rpc") == _RPCS.get(case.miss.family)
 
 
 # Containers
@@ -236,20 +243,26 @@ def _workers_took_the_time(case: Case) -> bool:
 
 
 def time_was_spent_there(case: Case) -> bool:
-    """A worker does not schedule, and a manager does not start the containers that it has placed."""
+    """Return whether the kind of node on which the cause was seen does the work that was late.
+
+    A worker does not schedule, and a manager does not start the containers that it has placed.
+    """
     if _profiled_a_worker(case) or case.seen.get("kind") == "worker":
         return case.miss.name not in _SCHEDULING
     return not _workers_took_the_time(case)
 
 
 def was_only_late(case: Case) -> bool:
-    """Containers that failed to start, or whose nodes the scheduler skipped, were not waiting for anything."""
+    """Return False for a miss about containers that failed to start, or whose nodes the scheduler skipped.
+
+    Such containers were not waiting for anything.
+    """
     skipped = 0 < case.number("await.unscheduled") <= case.number("invariants.containers_skipped")
     return case.miss.family != "containers" or not (skipped or _at(case.measurements, "failed_starts.is_cause"))
 
 
 def overloaded(case: Case) -> bool:
-    """Containers are missing and the scheduler is slow."""
+    """Return whether containers are missing and the scheduler is slow."""
     behind = case.has_missed("containers-running") and case.has_missed("scheduler-latency")
     return behind and not stuck_on_workers(case.measurements)
 
@@ -266,23 +279,32 @@ def scheduling_outlier(measurements: Tree) -> tuple[float, float] | None:
 
 
 def idle_between_passes(case: Case) -> bool:
-    """The scheduler was nearly always waiting. A wait for its timer delays every probe, so it explains no outlier."""
+    """Return whether the scheduler was nearly always waiting, in a way that can explain the miss.
+
+    A wait for its timer delays every probe, so it explains no outlier.
+    """
     at_timer = len(_list(case.seen, "frames")) == 1
     return share(case) > 0.8 and not (at_timer and scheduling_outlier(case.measurements))
 
 
 def holds_up_the_scheduler(case: Case) -> bool:
-    """A call of this RPC was nearly always in progress, while containers were missing or the scheduler had to wait."""
+    """Return whether an untimed RPC was nearly always in progress while the scheduler was held up.
+
+    The scheduler counts as held up if containers were missing, or if it had to wait.
+    """
     states = {site.get("state") for site in _rows(case.measurements, "sites") if site.get("kind") == "scheduler"}
     blocked = case.has_missed("containers-running") or bool(states & {"raft", "lock"})
-    return blocked and _total(case) >= 0.8 and not _is_timed(case)
+    return blocked and _total(case) >= 0.8 and not _rpc_was_timed(case)
 
 
 # Hardware and profiles
 
 
 def commits_were_slow(case: Case) -> bool:
-    """A commit includes a sync and a round trip. If it took under half the measured delay, that was transient."""
+    """Return whether a commit took at least half of the measured delay, or was not timed.
+
+    A commit includes a sync and a round trip, so a faster commit shows that the delay was transient.
+    """
     commit = _number(case.seen, "commit")
     return commit is None or 2 * commit >= (_number(case.seen, "delay") or 0)
 

@@ -64,6 +64,7 @@ def phase_family(phase: t.Mapping[str, object]) -> str:
 
 
 def failed_phase(name: str, families: t.Sequence[str] = ()) -> Miss:
+    """Return the Miss that stands for a failed phase. It belongs to the first of ``families``."""
     return Miss(f"phase {name}", next(iter(families), ""), frozenset({cause_table.PHASE}))
 
 
@@ -75,7 +76,7 @@ class Causes:
     missed: t.Sequence[t.Mapping[str, object]] = ()
 
     def miss(self, entry: t.Mapping[str, object]) -> Miss:
-        """Describe a judgement in the table's terms."""
+        """Return the Miss that describes a judgement in the table's terms."""
         name = objective(entry)
         traits = {
             cause_table.SYMPTOM: family(entry) not in _ROOT_CAUSES,
@@ -132,7 +133,9 @@ def defect_explains(defect: str, miss: t.Mapping[str, object], results: t.Mappin
 
 
 def defect_excuses(defect: str, miss: Judgement, results: t.Mapping[str, object]) -> bool:
-    """Return whether a stored run saw a known defect that explains the whole amount of its judgement ``miss``."""
+    """Return whether the run saw ``defect``, and the defect accounts for the whole gap between the value and the limit
+    of ``miss``.
+    """
     measurements = as_dict(results.get("measurements"))
     sighting = as_dict(as_dict(measurements.get("defects")).get(defect))
     if sighting.get("state") != SEEN or miss["value"] is None or miss["limit"] is None:

@@ -46,6 +46,7 @@ def conclude(
 def conclude_with_reason(
     judgements: t.Sequence[Judgement], audit: object, broken: t.Sequence[str], unjudged: str, leading: str
 ) -> tuple[Conclusion, str]:
+    """Return ``(conclusion, reason)``: the result of conclude(), and the part of its summary after the verdict."""
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
     verdict: RunVerdict = next((candidate for candidate in _WORST_FIRST if counts[candidate]), "not judged")
     reason = _reason(verdict, judgements, leading) if judgements else unjudged or "no objectives"

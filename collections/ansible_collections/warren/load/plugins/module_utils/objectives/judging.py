@@ -238,7 +238,7 @@ def _judge_value(
     audit: object,
     inconclusive_reason: str,
 ) -> Judgement:
-    """Fill in a judgement's value and verdict. The verdict is inconclusive if ``inconclusive_reason`` is set."""
+    """Fill in the judgement's value and verdict, and return it. ``inconclusive_reason`` makes it inconclusive."""
     judgement |= {"value": measured.value, "low": measured.low, "high": measured.high, "at_least": measured.at_least}
     judgement |= {"n": measured.n, "effective": measured.effective}
     judgement |= {"shown": format_value(row, measured), "basis": basis_of(row, measured)}

@@ -67,14 +67,14 @@ class LimitCheck:
     def __init__(self, row: Row, limits: dict[str, float], fail_at: str) -> None:
         self._row = row
         self._limits = limits
-        self._worst = LEVELS.index("missed" if row.direction == "equal" else failing_level(limits, fail_at))
+        self._failing_rank = LEVELS.index("missed" if row.direction == "equal" else failing_level(limits, fail_at))
 
     def level(self, value: float) -> str:
         return level_of(value, self._limits, self._row.direction, inclusive=self._row.inclusive)
 
     def fails(self, value: float | None) -> bool:
         """Return whether a value fails the limit. An unknown value (None) always fails."""
-        return value is None or LEVELS.index(self.level(value)) >= self._worst
+        return value is None or LEVELS.index(self.level(value)) >= self._failing_rank
 
     def verdict(self, measured: Measured) -> tuple[Verdict, str]:
         """Return (verdict, basis). The verdict is pass, fail or inconclusive.

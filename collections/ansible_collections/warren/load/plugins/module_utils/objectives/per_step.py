@@ -56,7 +56,7 @@ def applicable_objectives(
 
 
 def cases(rows: Sequence[Row], measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]) -> list[Case]:
-    """Split the objectives by step and by RPC, and give each part a unique id."""
+    """Return the cases of the objectives: split by step and by RPC, and each with a unique id."""
     all_cases: list[Case] = []
     for row in rows:
         parts = [part for case in _split_by_step(row, measurements, audit, steps) for part in _split_by_method(case)]

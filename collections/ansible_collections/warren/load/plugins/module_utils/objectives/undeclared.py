@@ -92,6 +92,7 @@ def reason(judgement: t.Mapping[str, object]) -> str:
 
 
 def advice_and_command(text: str) -> tuple[str, str]:
+    """Split a stored sentence into ``(advice, command)``. ``command`` is "" if the sentence does not end in one."""
     match = re.fullmatch(r"(.*?): ((?:ansible-playbook|sudo) .*)", text)
     return (match[1], match[2]) if match else (text, "")
 

@@ -31,21 +31,18 @@ def shortfalls(audit: object) -> list[str]:
     return _collect_reasons(audit, "offered", "shortfall", "the generator sent less load than planned")
 
 
-def _collect_reasons(audit: object, flag: str, reasons: str, default: str) -> list[str]:
+def _collect_reasons(audit: object, flag: str, reasons_key: str, default: str) -> list[str]:
     """Recursively collect the reasons from every audit section in which the key ``flag`` is false. Omit duplicates."""
     collected: list[str] = []
     if isinstance(audit, dict):
         if audit.get(flag) is False:
-            recorded_reasons = audit.get(reasons) or default
-            collected += [
-                str(reason)
-                for reason in (recorded_reasons if isinstance(recorded_reasons, list) else [recorded_reasons])
-            ]
+            entry = audit.get(reasons_key) or default
+            collected += [str(reason) for reason in (entry if isinstance(entry, list) else [entry])]
         for part in audit.values():
-            collected += _collect_reasons(part, flag, reasons, default)
+            collected += _collect_reasons(part, flag, reasons_key, default)
     elif isinstance(audit, list):
         for part in audit:
-            collected += _collect_reasons(part, flag, reasons, default)
+            collected += _collect_reasons(part, flag, reasons_key, default)
     return list(dict.fromkeys(collected))
 
 

@@ -81,7 +81,7 @@ def matching(text: str, names: Iterable[str]) -> set[str]:
     Raises re.error if the expression is not valid in Go, or if the search takes too long.
     """
     try:
-        search = _Search(_parsed(text))
+        search = _Search(_parse(text))
     except RecursionError:
         raise re.error("its groups are nested too deeply") from None
     return {name for name in names if search.finds(name)}
@@ -133,14 +133,15 @@ class _Search:
         state = self._start
         for character in (*text, ""):
             if character not in state.moves:
-                state.moves[character] = self._after(state, character)
+                state.moves[character] = self._next_state(state, character)
             next_state = state.moves[character]
             if next_state is None:
                 return True
             state = next_state
         return False
 
-    def _after(self, state: _State, character: str) -> _State | None:
+    def _next_state(self, state: _State, character: str) -> _State | None:
+        """Return the state after ``character``, or None if the expression has matched."""
         pending, visited, next_steps = [self._begin, *state.steps], set(), set()
         while pending:
             number = pending.pop()
@@ -170,12 +171,12 @@ def _always(_before: str, _after: str) -> bool:
 
 def _single_character(pattern: str, ignore_case: bool) -> Part:
     """Return a builder for the NFA step that matches one character or character set, given in Python's syntax."""
-    match = _character(pattern, ignore_case)
+    match = _character_matcher(pattern, ignore_case)
     return lambda search, next_step: search.add(lambda _before, after: match(after), next_step, takes=True)
 
 
 @functools.lru_cache(maxsize=256)
-def _character(pattern: str, ignore_case: bool) -> Callable[[str], object]:
+def _character_matcher(pattern: str, ignore_case: bool) -> Callable[[str], object]:
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", FutureWarning)  # Python warns that the meaning of sets like [a&&b] may change
         return re.compile(pattern, re.DOTALL | (re.IGNORECASE if ignore_case else 0)).match
@@ -217,7 +218,7 @@ class _Group(t.NamedTuple):
     flags: frozenset[str]  # the flags to restore when the group closes
 
 
-def _parsed(text: str) -> Part:
+def _parse(text: str) -> Part:
     groups = [_Group([[]], frozenset())]
     flags: frozenset[str] = frozenset()
     names: set[str] = set()

@@ -158,7 +158,7 @@ def _page(root: Node, kind: ValueType, title: str, *, compared: bool, ours: str 
     if not root.width:
         return _PAGE.format(title=name, style=_STYLE, summary="The profile holds no samples.", frames="", script="")
     layout = list(_layout(root))
-    hidden_count = _count(root) - len(layout)
+    hidden_count = _count_nodes(root) - len(layout)
     summary = f"{kind.type}: {html.escape(kind.text(root.value))}"
     if compared:
         summary += f", before {html.escape(kind.text(root.before))}; <b class=more>more</b>, <b class=less>less</b>, "
@@ -193,7 +193,7 @@ def _layout(root: Node) -> Iterable[tuple[Node, int, float]]:
             left_edge += share
 
 
-def _count(root: Node) -> int:
+def _count_nodes(root: Node) -> int:
     count, pending = 0, [root]
     while pending:
         node = pending.pop()

@@ -206,8 +206,8 @@ def difference(profile: Profile, base: Profile, of_base: bool = False) -> Profil
     profile, base = (_select_types(operand, common) for operand in (profile, base))
     if not common or profile.period_type != base.period_type:
         raise ProfileError(
-            f"A profile of {_kinds(base)} cannot be the base for a profile of {_kinds(profile)}: give two of the same "
-            "kind."
+            f"A profile of {_type_names(base)} cannot be the base for a profile of {_type_names(profile)}: "
+            "give two of the same kind."
         )
     merged: dict[tuple[tuple[Location, ...], tuple[Label, ...]], list[int]] = {}
     base_labels = (DIFF_BASE,) if of_base else ()
@@ -239,7 +239,7 @@ def _select_types(profile: Profile, types: list[ValueType]) -> Profile:
     return profile._replace(types=tuple(types), samples=samples, default=default)
 
 
-def _kinds(profile: Profile) -> str:
+def _type_names(profile: Profile) -> str:
     return ", ".join(kind.type for kind in profile.types)
 
 

@@ -65,13 +65,13 @@ def read(path: Path) -> Profile:
 
 
 def parse(data: bytes, name: str = "the profile") -> Profile:
-    """Parse a profile, gzipped or not, without pruning any frames (see pruned()).
+    """Parse a profile, gzipped or not, without pruning any frames (see prune_frames()).
 
     Raises ProfileError unless ``data`` is one complete profile. The message refers to the profile as ``name``.
     """
     for _layer in range(LAYERS):
         if data[:2] == GZIP:
-            data = _unpacked(data, name)
+            data = _decompress(data, name)
     if not data:
         raise ProfileError(f"{name} is empty: capture it again.")
     try:
@@ -85,7 +85,7 @@ def parse(data: bytes, name: str = "the profile") -> Profile:
         raise ProfileError(f"{name} is corrupt, or not a Go profile ({error}): capture it again.") from error
 
 
-def _unpacked(data: bytes, name: str) -> bytes:
+def _decompress(data: bytes, name: str) -> bytes:
     limit = untrusted.profile_limit(len(data))
     try:
         return untrusted.decompress(data, f"{name} is not a profile: it", limit, "capture it again")

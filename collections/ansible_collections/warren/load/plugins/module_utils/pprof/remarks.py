@@ -97,7 +97,7 @@ def cpu_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Known
     counts: dict[str, int] = {}
     callees: dict[str, dict[str, int]] = {}
     for process, profile in profiles.items():
-        if not _busy(profile):
+        if not _is_busy(profile):
             continue
         by_function = _samples_by_function(profile, ours, callees)
         total = sum(by_function.values())
@@ -106,21 +106,20 @@ def cpu_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Known
             if low >= MIN_SHARE:
                 parts.setdefault(function, []).append(Part(process, count / total, low, high))
                 counts[function] = counts.get(function, 0) + count
-    for function, shares in sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))[
-        :MAX_REMARKS
-    ]:
+    largest_first = sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))
+    for function, shares in largest_first[:MAX_REMARKS]:
         sentence = f"{strip_import_path(function)} holds {_format_shares(shares, 'CPU')}"
-        callee, part = max(callees.get(function, {"": 0}).items(), key=lambda item: item[1])
+        callee, callee_samples = max(callees.get(function, {"": 0}).items(), key=lambda item: item[1])
         # Skip a callee with the same method name: it is only a delegate, so naming it adds nothing.
         if (
-            part >= DOMINANT_CALLEE_SHARE * counts[function]
+            callee_samples >= DOMINANT_CALLEE_SHARE * counts[function]
             and callee.rpartition(".")[2] != function.rpartition(".")[2]
         ):
             sentence += f", most of it in {strip_import_path(callee)}"
-        yield Remark("profile-cpu", sentence + ".", _reason(known, function, callee))
+        yield Remark("profile-cpu", sentence + ".", _known_cause(known, function, callee))
 
 
-def _busy(profile: Profile) -> bool:
+def _is_busy(profile: Profile) -> bool:
     cpu_time = sum(sample.values[profile.column("cpu")] for sample in profile.samples)
     return not profile.duration or cpu_time >= BUSY * profile.duration
 
@@ -193,7 +192,7 @@ def heap_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Know
         yield Remark(
             "profile-heap",
             f"{strip_import_path(function)} holds {join_with_and(texts)}{others_text}.",
-            _reason(known, function),
+            _known_cause(known, function),
         )
 
 
@@ -218,14 +217,14 @@ def growth_remarks(
         sentence = (
             f"{strip_import_path(leak.place)}{f' of {process}' if process else ''} holds {kind.text(leak.value)} more "
         )
-        sentence += f"than before ({_range(leak, kind.text)})"
+        sentence += f"than before ({_format_range(leak, kind.text)})"
         if services or hours:
             rate = leak.per(services or hours)
             per_text = f"for each of {pluralize(services, 'service')}" if services else "an hour"
-            sentence += f", {kind.text(rate.value)} ({_range(rate, kind.text)}) {per_text}"
+            sentence += f", {kind.text(rate.value)} ({_format_range(rate, kind.text)}) {per_text}"
         sentence += ", and was still growing at the end" if len(captures) > 2 else ""
         sentence += _moved_caveat(captures, leak, ours, kind) + "."
-        yield Remark("profile-growth", sentence, _reason(known, leak.place))
+        yield Remark("profile-growth", sentence, _known_cause(known, leak.place))
     if not leaking:
         yield nothing_grew({process: captures}, ours=ours)
 
@@ -354,7 +353,7 @@ def goroutine_remarks(
             value, low, high = stack.per(services)
             span = "" if low is None or high is None else f" ({number(low)} to {number(high)})"
             sentence += f", {number(value)}{span} for each of {pluralize(services, 'service')}"
-        yield Remark("profile-goroutines", sentence + ".", _reason(known, stack.place, stack.begun))
+        yield Remark("profile-goroutines", sentence + ".", _known_cause(known, stack.place, stack.begun))
 
 
 def wilson_interval(count: float, total: float, confidence: float = 0.95) -> tuple[float, float]:
@@ -377,11 +376,11 @@ def _percent(fraction: float) -> str:
     return number(round(100 * fraction))
 
 
-def _range(estimate: Estimate | Growth, text: t.Callable[[float], str]) -> str:
+def _format_range(estimate: Estimate | Growth, text: t.Callable[[float], str]) -> str:
     return f"{text(estimate.low)} to {text(estimate.high)}"
 
 
-def _reason(known_causes: Known, *functions: str) -> str:
+def _known_cause(known_causes: Known, *functions: str) -> str:
     return next(
         (because for pattern, because in known_causes if any(re.search(pattern, name) for name in functions)), ""
     )

@@ -167,13 +167,10 @@ def estimate(value: float, count: float, confidence: float = 0.95, step: float =
     if not step and not variance:
         return Estimate(value, low, value, count)
     upper_mean, upper_variance = value + step, variance + step * step
-    return Estimate(
-        value,
-        min(low, value),
-        upper_mean
-        and upper_variance / upper_mean * _gamma_quantile(1 - tail, upper_mean * upper_mean / upper_variance),
-        count,
+    high = upper_mean and (
+        upper_variance / upper_mean * _gamma_quantile(1 - tail, upper_mean * upper_mean / upper_variance)
     )
+    return Estimate(value, min(low, value), high, count)
 
 
 def estimate_heap_use(

@@ -96,7 +96,7 @@ class _Graph(t.Generic[Key]):
         self.flat: dict[Key, int] = {}
         self.cum: dict[Key, int] = {}
         self.calls: dict[tuple[Key, Key], int] = {}
-        self.called_as: dict[tuple[Key, Key], bool] = {}  # whether each (caller, callee) call was always inlined
+        self.always_inlined: dict[tuple[Key, Key], bool] = {}  # whether each (caller, callee) call was always inlined
         # Cache of each location's (key, inlined) pairs, outermost first.
         steps_by_location: dict[int, list[tuple[Key, bool]]] = {}
         for sample in profile.samples:
@@ -121,7 +121,7 @@ class _Graph(t.Generic[Key]):
                         if call not in calls:
                             calls.add(call)
                             self.calls[call] = self.calls.get(call, 0) + value
-                            self.called_as[call] = self.called_as.get(call, True) and inlined
+                            self.always_inlined[call] = self.always_inlined.get(call, True) and inlined
                     parent = key
             if parent is not None:
                 self.flat[parent] = self.flat.get(parent, 0) + value
@@ -171,7 +171,7 @@ def top(profile: Profile, sample_type: str = "", by_cum: bool = False) -> list[R
     """Return a row for every function, like pprof's `-top` or `-top -cum`, but without omitting small ones."""
     graph = _Graph(profile, profile.column(sample_type), functions)
     inlined_flags: dict[str, set[bool]] = {}
-    for (_caller, callee), inlined in graph.called_as.items():
+    for (_caller, callee), inlined in graph.always_inlined.items():
         inlined_flags.setdefault(callee, set()).add(inlined)
     inline_labels = {frozenset([True]): "inline", frozenset([True, False]): "partial-inline"}
     return _sorted(
@@ -226,10 +226,10 @@ def peek(profile: Profile, function: str, sample_type: str = "") -> list[Neighbo
             callers, callees = [], []
             for (caller, callee), value in graph.calls.items():
                 if callee == row.name:
-                    callers.append(Edge(caller, value, graph.called_as[caller, callee]))
+                    callers.append(Edge(caller, value, graph.always_inlined[caller, callee]))
                 if caller == row.name:
-                    callees.append(Edge(callee, value, graph.called_as[caller, callee]))
-            neighbours.append(Neighbours(row, _largest(callers), _largest(callees)))
+                    callees.append(Edge(callee, value, graph.always_inlined[caller, callee]))
+            neighbours.append(Neighbours(row, _largest_first(callers), _largest_first(callees)))
     return neighbours
 
 
@@ -278,7 +278,7 @@ def _sorted(rows: Iterable[Row], by_cum: bool) -> list[Row]:
     return sorted(rows, key=lambda row: (-abs(row.flat), row.name, -abs(row.cum)))
 
 
-def _largest(edges: list[Edge]) -> tuple[Edge, ...]:
+def _largest_first(edges: list[Edge]) -> tuple[Edge, ...]:
     return tuple(sorted(edges, key=lambda edge: (-abs(edge.value), edge.name)))
 
 

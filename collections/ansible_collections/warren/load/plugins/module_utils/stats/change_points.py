@@ -250,13 +250,13 @@ def _test_best_split(values: Sequence[float], noise: float) -> tuple[float, int]
         return 1.0, split
     between_squares = (statistics.fmean(after) - statistics.fmean(before)) ** 2 * split * (n - split) / n
     share = min(shares[split], between_squares / (between_squares + (n - 2) * noise**2))
-    return (
-        split_p_value(share, n) if share * (n - 2) > 4 * (1 - share) else 1.0
-    ), split  # skip the costly integrals if t < 2
+    # Skip the costly integrals if t < 2.
+    p_value = split_p_value(share, n) if share * (n - 2) > 4 * (1 - share) else 1.0
+    return p_value, split
 
 
 def _retest_change_points(values: Sequence[float], edges: list[int], alpha: float) -> list[int]:
-    """Retest each change point on its two adjacent segments. Drop it if insignificant, or else refine its position."""
+    """Return ``edges`` after retesting each change point on its two adjacent segments, which drops or moves it."""
     edges, index = list(edges), 1
     while index < len(edges) - 1:
         part = values[edges[index - 1] : edges[index + 1]]

@@ -76,14 +76,18 @@ class Growth:
     def __init__(self, sizes: Sequence[float], values: Sequence[float]) -> None:
         if len(set(sizes)) < MIN_SIZES:
             raise ValueError(f"a fit needs {MIN_SIZES} different sizes")
-        self._ends = min(sizes), max(sizes)
+        self._size_range = min(sizes), max(sizes)
         curves = [_fit_curve(sizes, values, exponent) for exponent in EXPONENTS]
         self._best = min(curves, key=lambda curve: curve.residual)
         freedom = len(sizes) - 3
-        self._error = quantile(0.975, freedom) * max(MIN_ERROR, math.sqrt(self._best.residual / freedom))
-        self._plausible = [curve for curve in curves if curve.residual <= self._best.residual + self._error**2]
+        self._relative_margin = quantile(0.975, freedom) * max(MIN_ERROR, math.sqrt(self._best.residual / freedom))
+        self._plausible = [
+            curve for curve in curves if curve.residual <= self._best.residual + self._relative_margin**2
+        ]
         mixtures = (_fit_curve(sizes, values, 1.0, ratio / max(sizes)) for ratio in QUADRATIC_RATIOS)
-        self._mixtures = [curve for curve in mixtures if curve.residual <= self._best.residual + self._error**2]
+        self._mixtures = [
+            curve for curve in mixtures if curve.residual <= self._best.residual + self._relative_margin**2
+        ]
 
     @property
     def exponent(self) -> tuple[float, float, float]:
@@ -93,13 +97,13 @@ class Growth:
     @property
     def superlinear(self) -> bool:
         """Whether growth is faster than linear with statistical significance, and the total rise reaches MIN_RISE."""
-        at_smallest, at_largest = (self._best.at(size) for size in self._ends)
+        at_smallest, at_largest = (self._best.at(size) for size in self._size_range)
         return self.exponent[1] > MAX_LINEAR_EXPONENT and at_largest >= MIN_RISE * at_smallest
 
     def at(self, size: float) -> tuple[float, float, float]:
         """Predict the measurement at ``size``, with its interval: ``(value, low, high)``."""
         bounds = [
-            curve.at(size) + sign * self._error * curve.standard_error(size)
+            curve.at(size) + sign * self._relative_margin * curve.standard_error(size)
             for curve in (*self._plausible, *self._mixtures)
             for sign in (-1, 1)
         ]

@@ -154,7 +154,7 @@ def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Coll
 
 
 def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number]:
-    """Mark the statistics in a summary() that are only lower bounds, because some timings were cut short.
+    """Mark the statistics in a summary() that are only lower bounds, because timings were cut short. Return it.
 
     ``least`` is the censoring threshold: a timing at or above it may have been cut short. Pass None if none were.
     """
