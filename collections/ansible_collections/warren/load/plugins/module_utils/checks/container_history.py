@@ -125,9 +125,8 @@ class History:
         """
         rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]
         periods = (*rollouts, *self._overloads)
-        return moment >= min(service.deleted, service.edited) or any(
-            since <= moment <= until for since, until in periods
-        )
+        deleted_or_edited = moment >= min(service.deleted, service.edited)
+        return deleted_or_edited or any(since <= moment <= until for since, until in periods)
 
     def silences(self, node: str) -> list[Period]:
         """Return the periods in which the run's own actions may have kept a worker from its manager, in order."""
@@ -186,17 +185,19 @@ class History:
     def _apply_poll(self, event: Mapping[str, t.Any]) -> None:
         polled_at = float(event["at"])
         node_of = {container_id: node for node, ids in (event.get("on") or {}).items() for container_id in ids}
-        for service_id, seen in event["of"].items():
-            if (service := self.services.get(service_id)) is None:
-                continue
-            if event["event"] == RECORDS:
-                service.running.append((polled_at, int(seen)))
-                continue
-            for container_id in (container_id for container_id in seen if container_id not in self.containers):
-                self.containers[container_id] = Container(
-                    container_id, service, node_of.get(container_id, ""), polled_at
-                )
-                service.containers.append(self.containers[container_id])
+        if event["event"] == RECORDS:
+            for service_id, running_count in event["of"].items():
+                if service := self.services.get(service_id):
+                    service.running.append((polled_at, int(running_count)))
+        else:
+            for service_id, container_ids in event["of"].items():
+                if (service := self.services.get(service_id)) is None:
+                    continue
+                for container_id in container_ids:
+                    if container_id not in self.containers:
+                        node = node_of.get(container_id, "")
+                        self.containers[container_id] = Container(container_id, service, node, polled_at)
+                        service.containers.append(self.containers[container_id])
         for container in filter(None, map(self.containers.get, event.get("ended") or ())):
             container.ended = polled_at if container.ended is None else min(polled_at, container.ended)
             container.last_ended = max(polled_at, container.last_ended or polled_at)

@@ -63,6 +63,7 @@ def measure(
         if container.ended is not None and container.ended <= polled_at
     }
     began = min((container.came for container in containers), default=polled_at)
+    elapsed = polled_at - began
     replaced = sum(
         max(0, sum(container.came <= polled_at for container in service.containers) - service.replicas)
         for service in services
@@ -74,7 +75,7 @@ def measure(
     leak_age = max([MIN_LEAK_AGE, *(2 * seconds for seconds in removal_ages)])
     overdue_ids = {container_id for container_id, ended_at in end_times.items() if ended_at <= polled_at - leak_age}
     leaked = [record for record in records if record.id in overdue_ids]
-    minutes = (polled_at - leak_age - began) / 60  # the period in which the containers in `due` ended
+    minutes = (polled_at - leak_age - began) / 60  # the period in which the overdue containers ended
     per_minute = 1 / minutes if overdue_ids and minutes > 0 else None
     node, seconds = _reply_limit(records, leaked, minutes) if per_minute and leaked else (None, None)
     replicas = sum(service.replicas for service in services)
@@ -82,13 +83,11 @@ def measure(
     service_ids = {service.id for service in services}
     return {
         "services": len(services),
-        "seconds": round(polled_at - began, 1),
+        "seconds": round(elapsed, 1),
         "ended": len(end_times),
-        "replacements": number(60 * replaced / (polled_at - began) if polled_at > began else None, "1/min", replaced),
+        "replacements": number(60 * replaced / elapsed if elapsed > 0 else None, "1/min", replaced),
         "replicas": replicas,
-        "occupied": round(100 * total_lifetime / replicas / (polled_at - began), 1)
-        if replicas and polled_at > began
-        else None,
+        "occupied": round(100 * total_lifetime / replicas / elapsed, 1) if replicas and elapsed > 0 else None,
         "records": sum(record.service_id in service_ids for record in records),
         "leak_age": round(leak_age, 1),
         "leaked": len(leaked) if overdue_ids else None,

@@ -71,17 +71,17 @@ class FinalChecks:
     """
 
     def __init__(self, cluster: Cluster, reporter: Reporter, reads: int = read_checks.CALLS) -> None:
-        self._reads = reads
+        self._calls_per_read = reads
         self._cluster = cluster
         self._reporter = reporter
-        self._wanted: Counter[str] = Counter()
+        self._desired_counts: Counter[str] = Counter()
         self._replies: ReplySummary | None = None
         self._agreement: agreement.Agreement | None = None
         self._records: list[ContainerRecord] = []
         self._services: list[ServiceRecord] = []
-        self._ready: list[str] | None = None
+        self._ready_ids: list[str] | None = None
         self._workers: list[NodeRecord] = []
-        self._foreign: Mapping[str, int] = {}
+        self._foreign_counts: Mapping[str, int] = {}
         self.spread: Spread | None = None
         self.polled_at = 0.0
 
@@ -95,7 +95,7 @@ class FinalChecks:
 
         ``foreign`` has the number of containers on each node that are not the run's.
         """
-        self._foreign = foreign or {}
+        self._foreign_counts = foreign or {}
         self.polled_at, services = time.time(), list(services)
         listed_at, self._services = self.polled_at, services
         self._records = [
@@ -108,7 +108,7 @@ class FinalChecks:
         except WarrenError as error:
             self._reporter.end_early(f"the nodes of the global services were not checked ({error})")
         records = [record for record in self._records if run_id_of(record.service_name)]
-        self._wanted = Counter(record.service_id for record in records if is_active(record))
+        self._desired_counts = Counter(record.service_id for record in records if is_active(record))
         listed_ids = {service.id for service in services}
         unedited = {service.id: service for service in services if not _is_edited(service)}
         _check_container_specs(records, unedited)
@@ -119,11 +119,13 @@ class FinalChecks:
             self._reporter.problems.append(f"the read RPCs were not checked ({error})")
         else:
             listed_records = [record for record in records if record.service_id in listed_ids]
-            self._replies = await read_checks.check(leader, self._reporter, services, listed_records, self._reads)
+            self._replies = await read_checks.check(
+                leader, self._reporter, services, listed_records, self._calls_per_read
+            )
             with contextlib.suppress(WarrenError):  # the check of the reads has reported it
                 nodes = await Observer(self._cluster, time_left=self._reporter.time_left).nodes()
-                self._ready = ready_workers(nodes)
-                self._workers = [node for node in nodes if node.id in self._ready]
+                self._ready_ids = ready_workers(nodes)
+                self._workers = [node for node in nodes if node.id in self._ready_ids]
 
     async def compare_managers(self, run_id: str | None) -> None:
         """Check that the managers agree on the run's records, unless a fault is still in effect."""
@@ -144,7 +146,7 @@ class FinalChecks:
         timeout += max((service.stop_timeout for service in services if run_id_of(service.name)), default=0)
         history = History(journal.read(reporter.journal.path))
         retired = retirements.retired(
-            history, active_ids, self._ready or (), {service.id for service in services}, timeout
+            history, active_ids, self._ready_ids or (), {service.id for service in services}, timeout
         )
         last_due = max((retirement["due"] for retirement in retired.values()), default=0.0)
         end = time.monotonic() + min(timeout, last_due - time.time()) + CLOCK_MARGIN
@@ -178,13 +180,14 @@ class FinalChecks:
             changes.take(self._records, self.polled_at)
 
     def measurements(self) -> dict[str, object]:
+        """Return the results of all checks, for the phase's measurements."""
         path, damaged = self._reporter.journal.path, Tally()
         events = read_intact(path, damaged)
-        violations = invariants.check(events, self._wanted, self.polled_at, self.spread)
+        violations = invariants.check(events, self._desired_counts, self.polled_at, self.spread)
         failing = failing_services.measure(events, self._records, self.polled_at)
-        context = {"workers_ready": self._ready, "unreadable": damaged.rows()}
+        context = {"workers_ready": self._ready_ids, "unreadable": damaged.rows()}
         signs = {
-            **defect_signs.first_placement(events, self._workers, self._foreign),
+            **defect_signs.first_placement(events, self._workers, self._foreign_counts),
             "commands": defect_signs.commands(events, self._services, self._records),
         }
         required = {"invariants": {**violations, **context}, "replies": self._replies, "defect_signs": signs}

@@ -114,9 +114,8 @@ def _downtime_changes(history: History, service: Service) -> list[tuple[float, i
     max_expected = math.inf if service.is_global else max(service.replicas, service.scaled_to or 0)
     changes, expected, missing = [], 0, 0
     for polled_at, running in sorted(service.running):
-        settling = history.may_change(service, polled_at) or any(
-            period and period[0] <= polled_at <= period[1] for period in faults
-        )
+        during_fault = any(period and period[0] <= polled_at <= period[1] for period in faults)
+        settling = history.may_change(service, polled_at) or during_fault
         expected = int(min(max_expected, running if settling else max(expected, running)))
         change = max(0, expected - running) - missing
         missing += change

@@ -48,4 +48,7 @@ def defects(replies: Sequence[Sequence[NodeRecord]]) -> Iterator[str]:
         default=None,
     )
     if latest_down and earliest_ready and latest_down[0] > earliest_ready[0] > 0:
-        yield f"shows {latest_down[1]} as down, although its last heartbeat is later than that of {earliest_ready[1]}, which is ready"
+        down_node, ready_node = latest_down[1], earliest_ready[1]
+        yield (
+            f"shows {down_node} as down, although its last heartbeat is later than that of {ready_node}, which is ready"
+        )

@@ -86,23 +86,26 @@ def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
 
 
 def refusals(found: ClusterView, wanted: Requirements) -> list[str]:
-    """Return every reason why the load test must not start, each with its remedy."""
+    """Return every reason why the load test must not start, each with its remedy.
+
+    ``found`` is the cluster's state, and ``wanted`` is what the run requires of it.
+    """
     return [
-        *_workers(found, wanted),
+        *_worker_errors(found, wanted),
         *_membership_errors(found, wanted),
-        *_services(found, wanted),
+        *_service_errors(found, wanted),
         *_host_resource_errors(found, wanted),
-        *_memory(found, wanted),
+        *_memory_errors(found, wanted),
     ]
 
 
 def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None) -> list[str]:
     """Return warnings about the cluster and its hosts. Services of the current run are not reported as leftovers."""
     return [
-        *_left_behind(found, run_id),
-        *_managers_seen(found, wanted),
-        *_workers_beside(found, wanted),
-        *_hosts_seen(wanted),
+        *_leftover_warnings(found, run_id),
+        *_manager_warnings(found, wanted),
+        *_worker_warnings(found, wanted),
+        *_host_warnings(wanted),
         *_clock_warnings(wanted),
     ]
 
@@ -147,7 +150,7 @@ def no_leader_message(found: ClusterView, waited: float) -> str:
     )
 
 
-def _workers(view: ClusterView, required: Requirements) -> Iterator[str]:
+def _worker_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
     ready = view["workers_ready"]
     if ready and len(ready) >= required.workers - required.to_spare:
         return
@@ -163,8 +166,8 @@ def _workers(view: ClusterView, required: Requirements) -> Iterator[str]:
     else:
         missing_suffix = _missing_workers_suffix(ready, required)
         yield (
-            f"Only {len(ready)} of the {required.workers} requested workers are ready{missing_suffix}: start the others, take "
-            "them out of the inventory's group workers, lower warren_load_workers, or raise "
+            f"Only {len(ready)} of the {required.workers} requested workers are ready{missing_suffix}: start the "
+            "others, take them out of the inventory's group workers, lower warren_load_workers, or raise "
             "warren_load_missing_workers."
         )
 
@@ -217,7 +220,7 @@ def _membership_errors(view: ClusterView, required: Requirements) -> Iterator[st
             )
 
 
-def _services(view: ClusterView, required: Requirements) -> Iterator[str]:
+def _service_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
     names = view["services_foreign"]
     if names and not required.allow_foreign:
         yield (
@@ -265,11 +268,12 @@ def _host_resource_errors(view: ClusterView, required: Requirements) -> Iterator
             if limit is not None and limit < files_needed:
                 yield (
                     f"{process['name']} is limited to {limit} open files, but {pluralize(real_workers, 'worker')} need "
-                    f"about {files_needed}: restart it with a higher limit (ulimit -n, or LimitNOFILE of its systemd unit)."
+                    f"about {files_needed}: restart it with a higher limit (ulimit -n, or LimitNOFILE of its "
+                    "systemd unit)."
                 )
 
 
-def _memory(view: ClusterView, required: Requirements) -> Iterator[str]:
+def _memory_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
     if problem := shortage(memory_needed(view, required), required.container_memory):
         yield (
             f"{problem} Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
@@ -278,7 +282,7 @@ def _memory(view: ClusterView, required: Requirements) -> Iterator[str]:
         )
 
 
-def _left_behind(view: ClusterView, run_id: str | None) -> Iterator[str]:
+def _leftover_warnings(view: ClusterView, run_id: str | None) -> Iterator[str]:
     runs = {run: counts for run, counts in view["leftovers"].items() if run != run_id}
     if runs:
         services = sum(run["services"] for run in runs.values())
@@ -288,10 +292,13 @@ def _left_behind(view: ClusterView, run_id: str | None) -> Iterator[str]:
             f"({', '.join(sorted(runs))}): cleanup.yml removes them."
         )
     if foreign_records := view["container_records"] - sum(run["containers"] for run in view["leftovers"].values()):
-        yield f"The cluster has {pluralize(foreign_records, 'container record')} that no load test created. They are left alone."
+        yield (
+            f"The cluster has {pluralize(foreign_records, 'container record')} that no load test created. They are "
+            "left alone."
+        )
 
 
-def _managers_seen(view: ClusterView, required: Requirements) -> Iterator[str]:
+def _manager_warnings(view: ClusterView, required: Requirements) -> Iterator[str]:
     for manager in view["managers"]:
         if not manager["reachable"]:
             yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
@@ -303,8 +310,8 @@ def _managers_seen(view: ClusterView, required: Requirements) -> Iterator[str]:
     unidentified = sum(manager["reachable"] and not _node_id(manager, view) for manager in listed_managers)
     if required.listed and len(unlisted_voters) > unidentified:
         yield (
-            f"The cluster has {pluralize(len(unlisted_voters) - unidentified, 'manager')} that the inventory does not list "
-            f"({'among ' if unidentified else ''}{truncate_list(unlisted_voters)}). To "
+            f"The cluster has {pluralize(len(unlisted_voters) - unidentified, 'manager')} that the inventory does "
+            f"not list ({'among ' if unidentified else ''}{truncate_list(unlisted_voters)}). To "
             "measure the memory of such a manager, add it to the inventory's group managers."
         )
     for manager in view["managers"]:
@@ -317,7 +324,7 @@ def _managers_seen(view: ClusterView, required: Requirements) -> Iterator[str]:
             yield f"The certificate of {manager['name']} was trusted on first use: sha256:{manager['pin']}."
 
 
-def _workers_beside(view: ClusterView, required: Requirements) -> Iterator[str]:
+def _worker_warnings(view: ClusterView, required: Requirements) -> Iterator[str]:
     ready = len(view["workers_ready"])
     if ready < required.workers:
         yield (
@@ -330,7 +337,7 @@ def _workers_beside(view: ClusterView, required: Requirements) -> Iterator[str]:
         yield f"{ready} workers are ready, {surplus} more than the inventory and warren_load_workers specify."
 
 
-def _hosts_seen(required: Requirements) -> Iterator[str]:
+def _host_warnings(required: Requirements) -> Iterator[str]:
     programs: dict[str, list[str]] = {}
     failed = (
         report for report in required.hosts if report.get("unreachable") or ("msg" in report and "host" not in report)
@@ -373,10 +380,8 @@ def _clock_warnings(required: Requirements) -> Iterator[str]:
         (host["clock_offset"] for host in hosts if host["kind"] == "generator"), {"low": 0.0, "high": 0.0}
     )
     for host in hosts:
-        ahead, behind = (
-            host["clock_offset"]["low"] - generator_offset["high"],
-            generator_offset["low"] - host["clock_offset"]["high"],
-        )
+        ahead = host["clock_offset"]["low"] - generator_offset["high"]
+        behind = generator_offset["low"] - host["clock_offset"]["high"]
         if max(ahead, behind) > MAX_CLOCK_OFFSET:
             yield (
                 f"The clock of {host['name']} is at least {max(ahead, behind):.1f} s "
@@ -386,6 +391,7 @@ def _clock_warnings(required: Requirements) -> Iterator[str]:
 
 
 def _node_id(manager: ManagerRow, view: ClusterView) -> str | None:
+    """Return the id of the voter that has the manager's Raft address, or None."""
     return next((node for node, address in view["voter_addresses"].items() if address == manager["raft_address"]), None)
 
 

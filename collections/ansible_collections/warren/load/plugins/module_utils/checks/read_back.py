@@ -93,7 +93,7 @@ class _Mismatch(t.NamedTuple):
         return f"{prefix} returned {field} {returned} instead of {written}{suffix}"
 
 
-class _Lives:
+class _Lifecycles:
     """Takes canaries through their writes, and compares each reply with what was written."""
 
     def __init__(self, cluster: Cluster, run_id: str, reporter: Reporter, *, own_cluster: bool) -> None:
@@ -103,18 +103,18 @@ class _Lives:
         self.errors: list[WarrenError] = []
         self.mismatches: list[_Mismatch] = []
         self.replies = self.creates = self.missed = 0
-        self.lists: list[int] = []  # how many canaries each list was expected to contain
+        self.list_lengths: list[int] = []  # how many canaries each list was expected to contain
 
     async def run(self, leader: Client, count: int, create_seconds: float) -> None:
-        """Raises WarrenError if a list fails."""
+        """Create up to ``count`` canaries, then update and delete them. Raises WarrenError if a list fails."""
         self._leader = leader
         await self._for_each(range(count), self._create, create_seconds)
-        await self._list()
-        await self._for_each(self._known(), self._update, UPDATE_SECONDS)
-        await self._list()
-        await self._for_each(self._known(), self._delete, DELETE_SECONDS)
+        await self._check_list()
+        await self._for_each(self._in_known_state(), self._update, UPDATE_SECONDS)
+        await self._check_list()
+        await self._for_each(self._in_known_state(), self._delete, DELETE_SECONDS)
 
-    def _known(self) -> list[_Canary]:
+    def _in_known_state(self) -> list[_Canary]:
         return [canary for canary in self.canaries if canary.known]
 
     async def _for_each(self, items: Iterable[T], act: Callable[[T], Awaitable[None]], seconds: float) -> None:
@@ -176,14 +176,14 @@ class _Lives:
         except NotFound:
             return None
 
-    async def _list(self) -> None:
-        if not (expected := self._known()) or self._reporter.stopped():
+    async def _check_list(self) -> None:
+        if not (expected := self._in_known_state()) or self._reporter.stopped():
             return
         records_by_id = {record.id: record for record in (await self._leader.call("ListServices")).services}
         method = f"ListServices, with {pluralize(len(records_by_id), 'service')},"
         mismatches = (_mismatch(method, canary, records_by_id.get(canary.id)) for canary in expected)
         self._count(next(filter(None, mismatches), None))
-        self.lists.append(len(expected))
+        self.list_lengths.append(len(expected))
 
     def _compare(self, method: str, canary: _Canary, record: ServiceRecord | None) -> None:
         self._count(_mismatch(method, canary, record))
@@ -195,6 +195,7 @@ class _Lives:
 
 
 def _mismatch(method: str, canary: _Canary, record: ServiceRecord | None) -> _Mismatch | None:
+    """Return how a reply contradicts the canary's last write, or None. ``record`` is None if it was not found."""
     if (record is None) != (canary.last_write == DELETE):
         return _Mismatch(method, canary.last_write)
     if record is None:
@@ -208,8 +209,11 @@ def _mismatch(method: str, canary: _Canary, record: ServiceRecord | None) -> _Mi
 async def check(
     cluster: Cluster, run_id: str, reporter: Reporter, count: int, *, own_cluster: bool = True, long_list: bool = False
 ) -> Summary:
-    """Create, update and delete up to ``count`` canaries on the leader. With ``long_list``, all must be created."""
-    lifecycles, manager, led_throughout = _Lives(cluster, run_id, reporter, own_cluster=own_cluster), "", False
+    """Create, update and delete up to ``count`` canaries on the leader, and return what the reads showed.
+
+    With ``long_list``, all must be created.
+    """
+    lifecycles, manager, led_throughout = _Lifecycles(cluster, run_id, reporter, own_cluster=own_cluster), "", False
     with call_times.recording():  # keeps these calls out of the run's counts
         try:
             manager, leader = await cluster.leader(LEADER_TIMEOUT)
@@ -221,7 +225,7 @@ async def check(
             led_throughout = led_before and await _is_leader(cluster, leader)
         except WarrenError as error:
             lifecycles.errors.append(error)
-    list_length, examples = next(iter(lifecycles.lists), 0), _examples(lifecycles.mismatches)
+    list_length, examples = next(iter(lifecycles.list_lengths), 0), _examples(lifecycles.mismatches)
     completed = sum(canary.updated and canary.deleted for canary in lifecycles.canaries)
     if long_list and list_length < count:
         completed, shortfall = 0, f"the list had to have {count} canaries, but only {list_length} could be checked"

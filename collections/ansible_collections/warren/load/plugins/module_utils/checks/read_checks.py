@@ -142,7 +142,7 @@ async def check(
 async def _repeat(
     leader: Client, read: _Read, calls: int, end: float, call_lock: asyncio.Lock
 ) -> tuple[int, list[str]]:
-    """Repeat a read until it fails, or until the monotonic time ``end``. Return (replies, their defects)."""
+    """Repeat a read until it fails, or until the monotonic time ``end``. Return ``(reply count, defects)``."""
     replies: list[Sequence[object]] = []
     defects: list[str] = []
     with contextlib.suppress(WarrenError):  # api/call_times.py counts it
@@ -264,11 +264,9 @@ async def _describe_defect(leader: Client, read: _Read, records: Sequence[object
     # Fields such as the state change quickly. To check them, read the record again between two list calls.
     returned = _find(await _call(leader, read), listed_record)
     after = _find(await _call(leader, whole_list), listed_record)
-    return (
-        _describe_difference(returned, before, after, frozenset() if before == after else _VOLATILE)
-        if returned and after
-        else ""
-    )
+    if not (returned and after):
+        return ""
+    return _describe_difference(returned, before, after, frozenset() if before == after else _VOLATILE)
 
 
 def _describe_difference(returned: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:

@@ -96,7 +96,7 @@ class ReplyTally:
 
     def __init__(self) -> None:
         self._answered = self._checked = 0
-        self._kinds = Counter[str]()
+        self._wrong_by_kind = Counter[str]()
         self._examples: dict[str, str] = {}
         self._lag = 0.0
 
@@ -116,7 +116,7 @@ class ReplyTally:
                 if applicable := [defect for defect in applicable if not defect.revived]:
                     kind = f"{reply.method} {applicable[0].kind}"
                     errors_by_row[row] = ErrorText(f"{WRONG_REPLY_PREFIX}: {kind}", [WRONG_REPLY])
-                    self._kinds[kind] += 1
+                    self._wrong_by_kind[kind] += 1
                     self._examples.setdefault(kind, f"{reply.method} {applicable[0].detail}")
         recording.reject(errors_by_row)
 
@@ -125,9 +125,9 @@ class ReplyTally:
         return {
             "answered": self._answered,
             "checked": self._checked,
-            "wrong": self._kinds.total() if self._checked else None,
+            "wrong": self._wrong_by_kind.total() if self._checked else None,
             "lag_allowed": self._lag if math.isfinite(self._lag) else None,
-            "examples": [self._examples[kind] for kind, _count in self._kinds.most_common(MAX_EXAMPLES)],
+            "examples": [self._examples[kind] for kind, _count in self._wrong_by_kind.most_common(MAX_EXAMPLES)],
         }
 
 
@@ -169,6 +169,7 @@ class ReplyChecks(ReplyTally):
         self.check(recording, expected, math.inf if manager_faults and lag else lag)
 
     async def _allowed_lag(self) -> float:
+        """Return how many seconds this manager may trail the leader."""
         try:
             leader, _client = await self._cluster.leader(LEADER_TIMEOUT)
         except WarrenError:
@@ -192,6 +193,7 @@ class _CallTimes:
         return [self._rows[index] for index in reply.calls]
 
     def of(self, row: int) -> tuple[float, float]:
+        """Return the Unix times ``(sent, done)`` of a call, widened by the clock error."""
         recording = self._recording
         origin, error = recording.origin, recording.clock_error
         return origin + recording.sent[row] - error, origin + recording.done[row] + error
@@ -270,9 +272,8 @@ def _list_defects(method: str, items: Sequence[t.Any], expected: ExpectedService
         for item in items:
             service = expected.services.get(item.service_id)
             if service is not None:
-                expected_fields = {"service_name": service.name} | {
-                    key: service.fields[key] for key in {"image"} & set(service.fields)
-                }
+                inherited = {key: service.fields[key] for key in {"image"} & set(service.fields)}
+                expected_fields = {"service_name": service.name} | inherited
                 yield from _field_defects(f"container {item.id}", item, expected_fields, expected)
     elif method == "ListServices":
         for service in expected.services.values():

@@ -34,7 +34,9 @@ class Reported(t.TypedDict):
 def running_until(
     events: Sequence[dict[str, t.Any]], records: Iterable[ContainerRecord], polled_at: float, *, hollow: bool
 ) -> Reported:
-    """``records`` are those of the last poll, at Unix time ``polled_at``.
+    """Return when Warren last reported each container as running, and when the run silenced each of their nodes.
+
+    ``records`` are those of the last poll, at Unix time ``polled_at``.
 
     On ``hollow`` workers, only the containers of failing services and killed ones can end, so the others are left out.
     """

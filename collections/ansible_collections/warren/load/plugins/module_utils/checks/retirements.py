@@ -36,7 +36,8 @@ def retired(
 ) -> dict[str, Retired]:
     """Return the containers that must stop, by id.
 
-    ``active_ids`` are the containers that Warren still wants, ``ready_nodes`` its ready workers, and ``service_ids`` its services.
+    ``active_ids`` are the containers that Warren still wants, ``ready_nodes`` its ready workers, and
+    ``service_ids`` its services.
     """
     must_stop: dict[str, Retired] = {}
     for container in history.containers.values():
@@ -45,10 +46,8 @@ def retired(
             continue
         if service.failing or container.id in history.killed:  # it had ended before Warren retired it
             continue
-        if (
-            service.id not in service_ids and service.deleted == math.inf
-        ):  # deleted by a user's task, at an unknown time
-            continue
+        if service.id not in service_ids and service.deleted == math.inf:
+            continue  # deleted by a user's task, at an unknown time
         silences = history.silences(container.node)
         since = _in_contact_from(container.last_ended, silences, timeout)
         if since + timeout < service.deleted:

@@ -111,6 +111,6 @@ def shortage(need: MemoryNeed, container_mb: float) -> str:
         return ""
     subject = holder(need).capitalize() if "workers" in need else need["name"]
     return (
-        f"{subject} has {need['available']} MB of memory left, and {round(need['needed'] / container_mb)} containers of "
-        f"{container_mb:g} MB each need {need['needed']} MB."
+        f"{subject} has {need['available']} MB of memory left, and {round(need['needed'] / container_mb)} containers "
+        f"of {container_mb:g} MB each need {need['needed']} MB."
     )

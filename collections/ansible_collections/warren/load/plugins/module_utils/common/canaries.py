@@ -62,7 +62,7 @@ async def on_leader(cluster: Cluster, run_id: str, timeout: float) -> dict[str, 
 
 
 async def remove(cluster: Cluster, run_id: str, reporter: Reporter, canary_ids: t.Collection[str]) -> bool:
-    """Delete the canaries with the ids ``canary_ids``, and any others of the run. Return whether the leader lists none."""
+    """Delete these canaries, and any others of the run. Return whether the leader lists none."""
     end = time.monotonic() + REMOVAL_TIMEOUT
 
     async def delete(service_ids: Iterator[str]) -> None:

@@ -61,7 +61,7 @@ class ContainerRecorder:
     def __init__(self, reporter: Journaling, into: journal.Journal | None = None) -> None:
         self._phase = reporter.phase
         self._journal = into or reporter.journal
-        self._known = {
+        self._known_ids = {
             container_id for row in service_histories(journal.read(self._journal.path)) for container_id in row["ids"]
         }
 
@@ -70,8 +70,8 @@ class ContainerRecorder:
         ids_by_service: dict[str, list[str]] = {}
         ids_by_node: dict[str, list[str]] = {}
         for record in records:
-            if record.id not in self._known:
-                self._known.add(record.id)
+            if record.id not in self._known_ids:
+                self._known_ids.add(record.id)
                 ids_by_service.setdefault(record.service_id, []).append(record.id)
                 ids_by_node.setdefault(record.node_id, []).append(record.id)
         if ids_by_service:

@@ -67,9 +67,8 @@ def marked_nodes(folder: Path, prefix: str) -> dict[str, float]:
 
 def read_episode(folder: Path) -> Episode | None:
     """Return the fault whose markers are in ``folder``, or None if it has not begun."""
-    start_times = {node: hit_at - MARKER_DELAY for node, hit_at in marked_nodes(folder, HIT).items()} | marked_nodes(
-        folder, HITTING
-    )
+    start_times = {node: hit_at - MARKER_DELAY for node, hit_at in marked_nodes(folder, HIT).items()}
+    start_times |= marked_nodes(folder, HITTING)
     if not start_times:
         return None
     episode = Episode(frozenset(start_times), min(start_times.values()))

@@ -67,13 +67,13 @@ class Changes:
         self.roll = ContainerRecorder(reporter, into)
         events = list(journal.read(self._journal.path))
         rows = service_histories(events)
-        self._known = {container_id for row in rows for container_id in row["ids"]}
+        self._known_ids = {container_id for row in rows for container_id in row["ids"]}
         services = [row for row in rows if row["deleted"] is None]
         end_times = container_times(events)["ended"]
-        self._alive = {container_id for row in services for container_id in row["ids"]} - end_times.keys()
-        self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
+        self._active_ids = {container_id for row in services for container_id in row["ids"]} - end_times.keys()
+        self._running_counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
         self._nodes = nodes_of(events)
-        self._ran: dict[str, float] = {}  # when each currently running container was last polled, by id
+        self._last_running_at: dict[str, float] = {}  # when each currently running container was last polled, by id
         self._failed: dict[str, float] = {}  # when each ended record of a failing service was last polled, by id
 
     def take(self, records: Iterable[ContainerRecord], at: float) -> None:
@@ -95,15 +95,17 @@ class Changes:
         counts = Counter(record.service_id for _container_id, record in running)
         changed_counts = {
             service_id: counts[service_id]
-            for service_id in counts | self._counts
-            if counts[service_id] != self._counts[service_id]
+            for service_id in counts | self._running_counts
+            if counts[service_id] != self._running_counts[service_id]
         }
-        new_ids = nodes.keys() - self._known  # new containers, including any that have already ended
-        self._known |= new_ids
-        ended_ids = sorted((self._alive | new_ids) - active_ids)
+        new_ids = nodes.keys() - self._known_ids  # new containers, including any that have already ended
+        self._known_ids |= new_ids
+        ended_ids = sorted((self._active_ids | new_ids) - active_ids)
         if ended_ids or changed_counts:
             last_running_at = {
-                container_id: self._ran[container_id] for container_id in ended_ids if container_id in self._ran
+                container_id: self._last_running_at[container_id]
+                for container_id in ended_ids
+                if container_id in self._last_running_at
             }
             self._journal.write(
                 self._phase,
@@ -120,11 +122,8 @@ class Changes:
         }:
             self._journal.write(self._phase, {"event": REMOVED, "last_seen": removed})
         self._failed = failed
-        self._alive, self._counts, self._ran = (
-            active_ids,
-            counts,
-            {container_id: at for container_id, _record in running},
-        )
+        self._active_ids, self._running_counts = active_ids, counts
+        self._last_running_at = {container_id: at for container_id, _record in running}
 
 
 def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:

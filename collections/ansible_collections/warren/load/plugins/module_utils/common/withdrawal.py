@@ -44,8 +44,8 @@ async def watching(cluster: Cluster, reporter: Reporter, *, adds_nodes: bool = F
         role = hollow_nodes.WITHDRAWN if adds_nodes else ""
         while True:
             with contextlib.suppress(WarrenError):
-                nodes = await _nodes(cluster, role)
-                if failure := _record(nodes, reporter):
+                nodes = await _list_nodes(cluster, role)
+                if failure := _record_withdrawal(nodes, reporter):
                     reporter.stop(failure)
                     return
                 if not role and not any(hollow_nodes.HOLLOW_LABEL in node.labels for node in nodes):
@@ -64,15 +64,16 @@ async def watching(cluster: Cluster, reporter: Reporter, *, adds_nodes: bool = F
 async def note(cluster: Cluster, reporter: Reporter) -> None:
     """Record in the phase's audit if the hollow workers have withdrawn."""
     with contextlib.suppress(WarrenError):
-        _record(await Observer(cluster).nodes(), reporter)
+        _record_withdrawal(await Observer(cluster).nodes(), reporter)
 
 
-async def _nodes(cluster: Cluster, role: str) -> list[t.Any]:
+async def _list_nodes(cluster: Cluster, role: str) -> list[t.Any]:
     with call_times.recording():  # these calls are not part of the load
         return list((await cluster.read("ListNodes", message("ListNodesRequest")(role_filter=role))).nodes)
 
 
-def _record(nodes: list[t.Any], reporter: Reporter) -> str:
+def _record_withdrawal(nodes: list[t.Any], reporter: Reporter) -> str:
+    """If the hollow workers have withdrawn, record a test bed failure and return its text. Otherwise, return ""."""
     if not (services := hollow_nodes.displaced_services(nodes)):
         return ""
     reporter.test_bed = {"kind": KIND, "failure": failure_text(services), "remedy": REMEDY}

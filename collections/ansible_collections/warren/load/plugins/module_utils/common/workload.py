@@ -81,11 +81,11 @@ class Workload:
             for kind_index, kind in enumerate(kinds)
             for turn in range(kind.weight)
         ]
-        self._turns = [kind_index for _when, kind_index in sorted(turns)]
+        self._kind_cycle = [kind_index for _when, kind_index in sorted(turns)]
 
     def of(self, number: int) -> Kind:
         """Return the Kind (service template) to use for the run's service number ``number``, counting from 1."""
-        return self.kinds[self._turns[(number - 1) % len(self._turns)]]
+        return self.kinds[self._kind_cycle[(number - 1) % len(self._kind_cycle)]]
 
     def name(self, run_id: str, number: int) -> str:
         """Return a service's name. It begins with the previous service's name if that service is temporary."""
@@ -100,8 +100,8 @@ class Workload:
 
     def shares(self, services: int) -> list[int]:
         """Return the number of services of each kind, given the total number of ``services``."""
-        rounds, remainder = divmod(services, len(self._turns))
-        partial_round = Counter(self._turns[:remainder])
+        rounds, remainder = divmod(services, len(self._kind_cycle))
+        partial_round = Counter(self._kind_cycle[:remainder])
         return [rounds * kind.weight + partial_round[kind_index] for kind_index, kind in enumerate(self.kinds)]
 
 

@@ -55,7 +55,7 @@ class Load:
         self._spec, self._turns, self._sides = spec, turns, turns.sides
         self.work = workload(spec["kinds"], spec["image"], spec["replicas"])
         self.expected = sum(self.work.of(index + 1).containers(spec["workers"]) for index in range(spec["services"]))
-        self._timed = range(spec["services"])[-TIMED_WRITES:]  # indexes into a side's services
+        self._timed_indexes = range(spec["services"])[-TIMED_WRITES:]  # indexes into a side's services
         self.parts: dict[str, range] = {}
         self.polls: dict[str, list[tuple[float, list[ContainerRecord]]]] = {side.name: [] for side in self._sides}
         self._heartbeats: dict[str, bytes] = {}
@@ -82,23 +82,24 @@ class Load:
 
     async def _fill(self, side: Side) -> None:
         deadline = time.monotonic() + FILL_DEADLINE
-        for created_count in range(self._timed.start):
+        for created_count in range(self._timed_indexes.start):
             if time.monotonic() > deadline:
                 raise side.break_off(f"only {created_count} services were created in {FILL_DEADLINE:g} s")
-            self._created(side, await self._turns.call(side, "CreateService", self._create_request(side)))
+            self._record_created(side, await self._turns.call(side, "CreateService", self._create_request(side)))
 
     async def create(self) -> None:
         """Create the remaining services, with a list after each."""
         for _call in range(WARM_UP_CALLS):
             await self._turns.both("ListServices")
         with self._part("create"):
-            for _service in self._timed:
+            for _service in self._timed_indexes:
                 replies = await self._turns.both("CreateService", self._create_request)
                 for side, reply in zip(self._sides, replies, strict=True):
-                    self._created(side, reply)
+                    self._record_created(side, reply)
                 await self._turns.both("ListServices")
 
     def _next_service(self, side: Side) -> tuple[Kind, str]:
+        """Return the kind and the name of the next service to create on a side."""
         number = len(side.services) + 1
         return self.work.of(number), self.work.name(side.run_id, number)
 
@@ -107,7 +108,7 @@ class Load:
         side.reporter.event("create", service=name, replicas=kind.containers(self._spec["workers"]), mode=kind.mode)
         return _encoded(kind.request(name))
 
-    def _created(self, side: Side, reply: bytes) -> None:
+    def _record_created(self, side: Side, reply: bytes) -> None:
         with blaming(side):
             service = decode_reply("CreateService", reply).service
         side.reporter.event("created", service=self._next_service(side)[1], id=service.id, attempts=1)
@@ -138,11 +139,8 @@ class Load:
         with blaming(side):
             resources_by_node = {node.id: node.resources for node in decode_reply("ListNodes", listed_nodes).nodes}
         running = list(filter(is_running, self.containers(side)))[:1]
-        node = (
-            running[0].node_id
-            if running
-            else next((name for name in resources_by_node if name.startswith("worker-")), "")
-        )
+        workers = (name for name in resources_by_node if name.startswith("worker-"))
+        node = running[0].node_id if running else next(workers, "")
         statuses = list(map(_status, running))
         fields = {"node_id": node, "available_resources": resources_by_node.get(node), "container_statuses": statuses}
         return _encoded(message("HeartbeatRequest")(**fields))
@@ -153,6 +151,7 @@ class Load:
         return polls[-1][1] if polls else []
 
     def running(self, side: Side) -> int:
+        """Return how many of a side's containers were running at its last poll."""
         return sum(map(is_running, self.containers(side)))
 
     async def _call_any(self, mix: dict[str, int]) -> None:
@@ -215,7 +214,7 @@ class Load:
     async def delete(self) -> None:
         """Delete the services whose creates were timed, with a list after each."""
         with self._part("delete"):
-            for index in self._timed:
+            for index in self._timed_indexes:
                 for side in self._sides:
                     side.reporter.event("delete", ids=[side.services[index].id])
                 await self._turns.both("DeleteService", lambda side, index=index: delete_request(side.services[index]))  # type: ignore[misc]
@@ -235,9 +234,8 @@ class Load:
         await replies.apply(side.recording)
         times = self._times.get(side.name) or call_times.CallTimes()
         for method in set(side.methods):
-            calls = side.recording.only(
-                {index for index, called in enumerate(side.methods) if called == method}.__contains__
-            )
+            indexes = {index for index, called in enumerate(side.methods) if called == method}
+            calls = side.recording.only(indexes.__contains__)
             times.add_many(method, calls.answered().service_time(), calls.call_errors())
         measurements: Tree = self._checks[side.name].measurements()
         measurements["defect_signs"]["heartbeats"] = self._commits.get(side.name, {})
@@ -250,7 +248,10 @@ class Load:
 
 
 async def each(sides: Sequence[Side], act: Callable[[Side], Awaitable[T]]) -> list[T]:
-    """Do something on all sides at once. If it fails on one, let the others finish, and then raise the error."""
+    """Run ``act`` on all sides at once, and return its results in the order of the sides.
+
+    If it fails on one, let the others finish, and then raise the error.
+    """
 
     async def blamed(side: Side) -> T:
         with blaming(side):

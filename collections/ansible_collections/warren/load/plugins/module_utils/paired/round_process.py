@@ -42,7 +42,7 @@ def inside() -> None:
 
 
 def run(spec: Spec, work_dir: Path, lock_file: str, deadline: float) -> dict[str, SideResult]:
-    """Run a round, and remove its files. Raises RoundError, OSError or StateFolderError.
+    """Run a round, remove its files, and return each side's result. Raises RoundError, OSError or StateFolderError.
 
     If the controller no longer waits, also remove what it would have removed: ``work_dir`` and the lock.
     """
@@ -63,7 +63,7 @@ def run(spec: Spec, work_dir: Path, lock_file: str, deadline: float) -> dict[str
 
 def _supervise(spec: Spec, status: Status, lease: Lease) -> dict[str, SideResult]:
     last_plain_line = ""  # the last line that is not a JSON message, such as the end of a traceback
-    with _started(spec) as process:
+    with _running_program(spec) as process:
         for line in _lines(process, lease):
             if not line.startswith('{"'):
                 last_plain_line = line.strip() or last_plain_line
@@ -78,7 +78,7 @@ def _supervise(spec: Spec, status: Status, lease: Lease) -> dict[str, SideResult
 
 
 @contextlib.contextmanager
-def _started(spec: Spec) -> Iterator[subprocess.Popen[bytes]]:
+def _running_program(spec: Spec) -> Iterator[subprocess.Popen[bytes]]:
     """Start the program. When the block ends, all processes of the round have exited."""
     needed_paths = [sys.executable, os.__file__, *sys.path]
     needed_paths += [path for side in spec["sides"] for path in (os.path.dirname(side["folder"]), side["binary"])]

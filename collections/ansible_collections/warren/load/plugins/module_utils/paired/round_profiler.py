@@ -49,37 +49,39 @@ class Profiler:
     async def page(self, path: str) -> bytes:
         """Return a page of the manager's HTTP server, or b"" if that fails."""
         try:
-            return await self._side.inside(lambda: _body(self._ask(path)))
+            return await self._side.inside(lambda: _read_body(self._send_get(path)))
         except _ERRORS:
             return b""
 
     async def heap(self, moment: str, profile: str) -> None:
         """Save a heap profile, taken after a garbage collection. It also has all allocations since the start."""
         began = time.time()
-        with self._saving(profile):
+        with self._noting_failure(profile):
             self._save(moment, profile, began, await self.page("/debug/pprof/heap?gc=1"))
 
     @contextlib.asynccontextmanager
     async def cpu(self) -> AsyncIterator[None]:
         """Save a CPU profile of the block. Go ends a profile early, and sends it, when the client stops writing."""
         began, connection = time.time(), None
-        with self._saving("cpu"):
-            connection = await self._side.inside(lambda: self._ask(f"/debug/pprof/profile?seconds={MAX_CPU_SECONDS}"))
+        with self._noting_failure("cpu"):
+            connection = await self._side.inside(
+                lambda: self._send_get(f"/debug/pprof/profile?seconds={MAX_CPU_SECONDS}")
+            )
         with connection or contextlib.nullcontext():
             yield
             if connection:
-                with self._saving("cpu"):
+                with self._noting_failure("cpu"):
                     connection.shutdown(socket.SHUT_WR)
-                    self._save("load", "cpu", began, await self._side.inside(lambda: _body(connection)))
+                    self._save("load", "cpu", began, await self._side.inside(lambda: _read_body(connection)))
 
-    def _ask(self, path: str) -> socket.socket:
+    def _send_get(self, path: str) -> socket.socket:
         host, _colon, port = self._side.spec["http_address"].rpartition(":")
         connection = socket.create_connection((host, int(port)), TIMEOUT)
         connection.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
         return connection
 
     @contextlib.contextmanager
-    def _saving(self, profile: str) -> t.Iterator[None]:
+    def _noting_failure(self, profile: str) -> t.Iterator[None]:
         try:
             yield
         except _ERRORS as error:
@@ -103,7 +105,7 @@ class Profiler:
         )
 
 
-def _body(connection: socket.socket) -> bytes:
+def _read_body(connection: socket.socket) -> bytes:
     with connection, http.client.HTTPResponse(connection) as response:
         response.begin()
         if response.status != 200:

@@ -61,11 +61,11 @@ class Side:
         self.recording, self.methods = Recording(), list[str]()
         self.services: list[ServiceRecord] = []
         self.files: dict[str, bytes] = {}  # by their path in a run's folder
-        self._starts: Starts = {"attempts": 0, "known_panics": 0}
+        self._start_counts: Starts = {"attempts": 0, "known_panics": 0}
         self._crash: Crash | None = None
         memory.mkdir()
         self.reporter = Reporter(memory, "create", None)
-        self._network, self._sampler = network, f"{spec['folder']}/sampler"
+        self._network, self._sampler_folder = network, f"{spec['folder']}/sampler"
         self._threads = concurrent.futures.ThreadPoolExecutor(2, initializer=network.enter)
 
     def break_off(self, reason: str) -> BrokeOffError:
@@ -95,7 +95,7 @@ class Side:
             namespaces.copy_to_memory(self.spec["binary"], binary_copy_path)
         try:
             prefix = [*self._network.prefix, *isolation.bypass_proxy([self.spec["api_address"]])]
-            self.pid = _start(self.spec["manager"], prefix, self._starts)
+            self.pid = _start(self.spec["manager"], prefix, self._start_counts)
         except supervision.SupervisionError as error:
             self._crash = error.crash
             raise self.break_off(error.with_last_words()) from error
@@ -109,7 +109,7 @@ class Side:
             and not any(row["kind"] == "manager" and row["ended"] for row in sampled.get("rows", ()))
         ):
             crash = supervision.find_crash(manager["name"], manager["pid_file"], manager["log_file"])
-        return {"manager_starts": self._starts, **({"start_crashes": [crash]} if crash else {})}
+        return {"manager_starts": self._start_counts, **({"start_crashes": [crash]} if crash else {})}
 
     async def admit(self) -> None:
         """Wait until the manager leads, and get a client certificate if it demands one. Raises WarrenError."""
@@ -136,11 +136,17 @@ class Side:
             Target(manager["name"], pid=self.pid, log_file=manager["log_file"]),
             Target(workers["name"], "other", pid=pid, log_file=workers["log_file"], stats_file=self.spec["stats_file"]),
         ]
-        sampler.start(self._sampler, self.run_id, targets, interval=1.0, scrape=1.0, seconds=_MAX_SAMPLING_SECONDS)
+        sampler.start(
+            self._sampler_folder, self.run_id, targets, interval=1.0, scrape=1.0, seconds=_MAX_SAMPLING_SECONDS
+        )
 
     def stop_sampler(self) -> Tree:
         """Return the sampler's result, or {} if the round was aborted before the sampler started."""
-        return dict(sampler.collect(self._sampler, self.run_id, (None, None))) if Path(self._sampler).is_dir() else {}
+        return (
+            dict(sampler.collect(self._sampler_folder, self.run_id, (None, None)))
+            if Path(self._sampler_folder).is_dir()
+            else {}
+        )
 
     async def connect(self, stack: contextlib.AsyncExitStack) -> None:
         """Open the connections, which ``stack`` closes. Raises WarrenError."""
@@ -159,6 +165,7 @@ class Side:
 
 
 def _start(start: Start, prefix: Sequence[str], start_counts: Starts) -> int:
+    """Start a process, count the attempts in ``start_counts``, and return its pid."""
     fields: Tree = {**start, "argv": [*prefix, *start["argv"]]}
     retries = fields.pop("retries")
     pid = supervision.start_retrying(supervision.Program(**fields), retries, start_counts)[0].pid
@@ -167,6 +174,6 @@ def _start(start: Start, prefix: Sequence[str], start_counts: Starts) -> int:
 
 
 def _saved_certificate(home: str) -> str:
-    """Return the key and certificate that a manager saved for the CLI, which sort first, or else its own."""
+    """Return the PEM key and certificate that a manager saved for the CLI (its folder sorts first), or else its own."""
     keys = sorted(Path(home).glob(".warren/certs/*/node.key"))[:1]
     return "".join(process_table.read_text(str(path)) for key in keys for path in (key, key.with_suffix(".crt")))

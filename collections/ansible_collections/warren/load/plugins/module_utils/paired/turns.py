@@ -38,8 +38,8 @@ class Turns:
         self.sides, self.random = sides, random.Random(seed)
         self.idle_cpu: dict[str, float] = dict.fromkeys((side.name for side in sides), 0.0)
         self.idle_seconds = dict(self.idle_cpu)
-        self._turn = 1 / (rate * len(sides))
-        self._due = began = time.monotonic()
+        self._turn_seconds = 1 / (rate * len(sides))
+        self._next_call_at = began = time.monotonic()
         self._senders: dict[tuple[str, str], Callable[[bytes], Call]] = {}
         for side in sides:
             side.recording.began, side.recording.origin = began, time.time()
@@ -49,7 +49,7 @@ class Turns:
         replies = {}
         for side in self.random.sample(self.sides, len(self.sides)):
             encoded = request(side)
-            await asyncio.sleep(self._due - time.monotonic())
+            await asyncio.sleep(self._next_call_at - time.monotonic())
             idle_sides = [(other, other.cpu_seconds()) for other in self.sides if other is not side]
             began_at = time.monotonic()
             replies[side.name] = await self.call(side, method, encoded)
@@ -57,7 +57,9 @@ class Turns:
             for other, cpu_before in idle_sides:
                 self.idle_cpu[other.name] += other.cpu_seconds() - cpu_before
                 self.idle_seconds[other.name] += ended_at - began_at
-            self._due = max(began_at + self._turn * self.random.uniform(1 - JITTER, 1 + JITTER), ended_at + REST)
+            self._next_call_at = max(
+                began_at + self._turn_seconds * self.random.uniform(1 - JITTER, 1 + JITTER), ended_at + REST
+            )
         return [replies[side.name] for side in self.sides]
 
     async def call(self, side: Side, method: str, request: bytes) -> bytes:

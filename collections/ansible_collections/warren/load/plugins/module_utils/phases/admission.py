@@ -50,8 +50,8 @@ async def admit(
 ) -> bool:
     """Wait until the cluster has a leader and accepts us. Return whether that took a new client certificate.
 
-    ``open_cluster`` presents ``certificate_file``, which is never written if it is the user's. ``printed_tokens`` is all that
-    looks like a token in a manager's log. ``pem`` is a certificate and key to use if none can be requested.
+    ``open_cluster`` presents ``certificate_file``, which is never written if it is the user's. ``printed_tokens`` is
+    all that looks like a token in a manager's log. ``pem`` is a certificate and key to use if none can be requested.
     Raises WarrenError, and HandshakeRefused if only ``pem`` can help.
     """
     path = certificate_file if is_issued_certificate(certificate_file) else None
@@ -69,12 +69,12 @@ async def admit(
         return requested
 
     try:
-        return await _patiently(open_cluster, enter) or bool(pem)
+        return await _with_retries(open_cluster, enter) or bool(pem)
     except HandshakeRefused:
         if not path:
             raise
         state_folder.remove(path)  # it may be from an earlier cluster
-        return await _patiently(open_cluster, enter)
+        return await _with_retries(open_cluster, enter)
 
 
 async def join_token(open_cluster: OpenCluster, role: str, printed_tokens: Sequence[str]) -> dict[str, str]:
@@ -85,14 +85,14 @@ async def join_token(open_cluster: OpenCluster, role: str, printed_tokens: Seque
         try:
             token = (await leader.call("GenerateJoinToken", message("GenerateJoinTokenRequest")(role=role))).token
         except WarrenError as error:
-            if is_transient(error) or not (token := await _printed_for(role, leader, printed_tokens)):
+            if is_transient(error) or not (token := await _printed_token_for(role, leader, printed_tokens)):
                 raise
         return {"token": token, "leader": name}
 
-    return await _patiently(open_cluster, ask)
+    return await _with_retries(open_cluster, ask)
 
 
-async def _patiently(open_cluster: OpenCluster, act: Callable[[Cluster], Awaitable[T]]) -> T:
+async def _with_retries(open_cluster: OpenCluster, act: Callable[[Cluster], Awaitable[T]]) -> T:
     async def attempt() -> T:
         async with await open_cluster() as cluster:
             try:
@@ -104,14 +104,17 @@ async def _patiently(open_cluster: OpenCluster, act: Callable[[Cluster], Awaitab
 
 
 async def _request_if_demanded(cluster: Cluster, name: str, path: str, printed_tokens: Sequence[str]) -> bool:
-    """Store the certificate that is refused least often. A token's role may limit what its certificate can do."""
+    """Request certificates while the manager refuses us, and return whether one was stored at ``path``.
+
+    A token's role may limit what its certificate can do, so the one that is refused least often is kept.
+    """
     client, stored = cluster.clients[name], False
     refusals, failure = await _refusals(client), "its log shows no join token"
     for token in dict.fromkeys(printed_tokens):
         if not refusals:
             break
         try:
-            issued = await _request(client, token)
+            issued = await _request_certificate(client, token)
         except WarrenError as error:
             if is_transient(error):
                 raise
@@ -130,6 +133,7 @@ async def _request_if_demanded(cluster: Cluster, name: str, path: str, printed_t
 
 
 async def _refusals(client: Client) -> dict[str, WarrenError]:
+    """Return the error of each probing RPC that refuses this client, by method."""
     refusals = {}
     for method, fields in _PROBES.items():
         try:
@@ -142,16 +146,16 @@ async def _refusals(client: Client) -> dict[str, WarrenError]:
     return refusals
 
 
-async def _request(client: Client, token: str) -> t.Any:
+async def _request_certificate(client: Client, token: str) -> t.Any:
     request = message("RequestCertificateRequest")(node_id=NODE_ID, token=token)
     return await client.call("RequestCertificate", request, TIMEOUT)
 
 
-async def _printed_for(role: str, client: Client, printed_tokens: Sequence[str]) -> str:
+async def _printed_token_for(role: str, client: Client, printed_tokens: Sequence[str]) -> str:
     """Return a valid token for ``role``, or "". A certificate issued for a token is named after its role."""
     for token in dict.fromkeys(printed_tokens):
         with contextlib.suppress(WarrenError, ValueError):
-            certificate = ssl.PEM_cert_to_DER_cert((await _request(client, token)).certificate.decode())
+            certificate = ssl.PEM_cert_to_DER_cert((await _request_certificate(client, token)).certificate.decode())
             if f"{role}-{NODE_ID}".encode() in certificate:
                 return token
     return ""

@@ -118,7 +118,7 @@ class Options:
 
 
 @dataclasses.dataclass
-class _Expected:
+class _Demand:
     """The containers to wait for in one slot, and the Unix time at which they were asked for, if known."""
 
     replicas: int
@@ -152,9 +152,10 @@ class _Services:
         gaps = (stamp / 1e9 - sent for name, stamp in self.stamps.items() if stamp and (sent := self.sent.get(name)))
         return min(gaps, default=0.0)
 
-    def on(self, nodes: list[NodeRecord]) -> tuple[dict[Slot, _Expected], dict[Slot, int]]:
-        """Return what each slot needs on these nodes, and when it was asked for, in ns on the leader's clock.
+    def demands_on(self, nodes: list[NodeRecord]) -> tuple[dict[Slot, _Demand], dict[Slot, int]]:
+        """Return ``(demands, stamps)``, both by slot, for a cluster with these nodes.
 
+        A demand is what the slot needs. A stamp is when that was asked for, in ns on the leader's clock.
         A container on a node that joined later is timed from the join.
         """
         join_stamps = {node.id: nanoseconds(node.created_at) for node in nodes}
@@ -164,7 +165,7 @@ class _Services:
             if stamp is not None:
                 stamps[slot] = max(stamp, join_stamps.get(slot.node, 0))
                 sent = None if sent is None else sent + (stamps[slot] - stamp) / 1e9
-            demands[slot] = _Expected(count, sent)
+            demands[slot] = _Demand(count, sent)
         return demands, stamps
 
 
@@ -183,10 +184,10 @@ class _ContainerTracker:
         # An ended container is remembered even after Warren's reconciler has deleted its record.
         # Do not keep an ended container's protobuf record, because it would keep the whole list reply in memory.
         self._ended: dict[str, tuple[Slot, str]] = {}
-        self._known: set[str] = set()
+        self._known_ids: set[str] = set()
         # When each slot's containers were placed, in ns. Warren deletes the records of those that failed.
         self.placed_at: dict[Slot, list[int]] = defaultdict(list)
-        self._ran: dict[str, Slot] = {}
+        self._ran_in_slot: dict[str, Slot] = {}
         self._ended_on: dict[str, str] = {}  # the node of each container that has ended
         self._pulled: set[tuple[str, str]] = set()  # (node, image) pairs for which the image pull is over
         self._polled_at = early.polled_at
@@ -198,9 +199,9 @@ class _ContainerTracker:
         self.records_read += len(containers)
         owns = functools.cache(self._options.owns)
         self.records = {record.id: record for record in containers if owns(record.service_name)}
-        if new_ids := self.records.keys() - self._known:
+        if new_ids := self.records.keys() - self._known_ids:
             self.grew_at = time.monotonic()
-            self._known |= new_ids
+            self._known_ids |= new_ids
             for record in (self.records[container_id] for container_id in new_ids):
                 self.placed_at[self.slot(record)].append(nanoseconds(record.created_at))
         for container_id, record in self.records.items():
@@ -217,8 +218,8 @@ class _ContainerTracker:
             for container_id, record in self.records.items()
             if container_id in running or container_id in self._ended
         )
-        newly_running = [record for container_id, record in running.items() if container_id not in self._ran]
-        self._ran.update((record.id, self.slot(record)) for record in newly_running)
+        newly_running = [record for container_id, record in running.items() if container_id not in self._ran_in_slot]
+        self._ran_in_slot.update((record.id, self.slot(record)) for record in newly_running)
         for record in (record for record in newly_running if record.id not in self.running_at):
             self.running_at[record.id] = now
             if self._polled_at is not None:
@@ -229,27 +230,26 @@ class _ContainerTracker:
     def slot(self, record: ContainerRecord) -> Slot:
         return slot_of(record, self._sizes)
 
-    def all_running(self, demands: dict[Slot, _Expected]) -> bool:
+    def all_running(self, demands: dict[Slot, _Demand]) -> bool:
         """Return whether every slot has all of its containers running."""
         running = Counter(self.slot(record) for record in self.records.values() if is_running(record))
         return all(running[slot] >= demand.replicas for slot, demand in demands.items())
 
-    def reason_to_give_up(self, demands: dict[Slot, _Expected]) -> str | None:
+    def reason_to_give_up(self, demands: dict[Slot, _Demand]) -> str | None:
         """Return a reason to give up if no container is running and all keep failing with the same error, else None."""
         failures = self._ended.values()
         ended_counts = Counter(slot for slot, _error in failures)
-        if self.running or not all(
-            ended_counts[slot] >= ATTEMPTS * demand.replicas for slot, demand in demands.items()
-        ):
+        out_of_attempts = all(ended_counts[slot] >= ATTEMPTS * demand.replicas for slot, demand in demands.items())
+        if self.running or not out_of_attempts:
             return None
         if len({error for _slot, error in failures}) > 1:
             return None  # the errors differ, so a later attempt may succeed
         return (
-            f"{sum(ended_counts.values())} containers exited or never started ({ATTEMPTS} attempts per requested container), "
-            "and none is running"
+            f"{sum(ended_counts.values())} containers exited or never started ({ATTEMPTS} attempts per requested "
+            "container), and none is running"
         )
 
-    def starts(self, demands: dict[Slot, _Expected], nodes: list[NodeRecord]) -> dict[str, object]:
+    def start_counts(self, demands: dict[Slot, _Demand], nodes: list[NodeRecord]) -> dict[str, object]:
         """Count the wanted containers that ever ran, and those that ended without running, by node and by error."""
         down_nodes = {node.id for node in nodes if node.status == "down"}  # Warren marks their containers as failed
         failed = {
@@ -257,7 +257,7 @@ class _ContainerTracker:
             for container_id, node in self._ended_on.items()
             if container_id not in self.running_at and node not in down_nodes
         }
-        ran_counts = Counter(self._ran.values())
+        ran_counts = Counter(self._ran_in_slot.values())
         errors = Counter(error for container_id in failed if (error := self._ended[container_id][1]))
         return {
             "ever_running": sum(min(ran_counts[slot], demand.replicas) for slot, demand in demands.items()),
@@ -283,7 +283,7 @@ class _WorkerMonitor:
         self._observer = observer
         self._reporter = reporter
         self._last_poll = self._ready_at = time.monotonic()
-        self.text = ""  # suffix for the progress line if some nodes are not ready
+        self.progress_suffix = ""  # suffix for the progress line if some nodes are not ready
 
     async def poll(self) -> str | None:
         """Poll the nodes if due. Return a reason to give up if no worker has been ready for too long, else None."""
@@ -296,7 +296,7 @@ class _WorkerMonitor:
                 return None  # the next container poll will report the error
             ready = len(ready_workers(nodes))
             self._reporter.event("workers", ready=ready)
-            self.text = f", {ready} of {pluralize(len(nodes), 'node')} ready" if ready < len(nodes) else ""
+            self.progress_suffix = f", {ready} of {pluralize(len(nodes), 'node')} ready" if ready < len(nodes) else ""
             if ready:
                 self._ready_at = now
         silence = self._last_poll - self._ready_at
@@ -330,7 +330,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         raise ValueError(
             f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
         )
-    demands, stamps = awaited.on(await retries(observer.nodes) if awaited.any_global else [])
+    demands, stamps = awaited.demands_on(await retries(observer.nodes) if awaited.any_global else [])
 
     def count_expected() -> int:
         requested = options.expected
@@ -357,7 +357,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 retries.answered()
                 changes.take(watched_records(records, options.run_id), time.time())
                 if awaited.any_global:
-                    demands, stamps = awaited.on(await observer.nodes())
+                    demands, stamps = awaited.demands_on(await observer.nodes())
                     expected = pace.expected = count_expected()
             except WarrenError as error:
                 retries.failed(error)
@@ -370,10 +370,16 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             )
             if not (settled or give_up_reason):
                 give_up_reason = pace.reason_to_give_up(running, tracker.placed, tracker.pulling_count)
-            text = f"{running} of {expected} containers running, {tracker.placed} placed on nodes{workers.text}"
+            text = (
+                f"{running} of {expected} containers running, {tracker.placed} placed on nodes{workers.progress_suffix}"
+            )
             brief, giving_up = f"{running}/{expected} running, {tracker.placed} placed", give_up_reason is not None
             reporter.progress(
-                running, expected, "containers", with_brief(text, brief + workers.text), now=settled or giving_up
+                running,
+                expected,
+                "containers",
+                with_brief(text, brief + workers.progress_suffix),
+                now=settled or giving_up,
             )
             if settled:
                 break
@@ -421,7 +427,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "settled": settled,
         "unscheduled": times.unscheduled,
         "not_running": times.not_running,
-        **tracker.starts(demands, nodes or []),
+        **tracker.start_counts(demands, nodes or []),
         "duration": duration,
         "ended": ended_at,
         "states": dict(Counter(record.actual_state for record in tracker.records.values()).most_common()),
@@ -473,7 +479,7 @@ def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str,
 
 
 def _timeline_rows(
-    demands: dict[Slot, _Expected], stamps: dict[Slot, int], tracker: _ContainerTracker
+    demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracker: _ContainerTracker
 ) -> list[dict[str, float]]:
     """Return a timeline of the cumulative numbers of created, placed and running containers since the first create.
 
@@ -492,7 +498,7 @@ def _timeline_rows(
 
 
 def _scheduler_summary(
-    demands: dict[Slot, _Expected], stamps: dict[Slot, int], tracker: _ContainerTracker
+    demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracker: _ContainerTracker
 ) -> _SchedulerSummary:
     """Summarize the scheduler's ticks from the leader's timestamps, ignoring replacement containers."""
     first_stamp = min(stamps.values(), default=0)
@@ -579,7 +585,7 @@ class _Times:
 
 
 def _sample_row(
-    record: ContainerRecord, demands: dict[Slot, _Expected], stamps: dict[Slot, int], tracker: _ContainerTracker
+    record: ContainerRecord, demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracker: _ContainerTracker
 ) -> tuple[str | float, ...]:
     """Return a container's sample row, in the order of COLUMNS."""
     slot = tracker.slot(record)
@@ -591,7 +597,7 @@ def _sample_row(
     return record.id, slot.service, record.node_id, latency, seconds, record.actual_state, placed_ns / 1e9, *moments
 
 
-def _compute_times(demands: dict[Slot, _Expected], stamps: dict[Slot, int], tracker: _ContainerTracker) -> _Times:
+def _compute_times(demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracker: _ContainerTracker) -> _Times:
     """Compute the scheduling and start times of the first ``replicas`` containers of each slot.
 
     Later containers are replacements and are not timed. For a missing container, the time waited so far is used as a

@@ -53,17 +53,13 @@ class ProgressMonitor:
             return f"the scheduler has placed no container for {now - self._busy_at:.0f} s"
         seconds_left = self._reporter.time_left()
         seconds_needed = self._time_needed(STALL_SECONDS) if now - self._pulling_at >= STALL_SECONDS else 0.0
-        if (
-            seconds_left > STALL_SECONDS
-            and min(seconds_needed, self._time_needed(GIVE_UP_WINDOW)) > MARGIN * seconds_left
-        ):
+        max_seconds = MARGIN * seconds_left
+        if seconds_left > STALL_SECONDS and min(seconds_needed, self._time_needed(GIVE_UP_WINDOW)) > max_seconds:
             return (
                 f"{running} of {self.expected} containers run, and at the pace of the last {GIVE_UP_WINDOW:.0f} s the "
                 f"rest would not run within the {seconds_left:.0f} s that remain of warren_load_await_deadline"
             )
-        too_slow = (
-            seconds_needed == math.inf or min(seconds_needed, self._time_needed(PROFILE_WINDOW)) > MARGIN * seconds_left
-        )
+        too_slow = seconds_needed == math.inf or min(seconds_needed, self._time_needed(PROFILE_WINDOW)) > max_seconds
         burst_limit = self._reporter.limits.get("schedule-p95", math.inf)
         if too_slow or (placed < 0.95 * self.expected and now - self._began >= burst_limit):
             self._request_capture(now)

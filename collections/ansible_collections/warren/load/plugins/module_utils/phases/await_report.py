@@ -265,7 +265,8 @@ def _describe_failures(failed: list[ContainerRecord]) -> list[str]:
         images = sorted({record.image for record in failed if not record.error.split() and record.image})
         image_suffix = f" of {images[0]}" if len(images) == 1 else ""
         messages.append(
-            f"{pluralize(without_error, 'container')}{image_suffix} failed without an error message: see the worker's log."
+            f"{pluralize(without_error, 'container')}{image_suffix} failed without an error message: see the "
+            "worker's log."
         )
     return messages
 

@@ -142,7 +142,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Delete services, purge records and count leftovers. Return the ``cleanup`` module's measurements."""
     started = time.monotonic()
     takes_measurements = options.one_run and not options.check_mode
-    cleanup, checks = await _first_look(cluster, options, reporter), FinalChecks(cluster, reporter)
+    cleanup, checks = await _prepare_cleanup(cluster, options, reporter), FinalChecks(cluster, reporter)
     if takes_measurements:
         await withdrawal.note(cluster, reporter)
         await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
@@ -209,7 +209,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 
 async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> dict[str, object]:
-    """Read some writes back, unless that would add services to a cluster that keeps running and does not delete."""
+    """Read some writes back, and return ``{"read_back": summary}``, or {} if that is skipped.
+
+    It is skipped, among other cases, if it would add services to a cluster that keeps running and does not delete.
+    """
     cannot_delete = cleanup.services_left and not (options.claim_only or options.discard)
     if not (options.read_back and options.run_id) or cannot_delete or cleanup.hung or reporter.stopped():
         return {}
@@ -223,17 +226,18 @@ async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, repor
     return {"read_back": outcome}
 
 
-async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
-    """List what must be cleaned up. Delete leftover canaries first, so that they affect no check or timing."""
-    cleanup = await _look(cluster, options, reporter)
+async def _prepare_cleanup(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
+    """Return a polled Cleanup. Delete leftover canaries first, so that they affect no check or timing."""
+    cleanup = await _new_polled_cleanup(cluster, options, reporter)
     canary_ids = [service.id for service in cleanup.services.values() if run_id_of_canary(service.name)]
     if not (canary_ids and options.one_run and options.run_id) or options.check_mode:
         return cleanup
     await canaries.remove(cluster, options.run_id, reporter, canary_ids)
-    return await _look(cluster, options, reporter)
+    return await _new_polled_cleanup(cluster, options, reporter)
 
 
-async def _look(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
+async def _new_polled_cleanup(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
+    """Return a new Cleanup that has listed what must be removed."""
     cleanup = Cleanup(cluster, options, reporter)
     cleanup.leftovers.waiting, cleanup.leftovers.discarding = options.one_run, options.discard
     cleanup.retries = Retries(reporter, patient=not options.discard)

@@ -111,11 +111,8 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         )
     info = await cluster.info(leader)
     observer = Observer(cluster)
-    services_and_claims, containers, nodes = (
-        await observer.services(),
-        await observer.containers(),
-        await observer.nodes(),
-    )
+    services_and_claims = await observer.services()
+    containers, nodes = await observer.containers(), await observer.nodes()
     claims = claims_among(services_and_claims)
     services = [service for service in services_and_claims if run_id_of_claim(service.name) is None]
     connection = cluster.resolved.get(leader or "") or next(iter(cluster.resolved.values()))

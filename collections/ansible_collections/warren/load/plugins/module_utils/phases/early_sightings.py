@@ -76,7 +76,7 @@ class Poller:
         self._run_id = run_id
         self._reporter = reporter
         self._observer = Observer(cluster)
-        self._known = set(from_journal(journal.read(reporter.journal.path), lambda _name: True).running_at)
+        self._journaled_ids = set(from_journal(journal.read(reporter.journal.path), lambda _name: True).running_at)
         self._running = Counter[str]()  # number of running containers, by service name
         self._task: asyncio.Task[None] | None = None
 
@@ -119,6 +119,7 @@ class Poller:
             pause = poll_interval(self._observer.last_time, record_count) - (time.monotonic() - began)
 
     async def _poll(self) -> int:
+        """Journal the containers that newly run, and return the number of records in the reply."""
         reply = await self._observer.reply("ListContainers")
         polled_at = time.time()
         records = decode_reply("ListContainers", reply).containers
@@ -126,11 +127,11 @@ class Poller:
         for start in range(0, len(records), RECORDS_PER_BATCH):
             for record in records[start : start + RECORDS_PER_BATCH]:
                 if (
-                    record.id not in self._known
+                    record.id not in self._journaled_ids
                     and is_running(record)
                     and run_id_of(record.service_name) == self._run_id
                 ):
-                    self._known.add(record.id)
+                    self._journaled_ids.add(record.id)
                     running.setdefault(record.service_name, []).append(record.id)
             await asyncio.sleep(0)
         self._reporter.event(EVENT, at=polled_at, running=running)

@@ -41,7 +41,10 @@ class Options:
 
 
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, object]:
-    """Note the state of the services, or journal those that have changed since then."""
+    """Before the user's step, save the state of the services. After it, journal those that have changed.
+
+    Return the number of changed services as ``edited``, which is 0 before the step.
+    """
     retries, listed_at = Retries(Query(PATIENCE)), time.time()
     async with await retries(open_cluster) as cluster:
         services = await retries(Observer(cluster).services)

@@ -174,12 +174,14 @@ def _choose_workers(view: ClusterView, options: Options) -> Choice:
     workers_left = len(container_counts) - len(targets)
     if options.kind in UNRESPONSIVE_KINDS and workers_left < WORKERS_LEFT:
         refusals.append(
-            f"Not enough workers are left: fault `{options.kind}` hits {all_of(targets)}, which leaves {workers_left} of "
-            f"{len(container_counts)}, so the containers cannot be rescheduled; {ADD_WORKERS}, or {ANYWAY}."
+            f"Not enough workers are left: fault `{options.kind}` hits {all_of(targets)}, which leaves "
+            f"{workers_left} of {len(container_counts)}, so the containers cannot be rescheduled; {ADD_WORKERS}, or "
+            f"{ANYWAY}."
         )
     if len(container_counts) > 1 and container_counts[targets[0]] == sum(container_counts.values()) > 0:
         notes.append(
-            f"{targets[0]} holds all {container_counts[targets[0]]} containers, because Warren's scheduler placed them all there."
+            f"{targets[0]} holds all {container_counts[targets[0]]} containers, because Warren's scheduler placed "
+            "them all there."
         )
     return Choice(targets, refusals, notes)
 

@@ -39,7 +39,10 @@ from ansible_collections.warren.load.plugins.module_utils.removal.leftovers impo
     count_fates,
     removal_time,
 )
-from ansible_collections.warren.load.plugins.module_utils.removal.purge import Cleanup, suppress_container_reports
+from ansible_collections.warren.load.plugins.module_utils.removal.purge import (
+    Cleanup,
+    suppress_container_reports,
+)
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 
 if t.TYPE_CHECKING:
@@ -129,26 +132,26 @@ class _Hold:
         self._next_number = 1
         self.live: Sizes = {}  # the services that should exist, oldest first, except those that are expected to fail
         self._ready_since: dict[str, float] = {}  # by node; kept only if the load has global services
-        self._ran: dict[str, tuple[str, str]] = {}  # the service and node of each container seen running, by id
-        self.young: dict[str, float] = {}  # creation time of each new service that is not yet fully running
+        self._locations: dict[str, tuple[str, str]] = {}  # the service and node of each container seen running, by id
+        self.starting_since: dict[str, float] = {}  # creation time of each new service that is not yet fully running
         # A deleted service counts as missing until its replacement is created.
-        self.leaving: dict[str, float] = {}  # when the deletion of each outgoing service began
-        self.gone: list[str] = []  # services that are confirmed deleted and not yet replaced
+        self.leaving_since: dict[str, float] = {}  # when the deletion of each outgoing service began
+        self.unreplaced: list[str] = []  # services that are confirmed deleted and not yet replaced
         # Services to delete in the next churn cycle: they left records behind, or their create had an unknown outcome.
-        self.rest: set[str] = set()
+        self.services_to_clean_up: set[str] = set()
         # Maps each leftover container record's id to when its service was deleted. Used only if purging is off.
         self.orphans: dict[str, float] = {}
-        self.marked: set[str] = set()  # those of them that Warren has marked for shutdown
+        self.marked_orphans: set[str] = set()  # those of them that Warren has marked for shutdown
         self.fates: collections.Counter[str] = collections.Counter()  # of the deleted services' other records
-        self.removal = 0.0  # the longest time in seconds that Warren took to remove an orphaned record
+        self.longest_removal = 0.0  # the most seconds that Warren took to remove an orphaned record
         self.purge_time = 0.0  # duration of the last purge, in seconds
-        self.looks = self.failed_looks = 0
-        self.short_looks = 0
+        self.looks = self.failed_looks = 0  # the numbers of answered and failed polls
+        self.short_looks = 0  # the number of polls at which some containers were not running
         self.least = 100.0  # the lowest percentage of expected containers seen running
         self.records_last = 0
         self.records_most = 0
         self.rows: list[dict[str, t.Any]] = []
-        self.cycles = self.late = self.slow = 0
+        self.cycles = self.late_cycles = self.slow_starts = 0
         self.deleted = self.created = self.failed = self.purged = 0
         self.to_running: collections.deque[float] = collections.deque(maxlen=MAX_SAMPLES)
         self.create_time: collections.deque[float] = collections.deque(maxlen=MAX_SAMPLES)
@@ -157,7 +160,7 @@ class _Hold:
     def elapsed(self) -> float:
         return time.monotonic() - self._start
 
-    def over(self) -> bool:
+    def is_over(self) -> bool:
         return self.elapsed >= self._options.seconds or self._reporter.stopped() is not None
 
     async def begin(self) -> None:
@@ -185,7 +188,7 @@ class _Hold:
 
     async def watch(self) -> None:
         """Poll the cluster until the hold ends."""
-        while not self.over():
+        while not self.is_over():
             began = time.monotonic()
             await self.look()
             pause = max(self._options.interval, POLL_INTERVAL_FACTOR * self._observer.last_time)
@@ -206,7 +209,7 @@ class _Hold:
             records = await self._observer.containers()
             await self._poll_nodes()
         except WarrenError as error:
-            self.say(f"no manager answers: {error}")
+            self.report_progress(f"no manager answers: {error}")
             if await self._wait_out_fault(asked_at):
                 return
             self.failed_looks += 1
@@ -228,30 +231,30 @@ class _Hold:
             if asked_at <= episode.recovered
             for node in episode.nodes
         }
-        self._ran = running_now | {
-            container_id: location for container_id, location in self._ran.items() if location[1] in hit_nodes
+        self._locations = running_now | {
+            container_id: location for container_id, location in self._locations.items() if location[1] in hit_nodes
         }
-        credited = _count_running(self._ran.values(), sizes, settled_nodes)
+        credited = _count_running(self._locations.values(), sizes, settled_nodes)
         for removed_id in orphans - {record.id for record in run_records}:
-            self.removal = max(self.removal, now - self.orphans.pop(removed_id))
+            self.longest_removal = max(self.longest_removal, now - self.orphans.pop(removed_id))
             self.fates[REMOVED] += 1
-        self.marked = (self.marked - orphans) | (orphans & _marked(run_records))
+        self.marked_orphans = (self.marked_orphans - orphans) | (orphans & _marked_ids(run_records))
         short_services = expected_total = running_total = 0
         for name, replicas in replica_counts.items():
             if name not in self.live:
                 continue
-            leaving_since = self.leaving.get(name)
+            leaving_since = self.leaving_since.get(name)
             if leaving_since is not None and now - leaving_since < GRACE_PERIOD:
                 continue
             fully_running = name in listed_names and credited[name] >= replicas
-            created_at = self.young.get(name)
+            created_at = self.starting_since.get(name)
             if created_at is not None:
                 if not fully_running and now - created_at < GRACE_PERIOD:
                     continue
-                self.slow += not fully_running
+                self.slow_starts += not fully_running
                 if fully_running:
                     self.to_running.append(now - created_at)
-                del self.young[name]
+                del self.starting_since[name]
             expected_total += replicas
             running_total += min(credited[name], replicas) if name in listed_names else 0
             short_services += not fully_running
@@ -259,11 +262,12 @@ class _Hold:
         self.least = min(self.least, 100.0 * running_total / expected_total if expected_total else 100.0)
         self.records_last = len(run_records)
         self.records_most = max(self.records_most, len(run_records))
-        present_names = (
-            listed_names & replica_counts.keys()
-        )  # exclude deleted services, whose containers may still be running
+        # Exclude deleted services, whose containers may still be running.
+        present_names = listed_names & replica_counts.keys()
         self._update_timeline(len(present_names), sum(running[name] for name in present_names), len(run_records))
-        self.say(f"{sum(running[name] for name in present_names)} of {sum(replica_counts.values())} containers running")
+        self.report_progress(
+            f"{sum(running[name] for name in present_names)} of {sum(replica_counts.values())} containers running"
+        )
 
     async def _wait_out_fault(self, asked_at: float) -> bool:
         """Return whether a fault on a manager explains a failed poll. If so, wait until a manager answers again."""
@@ -277,8 +281,8 @@ class _Hold:
 
         if asked_at > fault_end():
             return False
-        while not (self.over() or await self._cluster.reconnect(RECONNECT_PATIENCE)) and time.time() <= fault_end():
-            self.say("waiting for the fault to end")
+        while not (self.is_over() or await self._cluster.reconnect(RECONNECT_PATIENCE)) and time.time() <= fault_end():
+            self.report_progress("waiting for the fault to end")
         return True
 
     def _update_timeline(self, services: int, running: int, records: int) -> None:
@@ -304,11 +308,11 @@ class _Hold:
                 }
             )
 
-    def say(self, text: str) -> None:
+    def report_progress(self, text: str) -> None:
         seconds_done = min(self.elapsed, self._options.seconds)
         churn_suffix = f", {self.deleted} services replaced" if self._options.churn else ""
         self._reporter.progress(
-            int(seconds_done), int(self._options.seconds), "s", text + churn_suffix, now=self.over()
+            int(seconds_done), int(self._options.seconds), "s", text + churn_suffix, now=self.is_over()
         )
 
     # --- churn --------------------------------------------------------------------------------------------------------
@@ -320,9 +324,9 @@ class _Hold:
         next_cycle_at = self._start + self._options.churn_interval
         while True:
             await self._reporter.pause(min(next_cycle_at, self._start + self._options.seconds) - time.monotonic())
-            while self._purge_would_hide_starts() and not self.over():
+            while self._purge_would_hide_starts() and not self.is_over():
                 await self._reporter.pause(min(1.0, self._options.interval))
-            if self.over():
+            if self.is_over():
                 return
             try:
                 await self._cycle()
@@ -332,7 +336,7 @@ class _Hold:
             next_cycle_at += self._options.churn_interval
             if next_cycle_at < time.monotonic():
                 # Skip missed cycles: catching up would make the load bursty.
-                self.late += 1
+                self.late_cycles += 1
                 next_cycle_at = time.monotonic()
 
     def _purge_would_hide_starts(self) -> bool:
@@ -340,18 +344,20 @@ class _Hold:
 
         Hollow workers report no container states during a purge, so a start is seen only after the purge ends.
         """
-        if not (self._options.hollow_workers and self._options.purge and self.young):
+        if not (self._options.hollow_workers and self._options.purge and self.starting_since):
             return False
-        return time.monotonic() - min(self.young.values()) + self.purge_time > GRACE_PERIOD / 2
+        return time.monotonic() - min(self.starting_since.values()) + self.purge_time > GRACE_PERIOD / 2
 
     async def _cycle(self) -> None:
         await self._create_replacements()
-        if self.gone:
+        if self.unreplaced:
             return  # delete no more services until all earlier ones are replaced
         batch_size = max(1, round(self._options.churn * self.services / 100))
         names = list(self.live)[:batch_size]
         self._reporter.event("churn", services=names)
-        cleanup = Cleanup(self._cluster, _Batch(frozenset(names) | self.rest), self._reporter, silent=True)
+        cleanup = Cleanup(
+            self._cluster, _Batch(frozenset(names) | self.services_to_clean_up), self._reporter, silent=True
+        )
         # Purge immediately if an earlier cycle has shown that Warren does not remove the records itself.
         cleanup.leftovers.waiting = not self.fates[UNTOUCHED]
         cleanup.leftovers.patience = 0.0 if self.fates[MARKED] else math.inf
@@ -362,8 +368,8 @@ class _Hold:
         """Delete the named services. If no manager answers, the next churn cycle retries them."""
         await cleanup.first_look()
         for service in cleanup.services.values():
-            self.leaving[service.name] = time.monotonic()
-            self.young.pop(service.name, None)
+            self.leaving_since[service.name] = time.monotonic()
+            self.starting_since.pop(service.name, None)
         await cleanup.delete_services()
         await cleanup.first_look()
         if self._options.purge:
@@ -372,14 +378,14 @@ class _Hold:
             self.orphans |= {
                 record.id: time.monotonic() for record in _orphans(cleanup) if record.id not in self.orphans
             }
-            self.marked |= _marked(_orphans(cleanup))
+            self.marked_orphans |= _marked_ids(_orphans(cleanup))
             self.fates[REMOVED] += len(cleanup.leftovers.removed_by_warren)
         still_present = {cleanup.services[service_id].name for service_id in cleanup.services_left}
-        self.gone = [name for name in names if name not in still_present]
-        self.deleted += len(self.gone)
-        self.rest &= still_present
+        self.unreplaced = [name for name in names if name not in still_present]
+        self.deleted += len(self.unreplaced)
+        self.services_to_clean_up &= still_present
         if self._options.purge:
-            self.rest.update(record.service_name for record in _orphans(cleanup))
+            self.services_to_clean_up.update(record.service_name for record in _orphans(cleanup))
 
     async def _purge(self, cleanup: Cleanup) -> None:
         """Purge the deleted services' records.
@@ -388,22 +394,22 @@ class _Hold:
         """
         began = time.monotonic()
         names = [service.name for service in cleanup.services.values()]
-        self.leaving.update(dict.fromkeys(names, began + PURGE_GRACE))
+        self.leaving_since.update(dict.fromkeys(names, began + PURGE_GRACE))
         async with suppress_container_reports(self._options.hollow_workers):
             await cleanup.run()
         self.purge_time = time.monotonic() - began
-        self.leaving.update(dict.fromkeys(names, began + min(self.purge_time, PURGE_GRACE)))
+        self.leaving_since.update(dict.fromkeys(names, began + min(self.purge_time, PURGE_GRACE)))
         fates = cleanup.leftovers.fates(earlier=True)
         self.fates.update(
             fates[container_id]
             for container_id in fates
-            if cleanup.containers[container_id].service_name not in self.rest
+            if cleanup.containers[container_id].service_name not in self.services_to_clean_up
         )
         self.purged += cleanup.purged
 
     async def _create_replacements(self) -> None:
         """Create a replacement for each deleted service."""
-        while self.gone and not self._reporter.stopped():
+        while self.unreplaced and not self._reporter.stopped():
             kind = self._workload.of(self._next_number)
             name = self._workload.name(self._options.run_id, self._next_number)
             self._next_number += 1
@@ -420,26 +426,28 @@ class _Hold:
                 self.failed += 1
                 self._reporter.retries[error] += 1
                 if created.status == "ambiguous":
-                    self.rest.add(name)
+                    self.services_to_clean_up.add(name)
                 return  # the next cycle tries again
             self.created += 1
             self.create_time.append((time.monotonic() - sent) * 1e3)
-            replaced = self.gone.pop(0)
+            replaced = self.unreplaced.pop(0)
             del self.live[replaced]
-            self.leaving.pop(replaced, None)
+            self.leaving_since.pop(replaced, None)
             self.live[name] = None if kind.mode == GLOBAL else replicas
-            self.young[name] = time.monotonic()
+            self.starting_since[name] = time.monotonic()
 
     # --- results ------------------------------------------------------------------------------------------------------
 
     def _fate(self, orphan: str) -> str:
         """Classify a leftover record. Warren is allowed twice the longest time that it has taken to remove one."""
-        fate, allowed_seconds = (
-            (MARKED, removal_time(self.removal)) if orphan in self.marked else (UNTOUCHED, 2 * self.removal)
-        )
+        if orphan in self.marked_orphans:
+            fate, allowed_seconds = MARKED, removal_time(self.longest_removal)
+        else:
+            fate, allowed_seconds = UNTOUCHED, 2 * self.longest_removal
         return fate if time.monotonic() - self.orphans[orphan] >= allowed_seconds else UNDECIDED
 
     def churned(self) -> dict[str, t.Any] | None:
+        """Return the ``churn`` measurements, or None if churn is off."""
         if not self._options.churn:
             return None
         fates = count_fates([*self.fates.elements(), *map(self._fate, self.orphans)])
@@ -449,11 +457,11 @@ class _Hold:
             "interval": self._options.churn_interval,
             "purge": self._options.purge,
             "cycles": self.cycles,
-            "late": self.late,
+            "late": self.late_cycles,
             "deleted": self.deleted,
             "created": self.created,
             "failed": self.failed,
-            "slow": self.slow,
+            "slow": self.slow_starts,
             "records_left": records_left,
             "fates": fates,
             "records_purged": self.purged,
@@ -471,7 +479,8 @@ def _count_running(locations: Iterable[tuple[str, str]], sizes: Sizes, nodes: se
     return counts
 
 
-def _marked(records: Iterable[ContainerRecord]) -> set[str]:
+def _marked_ids(records: Iterable[ContainerRecord]) -> set[str]:
+    """Return the ids of the records that Warren has marked for shutdown."""
     return {record.id for record in records if record.desired_state != "running"}
 
 
@@ -491,7 +500,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.ended_early = None
     if duration < options.seconds:
         reporter.end_early()
-    hold.say(f"{hold.rows[-1]['running'] if hold.rows else 0} containers running")
+    hold.report_progress(f"{hold.rows[-1]['running'] if hold.rows else 0} containers running")
     return {
         "seconds": options.seconds,
         "duration": duration,

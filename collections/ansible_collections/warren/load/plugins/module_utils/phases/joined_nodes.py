@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """The nodes that were started. ``registered`` has the time of each node's registration from before that."""
+    """The nodes that were started. ``registered`` has each node's registration time from before the start."""
 
     role: str
     nodes: list[str]
@@ -55,7 +55,10 @@ async def _absent_workers(cluster: Cluster, options: Options, query: Query) -> s
 
 
 async def _absent_managers(cluster: Cluster, options: Options, query: Query) -> set[str]:
-    """A manager has joined once it knows a leader and counts itself as a voter."""
+    """Return the managers that did not join in time, or that refused the connection.
+
+    A manager has joined once it knows a leader and counts itself as a voter.
+    """
     absent, refused_connection = set(options.nodes), set[str]()
     while True:
         for name in sorted(absent - refused_connection):

@@ -192,7 +192,7 @@ class LeaderTracker:
     def __init__(self, by_raft_address: dict[str, str]) -> None:
         self.changes: list[tuple[float, str, str]] = []
         self._by_raft_address = by_raft_address
-        self._last: dict[str, str] = {}
+        self._last_leader: dict[str, str] = {}
         self._last_moment: dict[str, float] = {}
         self._periods: dict[str, list[tuple[float, str]]] = {}  # (start time, reported leader), by manager
 
@@ -200,8 +200,8 @@ class LeaderTracker:
         """Record the leader named in a manager's GetClusterInfo reply, if it has changed."""
         info = decode_reply(VIEW, reply)
         leader = self._by_raft_address.get(info.leader_addr) or info.leader_id or info.leader_addr
-        if self._last.get(manager) != leader:
-            self._last[manager] = leader
+        if self._last_leader.get(manager) != leader:
+            self._last_leader[manager] = leader
             self.changes.append((moment, manager, leader))
             since = (self._last_moment.get(manager, -math.inf) + moment) / 2
             self._periods.setdefault(manager, []).append((since, leader))
@@ -209,15 +209,15 @@ class LeaderTracker:
 
     def follows_live_leader(self, manager: str, moment: float) -> bool:
         """Return whether the manager follows another manager that has just reported itself as the leader."""
-        leader = self._last.get(manager, manager)
-        confirmed = self._last.get(leader) == leader and moment - self._last_moment[leader] < LEADER_SILENCE
+        leader = self._last_leader.get(manager, manager)
+        confirmed = self._last_leader.get(leader) == leader and moment - self._last_moment[leader] < LEADER_SILENCE
         return leader != manager and confirmed
 
     def followed(self, manager: str, moment: float) -> bool:
         """Return whether the manager's reply nearest to ``moment`` named no leader, or another polled manager."""
         periods = reversed(self._periods.get(manager, []))
         leader = next((leader for since, leader in periods if since <= moment), manager)
-        return leader != manager and (not leader or leader in self._last)
+        return leader != manager and (not leader or leader in self._last_leader)
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:

@@ -152,6 +152,7 @@ class FaultProgress:
     ended: float = math.inf
 
     def look(self, folder: Path) -> None:
+        """Update the fields from the marker files in ``folder``."""
         self.load = self.load or (folder / LOAD_OVER).exists()
         if self.fault:
             return
@@ -173,9 +174,8 @@ class RecoveryTracker:
     def __init__(self, run_id: str) -> None:
         self._run_id = run_id
         self.records: dict[str, ContainerRecord] = {}  # the records from the latest poll
-        self.ever: dict[
-            str, ContainerRecord
-        ] = {}  # every record ever seen, because Warren deletes a worker's records when the worker comes back
+        # Every record ever seen, because Warren deletes a worker's records when the worker comes back.
+        self.ever: dict[str, ContainerRecord] = {}
         self.first_seen: dict[str, float] = {}
         self.absent_at: dict[str, float] = {}  # the time of the last poll before each record appeared
         self.running_at: dict[str, float] = {}  # when each container was first seen running on a ready node
@@ -372,7 +372,7 @@ async def _watch(
             connected = not is_transient(error)
         if progress.load and not (sizes or options.steady):
             sizes = _expected_sizes(folder, options.run_id)
-        running, needed = tracker.running_by_slot(progress.lost, sizes), _needed(sizes, tracker, progress)
+        running, needed = tracker.running_by_slot(progress.lost, sizes), _needed_by_slot(sizes, tracker, progress)
         count, expected = sum(map(len, running.values())), sum(needed.values())
         text = f"{count} containers run" if not needed else f"{count} of {expected} containers run"
         text += f", {len(tracker.ready)} of {len(tracker.status)} workers ready"
@@ -382,9 +382,8 @@ async def _watch(
             give_up_reason = "no manager is left"
         elif progress.load and progress.fault:
             now = time.time()
-            detected = _detection_over(tracker, progress, now, factor) and not _may_return(
-                tracker, progress, now, factor
-            )
+            detected = _detection_over(tracker, progress, now, factor)
+            detected = detected and not _may_return(tracker, progress, now, factor)
             running_again = all(len(running.get(slot, [])) >= count for slot, count in needed.items())
             settled = detected and connected and running_again
             no_worker_timeout = max(NO_WORKER / factor, 2 * tracker.heartbeat)
@@ -439,7 +438,7 @@ def _may_return(tracker: RecoveryTracker, progress: FaultProgress, now: float, f
     return None in tracker.back(progress.ended).values()
 
 
-def _needed(sizes: Sizes, tracker: RecoveryTracker, progress: FaultProgress) -> dict[Slot, int]:
+def _needed_by_slot(sizes: Sizes, tracker: RecoveryTracker, progress: FaultProgress) -> dict[Slot, int]:
     """Return the containers that should run after the faults. Global services need every worker that was not killed."""
     return slots(sizes, (tracker.ever_ready & tracker.listed) - progress.lost)
 
@@ -460,7 +459,7 @@ def _expected_sizes(folder: Path, run_id: str) -> Sizes:
 
 
 def _measurements(tracker: RecoveryTracker, sizes: Sizes, progress: FaultProgress) -> _Effects:
-    down_until, needed = tracker.down(progress.lost), _needed(sizes, tracker, progress)
+    down_until, needed = tracker.down(progress.lost), _needed_by_slot(sizes, tracker, progress)
     records: dict[Slot, list[ContainerRecord]] = defaultdict(list)
     for record in tracker.ever.values():
         if record.id not in tracker.ended_before:

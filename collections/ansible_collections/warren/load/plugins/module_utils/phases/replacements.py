@@ -62,18 +62,20 @@ class Tracker:
 
     def __init__(self, killed: Sequence[Killed]) -> None:
         self._killed = killed
-        self._whole: dict[str, tuple[float, float]] = {}  # by container, the polls between which it was replaced
+        self._replaced_between: dict[
+            str, tuple[float, float]
+        ] = {}  # by container, the polls between which it was replaced
         self._states: set[tuple[str, str, str]] = set()
         self.still_running = len(killed)
-        self.polled = self.changed = max(victim["at"] for victim in killed)
+        self.polled_at = self.changed_at = max(victim["at"] for victim in killed)
 
     @property
     def unreplaced(self) -> int:
-        return len(self._killed) - len(self._whole)
+        return len(self._killed) - len(self._replaced_between)
 
     def missing(self) -> list[dict[str, object]]:
         """Describe the containers that have no replacement."""
-        victims = (victim for victim in self._killed if victim["id"] not in self._whole)
+        victims = (victim for victim in self._killed if victim["id"] not in self._replaced_between)
         return [
             {"id": victim["id"], "is_global": victim["is_global"], "signal": victim["signal"]} for victim in victims
         ]
@@ -84,19 +86,22 @@ class Tracker:
         running = Counter(record.service_id for record in records if is_running(record) and record.id not in ids)
         for victim in self._killed:
             if running[victim["service"]] >= victim["replicas"]:
-                self._whole.setdefault(victim["id"], (self.polled, now))
+                self._replaced_between.setdefault(victim["id"], (self.polled_at, now))
             else:
-                self._whole.pop(victim["id"], None)
+                self._replaced_between.pop(victim["id"], None)
         self.still_running = sum(record.id in ids and is_active(record) for record in records)
         states = {(record.id, record.desired_state, record.actual_state) for record in records}
         if states != self._states:
-            self._states, self.changed = states, now
-        self.polled = now
+            self._states, self.changed_at = states, now
+        self.polled_at = now
 
     def longest_time(self) -> dict[str, object]:
         """Return the longest time from a kill to its replacement. It is a lower bound if any is still missing."""
         spans = [
-            [max(0.0, moment - victim["at"]) for moment in self._whole.get(victim["id"], (self.polled, self.polled))]
+            [
+                max(0.0, moment - victim["at"])
+                for moment in self._replaced_between.get(victim["id"], (self.polled_at, self.polled_at))
+            ]
             for victim in self._killed
         ]
         low, high = (max(bounds) for bounds in zip(*spans, strict=True))
@@ -120,8 +125,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         else:
             retries.answered()
             tracker.take(records, time.time())
-            changes.take(records, tracker.polled)
-        idle_seconds = tracker.polled - tracker.changed
+            changes.take(records, tracker.polled_at)
+        idle_seconds = tracker.polled_at - tracker.changed_at
         stall_reason = f"no container has changed for {idle_seconds:.0f} s" if idle_seconds >= STANDSTILL else None
         reason = reporter.stopped() or retries.gone() or stall_reason
         replaced = total - tracker.unreplaced

@@ -53,7 +53,10 @@ class Version(t.NamedTuple):
     active: bool = True
 
     def covers(self, earlier: Version) -> bool:
-        """A container may have started or ended since, but never becomes pending again."""
+        """Return whether this version is as recent as ``earlier``.
+
+        A container may have started or ended since, but never becomes pending again.
+        """
         return self.spec == earlier.spec and (self.started or not earlier.started)
 
 
@@ -105,7 +108,7 @@ class RestartWatch:
 
     def __init__(self, cluster: Cluster, run_id: str, folder: Path) -> None:
         self._cluster, self._run_id, self._folder = cluster, run_id, folder
-        self._before: State = {}
+        self._state_before_fault: State = {}
         self.results: dict[str, CatchUp] = {}
         self._task: asyncio.Task[None] | None = None
 
@@ -129,7 +132,7 @@ class RestartWatch:
     def remember(self, state: State) -> None:
         """Save a freshly read state as the baseline, unless it may have come from a restarted manager."""
         if not self.has_begun:
-            self._before = state
+            self._state_before_fault = state
 
     async def _watch(self) -> None:
         """Return when the faults are over, and each of their targets has a result."""
@@ -150,6 +153,7 @@ class RestartWatch:
         return fault_marks.marked_nodes(self._folder, fault_marks.HIT).keys() & self._cluster.managers.keys()
 
     async def _follow(self, name: str) -> None:
+        """Poll a restarted manager until it has caught up or stalls, and keep its entry in ``results`` up to date."""
         catch_up = self.results[name] = CatchUp(
             manager=name,
             result="undecided",
@@ -169,7 +173,7 @@ class RestartWatch:
             except WarrenError as error:
                 catch_up["error"], refuses_reads, answered_at = str(error), isinstance(error, NotLeader), asked_at
             else:
-                required = await self._still_wanted(name, required)
+                required = await self._still_required(name, required)
                 lacking = [
                     key for key, version in required.items() if not (key in served and served[key].covers(version))
                 ]
@@ -196,11 +200,11 @@ class RestartWatch:
                 return
             await asyncio.sleep(max(POLL_INTERVAL, PAUSE_FACTOR * (answered_at - asked_at)))
 
-    async def _still_wanted(self, name: str, required: State | None) -> State:
+    async def _still_required(self, name: str, required: State | None) -> State:
         """Return the records that a manager must have. Those that the cluster changes meanwhile drop out."""
         current = await self._read_other(name)
         if required is None:
-            required = self._before if current is None else current
+            required = self._state_before_fault if current is None else current
         current = required if current is None else current
         return {
             key: version

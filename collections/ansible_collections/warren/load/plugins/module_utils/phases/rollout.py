@@ -56,18 +56,18 @@ class Rollout:
         self._retries = Retries(reporter)
         self._changes = Changes(reporter)
         self._records: dict[str, list[ContainerRecord]] = {}
-        self._polled = self._origin = time.monotonic()
+        self._polled_at = self._origin = time.monotonic()
         self._states: set[tuple[str, str, str]] | None = None
         self._busy_at = time.monotonic()
         self._resolution = 0.0
         self._request_times: list[float] = []
         self._refused: dict[str, WarrenError] = {}  # the error of each request that Warren refused, by service id
         self._services: list[ServiceRecord] = []
-        self._nodes = 0  # the number of ready workers; counted only if the load has global services
+        self._ready_count = 0  # the number of ready workers; counted only if the load has global services
 
     def size(self, service: ServiceRecord) -> int:
         """Return how many containers a service should have."""
-        return self._nodes if size_of(service) is None else service.replicas
+        return self._ready_count if size_of(service) is None else service.replicas
 
     async def wait_for_services(self) -> list[ServiceRecord]:
         """Wait until every service of the run has all its replicas running, and return all but the bystanders.
@@ -89,13 +89,14 @@ class Rollout:
         while True:
             await self._retries(self._poll)
             if None in map(size_of, services):
-                self._nodes = len(ready_workers(await self._retries(self._observer.nodes)))
+                self._ready_count = len(ready_workers(await self._retries(self._observer.nodes)))
             unready_count = sum(
                 sum(map(is_running, self._records[service.id])) != self.size(service) for service in services
             )
             if not unready_count:
                 return [service for service in services if service.id not in bystanders]
-            text = f"{unready_count} of {pluralize(len(services), 'service')} are not running their desired number of replicas"
+            total = pluralize(len(services), "service")
+            text = f"{unready_count} of {total} are not running their desired number of replicas"
             if reason := self._reporter.stopped() or self._stall_reason():
                 raise ValueError(f"nothing was changed, because {text} and {reason}")
             self._reporter.progress(0, len(services), "rollouts", f"waiting: {text}")
@@ -138,7 +139,7 @@ class Rollout:
             "refused": len(self._refused),
             "causes": most_frequent(Counter(map(str, self._refused.values()))),
             "request_time": summary(self._request_times, "ms"),
-            "time": time_to_converge(targets, max(0.0, self._polled - self._origin)),
+            "time": time_to_converge(targets, max(0.0, self._polled_at - self._origin)),
             **availability(targets),
             "retired": sum(len(target.retired) for target in targets),
             "not_stopped": sum(target.stopping for target in targets),
@@ -171,7 +172,7 @@ class Rollout:
             while True:
                 await self._pause()
                 if await self._observe(targets):
-                    table.append(samples.lines([(started, self._polled - self._origin, *_totals(targets))]))
+                    table.append(samples.lines([(started, self._polled_at - self._origin, *_totals(targets))]))
                 accepted = [target for target in targets if target.id not in self._refused]
                 converged_times = [target.converged[1] for target in accepted if target.converged]
                 all_converged = sending.done() and len(converged_times) == len(accepted)
@@ -206,14 +207,14 @@ class Rollout:
 
         A failed poll is not fatal. It only makes the measured times less precise.
         """
-        since = max(0.0, self._polled - self._origin)
+        since = max(0.0, self._polled_at - self._origin)
         try:
             await self._poll()
         except WarrenError as error:
             self._retries.failed(error)
             return False
         self._retries.answered()
-        now = self._polled - self._origin
+        now = self._polled_at - self._origin
         self._resolution = max(self._resolution, now - since)
         retired = {}
         for target in targets:
@@ -229,20 +230,20 @@ class Rollout:
         # Clear the saved container states first, so that time spent in failed polls does not count as a stall.
         previous_states, self._states = self._states, None
         watched = watched_records(await self._observer.containers(), self._run_id)
-        self._polled = time.monotonic()
+        self._polled_at = time.monotonic()
         self._changes.take(watched, time.time())
         records = [record for record in watched if run_id_of(record.service_name)]
         self._records = by_service(records)
         self._states = {(record.id, record.desired_state, record.actual_state) for record in records}
         # A pending container counts as activity, because its node may be pulling the image.
         if self._states != previous_states or any(state[1:] == ("running", "pending") for state in self._states):
-            self._busy_at = self._polled
+            self._busy_at = self._polled_at
 
     def _stall_reason(self) -> str | None:
         """Return a reason to give up if no container has changed state for too long, or else None."""
         # Extend the timeout on a large cluster, where a single pass of Warren's scheduler can take minutes.
         timeout = max(STANDSTILL, 2 * len(self._records) * self._observer.last_time)
-        idle = self._polled - self._busy_at
+        idle = self._polled_at - self._busy_at
         return f"no container has changed for {idle:.0f} s" if idle >= timeout else None
 
     async def _pause(self) -> None:

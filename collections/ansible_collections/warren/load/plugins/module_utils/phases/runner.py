@@ -183,7 +183,8 @@ def _disk_state(path: Path | None) -> dict[str, bool]:
     return {"_full_disk": True} if path and state_folder.is_disk_full(str(path)) else {}
 
 
-def _guarded(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | None = None) -> t.Any:
+def _run_or_fail(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | None = None) -> t.Any:
+    """Run ``body`` and return its result, or fail the module. The traceback of a bug is written to ``log``."""
     try:
         return run(body)
     except (WarrenError, ValueError, state_folder.StateFolderError) as error:
@@ -281,7 +282,7 @@ def run_phase(
         module.fail_json(msg=f"work_dir: {error}")
     except OSError as error:
         module.fail_json(msg=f"work_dir: {work_dir} cannot be created ({error.strerror}).", **_disk_state(work_dir))
-    result = _guarded(module, body, work_dir / f"{step}-error.txt") | _disk_state(run_dir)
+    result = _run_or_fail(module, body, work_dir / f"{step}-error.txt") | _disk_state(run_dir)
     # Journal the result too, in case the controller is killed before it receives it.
     run_journal = journal.Journal(run_dir / "journal.jsonl")
     run_journal.write(name, {"event": journal.ENDED, "step": step, "result": result})
@@ -304,7 +305,7 @@ def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bo
             result = await query(lambda: connect(params, may_pin=may_pin), options_of(kind, params))
         return {**result, "rpcs": calls.counts()} if params.get("run_id") else result
 
-    module.exit_json(**{"changed": False, **_guarded(module, body)})
+    module.exit_json(**{"changed": False, **_run_or_fail(module, body)})
 
 
 # Deprecated aliases

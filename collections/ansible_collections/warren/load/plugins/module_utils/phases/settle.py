@@ -75,11 +75,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     observer = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     end = time.monotonic() + options.seconds
     cleanup.leftovers.patience = math.inf  # no purge follows
-    while ((left := end - time.monotonic()) > 0 or cleanup.leftovers.being_removed) and not reporter.stopped():
+    while ((time_left := end - time.monotonic()) > 0 or cleanup.leftovers.being_removed) and not reporter.stopped():
         text = f"{len(cleanup.services_left)} services and {len(cleanup.containers_left)} container records remain"
-        seconds_done = options.seconds - max(0.0, left)
+        seconds_done = options.seconds - max(0.0, time_left)
         reporter.progress(int(seconds_done), int(options.seconds), "s", text)
-        await reporter.pause(min(options.interval, max(0.05, left) if left > 0 else RETRY_PAUSE))
+        await reporter.pause(min(options.interval, max(0.05, time_left) if time_left > 0 else RETRY_PAUSE))
         try:
             await cleanup.look()
         except WarrenError as error:
@@ -87,10 +87,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if reporter.stopped():
         reporter.end_early()
     listed_services = await cleanup.retries(observer.services)
-    service_ids, left = (
-        {service.id for service in listed_services},
-        sum(options.owns(service.name) for service in listed_services),
-    )
+    service_ids = {service.id for service in listed_services}
+    services_left = sum(options.owns(service.name) for service in listed_services)
     records = [record for record in await cleanup.retries(observer.containers) if options.owns(record.service_name)]
     cleanup.leftovers.observe({record.id: record for record in records}, service_ids)
     orphans = {
@@ -98,14 +96,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         for record in records
         if record.service_id not in service_ids
     }
-    deleted = len(cleanup.services) - left
+    deleted = len(cleanup.services) - services_left
     text = f"{deleted} services deleted, {len(records)} container records left"
     reporter.progress(int(options.seconds), int(options.seconds), "s", text, now=True)
     return {
         "seconds": options.seconds,
         "started": began,
         "deleted": deleted,
-        "services_left": left,
+        "services_left": services_left,
         "records_left": len(records),
         "orphans": len(orphans),
         "fates": count_fates((orphans | cleanup.leftovers.fates()).values()),

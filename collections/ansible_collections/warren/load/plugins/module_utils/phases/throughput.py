@@ -136,7 +136,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             **describe_mix(ab_loop.calls),
             "manager": manager,
             "started": began,
-            "warm_up": test.warmed,
+            "warm_up": test.warm_up_summary,
             "ab": {"concurrency": options.concurrency, "connections": 1, **ab_loop.to_measurements()},
             "parallel": {
                 "clients": options.clients,
@@ -237,7 +237,10 @@ def _find_bottleneck(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict
         return {"of": "streams", "because": f"the server accepts {streams} calls at a time on a connection"}
     if grew or widest.outstanding <= loops[0].outstanding:
         return {"of": "callers", "because": f"no more than {widest.outstanding} outstanding calls were tried"}
-    because = f"{widest.outstanding} outstanding calls did not raise the rate, and the generator used {cpu_used:.0f} % of a CPU"
+    because = (
+        f"{widest.outstanding} outstanding calls did not raise the rate, and the generator used {cpu_used:.0f} % of "
+        "a CPU"
+    )
     return {"of": "server", "because": because}
 
 
@@ -263,14 +266,14 @@ class _ThroughputTest:
         self._table = table
         self._retries = Retries(reporter)
         self._mix = parse_mix(options.methods)
-        # `_done` is the number of calls in finished loops. `_reported` is the count last shown as progress.
-        self._done = self._reported = 0
+        self._calls_done = 0  # in the loops that have ended
+        self._calls_shown = 0  # the count last shown as progress
         self._total = options.calls + options.clients * options.calls_each
-        self._figures = LiveMetrics()  # live statistics of the loop that is running
-        self._checked = table.tell()  # the position in the samples file up to which replies have been checked
+        self._live_metrics = LiveMetrics()  # live statistics of the loop that is running
+        self._checked_position = table.tell()  # the position in the samples file up to which replies have been checked
         self.left_out = 0
         self.sender = Sender(options.generators, 0, options, reporter)
-        self.warmed: dict[str, t.Any] | None = None
+        self.warm_up_summary: dict[str, t.Any] | None = None
         self.profile_if_slow: Callable[[], Awaitable[None]] | None = None  # set once the open loop has run
 
     async def run_concurrent_calls(self, name: str, concurrency: int, seconds: float = math.inf) -> _Loop:
@@ -289,7 +292,7 @@ class _ThroughputTest:
             if name == "ab":
                 warm_up = WarmUp(call, count, options, self._reporter)
                 await warm_up.closed(concurrency)
-                self.warmed = await warm_up.told()
+                self.warm_up_summary = await warm_up.told()
                 calls.tally(await warm_up.recording())
             progress = self._progress_callback(f"{concurrency} at a time")
             keep = self._sample_writer(method_of, name)
@@ -389,7 +392,7 @@ class _ThroughputTest:
             await self._check(recording, calls.plan.__getitem__, "planned")
         self._add_to_progress(recording, fixed_count=not recording.gave_up)
         text = f"{len(recording)} of {len(offsets)} calls planned at {rate:.0f}/s{final_text(recording)}"
-        reporter.progress(self._done, max(self._done, self._total), "calls", text, now=True)
+        reporter.progress(self._calls_done, max(self._calls_done, self._total), "calls", text, now=True)
         missing_load = shortfall(recording, offsets)
         if recording.gave_up:
             reporter.problems.append(f"{missing_load}: {GAVE_UP}")
@@ -420,7 +423,7 @@ class _ThroughputTest:
         }
 
     def _sample_writer(self, method_of: Callable[[int], str], part: str) -> Callable[[Recording], None]:
-        return self._figures.update_callback(calls_into(self._table, method_of, part))
+        return self._live_metrics.update_callback(calls_into(self._table, method_of, part))
 
     async def _check(self, recording: Recording, method_of: Callable[[int], str], part: str) -> None:
         """Check the replies of the loop that has just ended, and rewrite its samples if any reply was wrong."""
@@ -428,11 +431,11 @@ class _ThroughputTest:
         await self._checks.apply(recording)
         if recording.failed > failed_before:
             self._rewrite(recording, method_of, part)
-        self._checked = self._table.tell()
+        self._checked_position = self._table.tell()
 
     def _rewrite(self, recording: Recording, method_of: Callable[[int], str], part: str) -> None:
         """Replace the samples of the loop that has just ended."""
-        self._table.truncate(self._checked)
+        self._table.truncate(self._checked_position)
         calls_into(self._table, method_of, part)(recording)
 
     def _calls(self, count: int) -> Calls:
@@ -465,25 +468,27 @@ class _ThroughputTest:
         Pass ``fixed_count=False`` if the loop did not send a predetermined number of calls. The expected total is then
         set to the number of calls sent so far.
         """
-        self._done += len(recording)
+        self._calls_done += len(recording)
         if fixed_count:
             self.left_out += recording.left_out
         else:
-            self._total = self._done
+            self._total = self._calls_done
 
     def _progress_callback(self, label: str, unit: str = "closed-loop calls") -> Callable[[int], None]:
         """Return a progress callback for the next loop. The count that it reports never decreases.
 
         This holds even if concurrent callers report their progress out of order.
         """
-        self._figures = LiveMetrics()
+        self._live_metrics = LiveMetrics()
 
         def report(done: int) -> None:
-            self._reported = max(self._reported, self._done + done)
-            total = max(self._reported, self._total)
-            times = self._figures.progress_text()
-            text, brief = f"{self._reported} of {total} calls, {label}{times}", f"{self._reported}/{total}{times}"
-            self._reporter.progress(self._reported, total, unit, with_brief(text, brief), now=self._reported == total)
+            self._calls_shown = max(self._calls_shown, self._calls_done + done)
+            total = max(self._calls_shown, self._total)
+            times = self._live_metrics.progress_text()
+            text, brief = f"{self._calls_shown} of {total} calls, {label}{times}", f"{self._calls_shown}/{total}{times}"
+            self._reporter.progress(
+                self._calls_shown, total, unit, with_brief(text, brief), now=self._calls_shown == total
+            )
 
         return report
 

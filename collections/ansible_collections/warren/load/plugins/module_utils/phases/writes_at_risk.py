@@ -75,7 +75,7 @@ class WritesAtRisk:
         self._cluster, self._run_id, self._reporter = cluster, run_id, reporter
         self._markers, self._after = markers, after
         self._writes: dict[tuple[str, str], CanaryWrite] = {}
-        self._may_exist = 0
+        self._max_existing = 0
         self._durations: dict[tuple[str, str], float] = {}  # of each sender's last write
         self._unlisted: dict[str, CanaryWrite] = {}  # acknowledged creates that the leader has not listed yet, by id
         self._deletable: deque[CanaryWrite] = deque()
@@ -140,15 +140,15 @@ class WritesAtRisk:
             await asyncio.sleep(next_write_at - time.monotonic())
 
     async def _create(self, manager: str) -> None:
-        if self._may_exist >= MAX_CANARIES:
+        if self._max_existing >= MAX_CANARIES:
             return
-        self._may_exist += 1
+        self._max_existing += 1
         name = new_canary_name(self._run_id)
         create = await self._send(CREATE, name, "", manager, canaries.create_request(name))
         if create.outcome == ACKNOWLEDGED:
             self._unlisted[create.id] = create
         elif create.outcome == REFUSED:
-            self._may_exist -= 1
+            self._max_existing -= 1
 
     async def _delete(self, manager: str) -> None:
         if not self._deletable or self._deletable[0].time > min(time.time(), self._hit_at) - MIN_AGE:
@@ -158,11 +158,13 @@ class WritesAtRisk:
             DELETE, create.name, create.id, manager, message("DeleteServiceRequest")(id=create.id)
         )
         if delete.outcome == ACKNOWLEDGED:
-            self._may_exist -= 1
+            self._max_existing -= 1
         elif delete.outcome == REFUSED:
             self._unlisted[create.id] = create
 
     async def _send(self, kind: str, name: str, service_id: str, manager: str, request: Message) -> CanaryWrite:
+        """Send one write through ``manager``, journal it before and after, and return it with its outcome."""
+
         def record(outcome: str) -> CanaryWrite:
             write = CanaryWrite(self._reporter.step, kind, name, service_id, manager, outcome, round(time.time(), 4))
             self._writes[kind, name] = write

@@ -74,7 +74,7 @@ async def reconnecting(run_dir: Path, manager: str, reconnect: Callable[[], None
 def touched(
     recording: Recording, episodes: Sequence[Episode], manager: str, managers: Collection[str]
 ) -> tuple[set[int], float]:
-    """Return the numbers of the calls to ``manager`` that a fault may have affected, and for how many seconds.
+    """Return ``(indexes, seconds)``: the calls that a fault may have affected, and how long ``manager`` was hit.
 
     These are the calls that were under way while that manager was hit, and those that it refused because a fault on a
     manager had moved the leadership. A fault on another node affects no call.

@@ -103,7 +103,7 @@ class ProbeServices:
         self._closing = asyncio.Event()
         self._tasks: list[asyncio.Task[None]] = []
         if self._count:  # read the journal now, so that it is not read while calls are timed
-            self._roll = ContainerRecorder(reporter)
+            self._recorder = ContainerRecorder(reporter)
             self._earlier_probes = sum(
                 event.get("event") == "probe" and run_id_of_probe(str(event.get("service"))) == self._run_id
                 for event in journal.read(reporter.journal.path)
@@ -185,7 +185,7 @@ class ProbeServices:
 
     async def _remove(self) -> None:
         """Wait for the pending probes to be placed, and delete them even if they are not."""
-        await self._wait(0)
+        await self._wait_for_placements(0)
         if not self._managers_gone:
             await asyncio.gather(*map(self._delete, self._pending))
 
@@ -194,7 +194,7 @@ class ProbeServices:
         await self._poll()
         if not self._pending:
             await self._create()
-        if self._pending and await self._wait(len(self._pending) - 1):
+        if self._pending and await self._wait_for_placements(len(self._pending) - 1):
             await self._create()
 
     async def _create_all(self, seconds: float, seed: int) -> None:
@@ -230,7 +230,7 @@ class ProbeServices:
         while await self._pause(self._poll_pause(POLL_INTERVAL, read_seconds)):
             read_seconds = await self._poll()
 
-    async def _wait(self, remaining: int) -> bool:
+    async def _wait_for_placements(self, remaining: int) -> bool:
         """Poll until at most ``remaining`` probes are pending. Return False on timeout or if the phase is stopped."""
         if self._pending:
             await self._drop_lost()
@@ -281,11 +281,11 @@ class ProbeServices:
                     probe, [record for record in reply.containers if record.service_id == probe.id]
                 )
             if self._closing.is_set() and not closing:
-                break  # the measurement window has ended; _wait() polls the remaining probes
+                break  # the measurement window has ended; _wait_for_placements() polls the remaining probes
         return read_seconds
 
     async def _delete_if_placed(self, probe: Probe, records: list[ContainerRecord]) -> None:
-        self._roll.take(records)
+        self._recorder.take(records)
         if stamps := [nanoseconds(record.created_at) / 1e9 for record in records if record.node_id]:
             probe.placed, probe.polled = min(stamps), time.monotonic()
             self._pending.remove(probe)

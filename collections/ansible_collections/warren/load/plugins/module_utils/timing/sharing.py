@@ -118,7 +118,10 @@ class Sender:
     async def merge(
         self, recording: Recording, audit: Audit, offsets: Sequence[float], calls: Calls, checks: ReplyChecks
     ) -> Recording:
-        """Wait for the other generators' results, check all replies, and merge them. Runs on the first generator."""
+        """Wait for the other generators' results, check all replies, and return the merged recording.
+
+        This runs on the first generator.
+        """
         with self.samples(calls) as keep:
             keep(recording)
         outcome = await self._ask_controller(SENT, OUTCOME, "collecting the samples of the other generators") or {}

@@ -64,7 +64,7 @@ class SlowCalls:
     def __init__(self, reporter: Reporter, family: str, p50: float | None, p99: float | None = None) -> None:
         self._reporter, self._family = reporter, family
         self._limits = {share: limit for share, limit in ((0.5, p50), (0.01, p99)) if limit is not None}
-        self._slow = dict.fromkeys(self._limits, 0)
+        self._slow_counts = dict.fromkeys(self._limits, 0)
         self._first_ended: dict[float, float] = {}  # finish time of the first slow call, for each latency limit
         self._calls = 0
 
@@ -75,10 +75,10 @@ class SlowCalls:
             if ms < limit:
                 continue
             now = time.monotonic()
-            self._slow[share] += 1
+            self._slow_counts[share] += 1
             recurs = now - ms / 1e3 >= self._first_ended.setdefault(share, now)
             allowed = share * self._calls + MIN_SIGMAS * math.sqrt(self._calls * share * (1 - share))
-            if recurs and self._slow[share] >= max(MIN_SLOW_CALLS, allowed):
+            if recurs and self._slow_counts[share] >= max(MIN_SLOW_CALLS, allowed):
                 self.request_capture()
                 return
 

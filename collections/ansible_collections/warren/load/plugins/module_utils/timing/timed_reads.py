@@ -109,14 +109,14 @@ class TimedReads:
         self._recording = Recording()
         self._audit = Audit()
         self._call: Callable[[bytes], Awaitable[bytes]] | None = None
-        self._keep: Callable[[Recording], None] = lambda _recording: None
+        self._write_samples: Callable[[Recording], None] = lambda _recording: None
         self._checks: ReplyChecks | None = None
         self._manager = ""
         self._rate = MAX_RATE
-        self._planned = self._skipped = 0
-        self._longest = 0.0
+        self._sent_count = self._skipped = 0
+        self._longest_read = 0.0
         objective = f"reads-during-{'create' if adding else 'delete'}"
-        self._slow = SlowCalls(
+        self._slow_calls = SlowCalls(
             reporter, "reads", *(reporter.limits.get(f"{objective}-{name}") for name in ("p50", "p99"))
         )
         self._pending: dict[asyncio.Task[None], float] = {}  # in-flight reads and their scheduled times, oldest first
@@ -174,8 +174,8 @@ class TimedReads:
 
     def _needs_more(self) -> bool:
         now = self._clock()
-        longest = math.inf if self._pending else self._longest  # a pending read may yet turn out slow
-        return needs_more_reads(longest, now - self._recording.began, self._planned)
+        longest = math.inf if self._pending else self._longest_read  # a pending read may yet turn out slow
+        return needs_more_reads(longest, now - self._recording.began, self._sent_count)
 
     async def _connect(self) -> Callable[[bytes], Awaitable[bytes]] | None:
         """Connect to the leader, warm up, and choose the read rate. Return a function that sends a read.
@@ -202,7 +202,7 @@ class TimedReads:
         self._rate = read_rate(service_count)
         self._checks = ReplyChecks(self._cluster, self._manager, self._reporter, was_leader=True)
         table = self._stack.enter_context(self._reporter.table(COLUMNS, "reads"))
-        self._keep = calls_into(table, lambda _index: METHOD)
+        self._write_samples = calls_into(table, lambda _index: METHOD)
         self._recording.began, self._recording.origin = self._clock(), time.time()
         self._call = lean.raw(METHOD, TIMEOUT)
         return self._call
@@ -212,10 +212,10 @@ class TimedReads:
             await asyncio.sleep(start + offset - self._clock())
             if len(self._pending) >= MAX_PENDING:
                 self._skipped += 1
-                self._slow.request_capture()
+                self._slow_calls.request_capture()
                 continue
-            task = asyncio.create_task(self._read(call, self._planned, start + offset))
-            self._planned += 1
+            task = asyncio.create_task(self._read(call, self._sent_count, start + offset))
+            self._sent_count += 1
             self._pending[task] = start + offset
             task.add_done_callback(self._pending.pop)
 
@@ -227,9 +227,9 @@ class TimedReads:
         except WarrenError as error:
             failure = describe(error)
         done, began = self._clock(), self._recording.began
-        self._longest = max(self._longest, done - due)
-        self._slow.add(1e3 * (done - due))
+        self._longest_read = max(self._longest_read, done - due)
+        self._slow_calls.add(1e3 * (done - due))
         self._recording.add(index, due - began, sent - began, done - began, failure)
         if failure is None and hasattr(reply, "request"):
             self._recording.replies.keep(index, reply)
-        self._keep(self._recording)
+        self._write_samples(self._recording)
