@@ -66,7 +66,11 @@ def read_stops(stats_file: str, ids: Collection[str]) -> dict[str, float | None]
 
 
 def read_exits(stats_file: str, since: float) -> tuple[dict[str, tuple[str, float]], dict[str, list[float]]]:
-    """Return the node and time of each container's exit, and when the heartbeats of those nodes failed."""
+    """Return ``(exits, misses)`` from the Unix time ``since`` on.
+
+    ``exits`` maps a container's id to ``(node, time of the exit)``. ``misses`` maps each of those nodes to the times at
+    which its heartbeats failed, if any did.
+    """
     exits: dict[str, tuple[str, float]] = {}
     misses: dict[str, list[float]] = {}
     for timestamp, event, subject, node in _events(stats_file):
@@ -91,6 +95,7 @@ def take_kill_request(stats_file: str) -> list[str]:
 
 
 def _events(stats_file: str) -> Iterator[tuple[float, str, str, str]]:
+    """Yield ``(Unix time, event, subject, node)`` for each line. The subject is a container, or the node of a miss."""
     with contextlib.suppress(OSError), open(path_beside(stats_file), encoding="utf-8", errors="replace") as stream:
         for match in filter(None, map(_LINE.fullmatch, stream)):
             yield float(match[1]), match[2], match[3], match[4] or ""

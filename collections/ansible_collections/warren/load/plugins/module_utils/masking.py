@@ -176,10 +176,8 @@ def _replacement(match: re.Match[str]) -> str:
     opening_quote = value[: len(value) - len(unescaped)] + unescaped[:1]
     if opening_quote[-1:] not in ("'", '"'):
         return f"{prefix}{REMOVED}"
-    return (
-        f"{prefix}{opening_quote}{REMOVED}"
-        f"{opening_quote if len(value) > len(opening_quote) and value.endswith(opening_quote) else ''}"
-    )
+    closing_quote = opening_quote if len(value) > len(opening_quote) and value.endswith(opening_quote) else ""
+    return f"{prefix}{opening_quote}{REMOVED}{closing_quote}"
 
 
 class Secrets:
@@ -258,10 +256,8 @@ def _partly_masked(value: str) -> set[str]:
         (value, " ".join(value.split()), json.dumps(value)[1:-1]) if len(value) <= _MAX_PARTLY_MASKED_LENGTH else ()
     ):
         for text in (form, masked(form)):
-            forms |= {
-                text,
-                *(REMOVED + text[separator.start() :] for separator in re.finditer(r"\W(?=\W*\w)", text, re.ASCII)),
-            }
+            separators = re.finditer(r"\W(?=\W*\w)", text, re.ASCII)
+            forms |= {text, *(REMOVED + text[separator.start() :] for separator in separators)}
     return {form for form in forms if form != REMOVED and is_distinctive(form)}
 
 
@@ -272,13 +268,8 @@ def _encodings(value: str) -> set[str]:
     """
     json_escaped = json.dumps(value)[1:-1]
     forms = {
-        *(
-            value,
-            json_escaped,
-            json.dumps(json_escaped)[1:-1],
-            json.dumps(value, ensure_ascii=False)[1:-1],
-            repr(value)[1:-1],
-        ),
+        *(value, repr(value)[1:-1]),
+        *(json_escaped, json.dumps(json_escaped)[1:-1], json.dumps(value, ensure_ascii=False)[1:-1]),
         *(html.escape(value), html.escape(value, quote=False), value.replace("'", "'\"'\"'"), value.replace("'", "''")),
     }
     raw = value.encode("utf-8", "replace")

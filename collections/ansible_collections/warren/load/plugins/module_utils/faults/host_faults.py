@@ -71,9 +71,8 @@ class SlowDisk(Kind):
         if group is None or disk is None:
             raise FaultError(str(self.refusal(ask)))
         path = os.path.join(group, "io.max")
-        old_limits = next(
-            (line for line in process_table.read_text(path).splitlines() if line.startswith(disk + " ")), ""
-        )
+        lines = process_table.read_text(path).splitlines()
+        old_limits = next((line for line in lines if line.startswith(disk + " ")), "")
         limits = {
             "rbps": ask.bytes_per_second,
             "wbps": ask.bytes_per_second,
@@ -256,6 +255,7 @@ def _data_folder(ask: FaultRequest, pid: int) -> str:
 
 
 def _memory_free() -> int | None:
+    """Return the host's available memory in MB, or None if it is unknown."""
     match = re.search(r"^MemAvailable:\s+(\d+) kB", process_table.read_text("/proc/meminfo"), re.MULTILINE)
     return int(match.group(1)) // 1024 if match else None
 

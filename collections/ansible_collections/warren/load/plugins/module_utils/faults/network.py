@@ -36,7 +36,7 @@ def _run(*argv: str) -> str | None:
 
 
 def _bystander_refusal(ask: FaultRequest, *, all_ports: bool) -> str | None:
-    """Refuse a fault for a node of ours if it would also hit a Warren that someone else runs on the host."""
+    """Return a refusal if a fault for a node of ours would also hit someone else's Warren on the host, else None."""
     if ask.anyway or not (ask.pid_file and identity.running_record(ask.pid_file)):
         return None
     bystanders = [pid for pid in identity.foreign_nodes() if all_ports or traffic.sockets(pid, ask)]
@@ -266,6 +266,7 @@ class PacketLoss(Kind):
 
 
 def _no_traffic(plan: Plan) -> Miss | None:
+    """Return a Miss if the target had no connection on Warren's ports, else None."""
     if plan["flows"]:
         return None
     return Miss(
@@ -300,6 +301,7 @@ def _is_only_manager(ask: FaultRequest) -> bool:
 
 
 def _preference(ask: FaultRequest) -> int:
+    """Return the preference of the cut's rules. It is 0 if they must come before the rule for local traffic."""
     return 0 if _is_only_manager(ask) else RULE_PRIORITY
 
 
@@ -338,7 +340,7 @@ def _rule_conflict(family: str, preference: int) -> str | None:
 
 
 def _repairs(plan: Plan, family: str) -> list[tuple[str, Change]]:
-    """Return what the cut has left wrong in a family's rules, with the changes that repair it, in a safe order."""
+    """Return ``(problem, change that repairs it)`` for what the cut has left in a family's rules, in a safe order."""
     rules = routing_rules.listed(family)
     local_rules = _local_rules(rules)
     stand_ins = [rule for rule in rules if rule in (STAND_IN, RELEASED_STAND_IN)]

@@ -58,7 +58,7 @@ class PowerCut:
         Without a clean copy the original disk stays mounted, because a torn copy could lack writes that were synced.
         """
         at_kill = self._disk.counters()
-        at_copy = self._copy()
+        at_copy = self._copy_while_idle()
         self._save_files(LIVE)
         if at_copy:
             self._disk.mount_copy()
@@ -68,7 +68,7 @@ class PowerCut:
         sentinel_survived = process_table.read_text(self._sentinel) == self._token
         return WRITTEN_BACK if sentinel_survived or _kernel_wrote(self._at_start, at_kill, at_copy) else None
 
-    def _copy(self) -> Counters | None:
+    def _copy_while_idle(self) -> Counters | None:
         """Copy the image until the device was idle throughout. Return its counters then, or None if it never was."""
         for _attempt in range(COPY_ATTEMPTS):
             before = self._disk.counters()

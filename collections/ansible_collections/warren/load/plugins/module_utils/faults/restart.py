@@ -99,6 +99,7 @@ class Restart(Kill):
         return self._observed
 
     def _not_started(self, miss: Miss) -> str:
+        """Note in the evidence that the manager was not started again, and return the reason."""
         if "started" not in self._observed:  # revert() may be called repeatedly
             self._observed.update({"started": False, "miss": miss})
         return miss.reason

@@ -44,7 +44,7 @@ from .kind import Evidence, FaultError, FaultRequest, Kind, Miss, Plan
 
 APPLIED = "Applied"
 FAILED = "Failed: "
-GOING = ("arming", "armed", "active")
+STATES_NEEDING_UNDO = ("arming", "armed", "active")
 POLL_INTERVAL = 0.1  # seconds between the watchdog's checks of whether the fault should end
 CHECK_INTERVAL = 1.0  # seconds between the watchdog's checks of whether the fault is still in effect
 UNDO_ATTEMPTS = 60  # attempts that the watchdog makes to undo a fault, one second apart
@@ -88,7 +88,7 @@ class State:
     @property
     def needs_undo(self) -> bool:
         """Whether the fault may be in effect, and so still has to be undone."""
-        return self.state in GOING
+        return self.state in STATES_NEEDING_UNDO
 
 
 def arm(
@@ -175,8 +175,8 @@ def _conflict_message(other: State) -> str:
         return f"Another fault is active: fault `{other.kind}` of run {other.run_id} was not undone. {other.error}"
     return (
         f"Another fault is active: fault `{other.kind}` on {other.name} (run {other.run_id}) is in effect on this "
-        f"host until {_expiry(other)}; wait for it, end it with playbook cleanup, or set warren_load_fault_together to "
-        "true."
+        f"host until {_describe_latest_end(other)}; wait for it, end it with playbook cleanup, or set "
+        "warren_load_fault_together to true."
     )
 
 
@@ -269,7 +269,7 @@ class Watchdog:
 
     def __init__(self, fault_dir: str) -> None:
         self.fault_dir = fault_dir
-        self.told = False
+        self.told = False  # whether a signal has told the watchdog to end the fault
         state = read(fault_dir)
         if state is None:
             raise FaultError(f"There is no fault in {fault_dir}.")
@@ -322,15 +322,13 @@ class Watchdog:
                 miss = self._observe(self.kind.lapse)
                 confirmed_at = confirmed_at if miss else now
             if reason:
-                self.state.evidence = {
-                    "held": round(confirmed_at - applied_at, 3),
-                    "miss": miss or self._observe(self.kind.miss),
-                }
+                held_seconds = round(confirmed_at - applied_at, 3)
+                self.state.evidence = {"held": held_seconds, "miss": miss or self._observe(self.kind.miss)}
                 return reason
             time.sleep(min(POLL_INTERVAL, max(0.0, deadline - time.monotonic())))
 
     def _observe(self, check: Callable[[Plan], Miss | None]) -> Miss | None:
-        """Run one of the kind's checks. A check that fails proves nothing, but does not end the fault."""
+        """Return the result of one of the kind's checks. An error counts as a Miss, but does not end the fault."""
         told_before = self.told
         try:
             miss = check(self.state.plan)
@@ -385,6 +383,7 @@ def main(arguments: list[str]) -> int:
 
 
 def _undo_from_record(fault_dir: str, kind: Kind, final_state: str, undone_by: str = "failed") -> State:
+    """Make one attempt to undo the recorded fault if it still needs that, and return its new state."""
     state = read(fault_dir)
     if state is None:
         raise FaultError(
@@ -446,7 +445,7 @@ def _unit_name(fault_dir: str, fault_id: str) -> str:
     return f"warren-load-fault-{fault_id}-{hashlib.sha256(fault_dir.encode()).hexdigest()[:8]}"
 
 
-def _expiry(state: State) -> str:
+def _describe_latest_end(state: State) -> str:
     return time.strftime("%H:%M:%S", time.localtime((state.began or state.armed) + state.seconds)) + " at the latest"
 
 

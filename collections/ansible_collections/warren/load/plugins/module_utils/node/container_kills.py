@@ -53,14 +53,12 @@ def end_hollow(stats_file: str, ids: Collection[str], *, gracefully: bool = Fals
         ended_ids = _poll(lambda: hollow_log.read_exits(stats_file, since)[0].keys() & ids, len(ids), TIMEOUT)
     finally:
         hollow_log.take_kill_request(stats_file)  # workers that did not read it must not do so later
-    return {
-        name: exited_at
-        for name, (_node, exited_at) in hollow_log.read_exits(stats_file, since)[0].items()
-        if name in ended_ids
-    }
+    exits, _misses = hollow_log.read_exits(stats_file, since)
+    return {name: exited_at for name, (_node, exited_at) in exits.items() if name in ended_ids}
 
 
 def _poll(find_ended: Callable[[], set[str]], count: int, timeout: float) -> set[str]:
+    """Call ``find_ended`` until it returns ``count`` ids or the time is up, and return its last result."""
     deadline = time.monotonic() + timeout
     while len(ended_ids := find_ended()) < count and time.monotonic() < deadline:
         time.sleep(POLL_INTERVAL)

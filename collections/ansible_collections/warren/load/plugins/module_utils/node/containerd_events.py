@@ -217,6 +217,7 @@ def parse_lifetimes(
         elif event == "answers" and outages:
             outages[-1][1] = timestamp
         elif container:
+            # The fields are: 0 id, 1 start, 2 end, 3 exit code, 4 ran out of memory.
             lifetime = lifetimes.setdefault(container, [container, None, None, None, False])
             if event == "start":
                 lifetime[1] = timestamp

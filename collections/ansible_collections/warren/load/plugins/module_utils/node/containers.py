@@ -99,6 +99,7 @@ def _belongs_to(address: str, shim: int, argv: list[str]) -> bool:
 
 
 def _is_nested(pid: int) -> bool:
+    """Return whether a process is in a pid namespace below that of our /proc."""
     status = process_table.read_text(os.path.join(process_table.PROC, str(pid), "status"))
     return re.search(r"^NSpid:\t\d+\t", status, re.MULTILINE) is not None
 
@@ -110,10 +111,8 @@ def _option_value(argv: list[str], name: str) -> str:
 def _shims(processes: dict[int, tuple[str, int]]) -> dict[int, list[str]]:
     """Return the command lines of Warren's shims, by pid."""
     # Filter by name first: reading every command line would cost several times as much as reading the process table.
-    candidates = [
-        pid for pid, (name, _parent) in processes.items() if name == SHIM_NAME and process_table.is_trusted(pid)
-    ]
-    command_lines = {pid: process_table.command_line(pid) for pid in candidates}
+    pids = [pid for pid, (name, _parent) in processes.items() if name == SHIM_NAME and process_table.is_trusted(pid)]
+    command_lines = {pid: process_table.command_line(pid) for pid in pids}
     return {pid: argv for pid, argv in command_lines.items() if SHIM.match(" ".join(argv))}
 
 

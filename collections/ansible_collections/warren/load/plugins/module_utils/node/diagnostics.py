@@ -253,9 +253,8 @@ def _recent_lines(path: str, pid: int | None) -> list[tuple[bytes, float | None]
     for line in reversed(_tail(path).splitlines()):
         written_at = _timestamp(line) or written_at
         age = None if written_at is None else max(0.0, round(now - written_at, 1))
-        if (pid and STARTED.match(line)) or (
-            age and process_age is not None and age > process_age + TIMESTAMP_TOLERANCE
-        ):
+        predates_process = age and process_age is not None and age > process_age + TIMESTAMP_TOLERANCE
+        if (pid and STARTED.match(line)) or predates_process:
             break
         lines.append((line, age))
     return lines

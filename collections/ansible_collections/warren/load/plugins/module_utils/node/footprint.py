@@ -165,7 +165,7 @@ def _footprint_row(target: Target, pid: int, unreadable: Tally) -> ProcessFootpr
     usage = process_table.usage(pid)
     databases = _databases(pid)
     address = runtimes.socket_of(pid)
-    container_usage = containers.measure_containers(address) if address or target.kind == "worker" else None
+    scan = containers.measure_containers(address) if address or target.kind == "worker" else None
     goroutine_match = metrics_page.GOROUTINES.match(goroutine_page)
     heap = _search_number(HEAP, heap_page)
     if heap_page and heap is None:
@@ -189,10 +189,8 @@ def _footprint_row(target: Target, pid: int, unreadable: Tally) -> ProcessFootpr
         "raft_log": databases[LOG].used if LOG in databases else None,
         "raft_log_file": databases[LOG].size if LOG in databases else None,
         "log": _file_size(process_table.output_file(pid)),
-        "containers": container_usage.count if container_usage else None,
-        "containers_known": _known_containers(address or containerd.socket_path(), unreadable)
-        if container_usage
-        else None,
+        "containers": scan.count if scan else None,
+        "containers_known": _known_containers(address or containerd.socket_path(), unreadable) if scan else None,
     }
 
 

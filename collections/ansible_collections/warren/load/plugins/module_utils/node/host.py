@@ -161,7 +161,10 @@ def memory() -> tuple[int | None, int | None]:
 
 
 def _macos_memory() -> tuple[int | None, int | None]:
-    """Use macOS's own figure. The free and inactive pages of vm_stat omit most of what the kernel can reclaim."""
+    """Return the total and available memory in MB, as memory() does, by macOS's own figure.
+
+    The free and inactive pages of vm_stat omit most of what the kernel can reclaim.
+    """
     size = commands.output(["sysctl", "-n", "hw.memsize"]).strip()
     if not size.isdecimal():
         return None, None
@@ -196,7 +199,10 @@ def _process_space() -> str:
 
 
 def _inotify() -> dict[str, int] | None:
-    """Return a user's limit on inotify instances, and the shims that run. None if a shim takes no instance here."""
+    """Return ``{limit, shims}``: a user's limit on inotify instances, and the number of shims that run.
+
+    Return None if the limit is unknown, or if a shim takes no instance on this host.
+    """
     limit = process_table.read_text(os.path.join(process_table.PROC, "sys/fs/inotify/max_user_instances")).strip()
     if not (limit.isdecimal() and os.path.exists(CGROUP_V2)):
         return None

@@ -52,9 +52,9 @@ def read_record(pid_file: str) -> Record | None:
         with state_folder.open_trusted(pid_file) as stream:
             raw: Any = json.load(stream)
         labels = {str(key): str(value) for key, value in dict(raw.get("labels") or {}).items()}
-        required = [str(raw[key]) for key in ("name", "start_time", "argv_sha256")]
-        optional = [str(raw.get(key) or "") for key in ("unit", "boot")]
-        return Record(required[0], int(raw["pid"]), required[1], required[2], labels, *optional)
+        name, start_time, argv_sha256 = [str(raw[key]) for key in ("name", "start_time", "argv_sha256")]
+        unit, boot = [str(raw.get(key) or "") for key in ("unit", "boot")]
+        return Record(name, int(raw["pid"]), start_time, argv_sha256, labels, unit, boot)
     except (OSError, ValueError, KeyError, TypeError, AttributeError):
         return None
 

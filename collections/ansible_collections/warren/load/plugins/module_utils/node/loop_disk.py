@@ -46,7 +46,7 @@ class LoopDisk:
     def __init__(self, node_dir: str) -> None:
         self.node_dir = node_dir
         self.data, self.folder = os.path.join(node_dir, DATA), os.path.join(node_dir, DISK)
-        self._image, self._copy = os.path.join(self.folder, "image"), os.path.join(self.folder, "image.copy")
+        self._image, self._image_copy = os.path.join(self.folder, "image"), os.path.join(self.folder, "image.copy")
 
     def create(self) -> None:
         """Mount an empty disk on the data folder. supervision.remove() unmounts it."""
@@ -67,12 +67,12 @@ class LoopDisk:
 
     def copy(self) -> None:
         """Copy the image as it is, without a sync."""
-        copy_sparse(self._image, self._copy)
+        copy_sparse(self._image, self._image_copy)
 
     def mount_copy(self) -> None:
         """Replace the disk with its copy. The mount replays the file system's journal, as a boot would."""
         _unmount(self.node_dir)
-        os.replace(self._copy, self._image)
+        os.replace(self._image_copy, self._image)
         self._mount()
 
     def _mount(self) -> None:
@@ -129,13 +129,13 @@ def device_of(node_dir: str) -> str | None:
     except OSError:
         return None
     device = f"/sys/dev/block/{os.major(device_number)}:{os.minor(device_number)}"
-    return device if _owner(device) == os.path.realpath(node_dir) else None
+    return device if _node_dir_of(device) == os.path.realpath(node_dir) else None
 
 
 def unmount_within(path: str) -> None:
     """Unmount each of our devices whose mount point or image is in the folder ``path``. Raises OSError."""
     prefix = os.path.join(os.path.realpath(path), "")
-    for node_dir in filter(None, map(_owner, glob.glob("/sys/block/loop*"))):
+    for node_dir in filter(None, map(_node_dir_of, glob.glob("/sys/block/loop*"))):
         if any(os.path.join(node_dir, name, "").startswith(prefix) for name in (DATA, DISK)):
             _unmount(node_dir)
 
@@ -154,7 +154,7 @@ def _run(*argv: str) -> None:
         raise OSError(errno.EIO, " ".join(error.split()), argv[-1])
 
 
-def _owner(device: str) -> str | None:
+def _node_dir_of(device: str) -> str | None:
     """Return the manager's folder that holds the image of a block device, or None."""
     try:
         with open(f"{device}/loop/backing_file", "rb") as stream:

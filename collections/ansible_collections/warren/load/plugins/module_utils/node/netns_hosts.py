@@ -108,6 +108,7 @@ def _locked(directory: str) -> Iterator[None]:
 
 
 def _lock(directory: str) -> int:
+    """Create and lock the directory, and return the file descriptor that holds the lock."""
     while True:
         try:
             state_folder.make(directory, marked=False)

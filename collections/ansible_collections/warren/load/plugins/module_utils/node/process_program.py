@@ -40,28 +40,25 @@ class Program:
 def of(pid: int) -> Program:
     """Return the program that a process runs. For Python, that is the script."""
     argv = process_table.command_line(pid)
-    argv0, program_index = argv[0] if argv else "", _program_place(argv)
+    argv0, program_index = argv[0] if argv else "", _program_index(argv)
     name, path, readable_path = _executable(pid)
     name = name or os.path.basename(argv0)
     # The first argument can be any text, and may be relative to a folder that we do not know.
-    names_executable = os.path.basename(argv0)[:NAME_LENGTH] == name[:NAME_LENGTH] and (
-        argv0[:1] == "/" or "/" not in argv0
-    )
-    if not path and names_executable:
+    has_same_name = os.path.basename(argv0)[:NAME_LENGTH] == name[:NAME_LENGTH]
+    if not path and has_same_name and (argv0[:1] == "/" or "/" not in argv0):
         path = readable_path = shutil.which(argv0) or ""
     if not program_index:
         return Program(name, path, readable_path)
     program_file = os.path.join(process_table.working_dir(pid), argv[program_index])
     if os.path.isabs(program_file) and os.path.isfile(program_file):
         path = readable_path = program_file
-    return Program(
-        os.path.basename(program_file), path, readable_path, os.path.basename(argv0).lower().startswith("python")
-    )
+    is_script = os.path.basename(argv0).lower().startswith("python")
+    return Program(os.path.basename(program_file), path, readable_path, is_script)
 
 
 def arguments(argv: Sequence[str]) -> Sequence[str]:
     """Return the part of a command line that follows the program or script."""
-    return argv[_program_place(argv) + 1 :]
+    return argv[_program_index(argv) + 1 :]
 
 
 def contains(pid: int, texts: tuple[bytes, ...]) -> bool | None:
@@ -100,7 +97,7 @@ def _executable(pid: int) -> tuple[str, str, str]:
         return name, "", ""
 
 
-def _program_place(argv: Sequence[str]) -> int:
+def _program_index(argv: Sequence[str]) -> int:
     """Return the index of the program in a command line. It is 0 unless a RUNNER runs the program."""
     if not (argv and RUNNER.fullmatch(os.path.basename(argv[0]))):
         return 0

@@ -365,9 +365,10 @@ def listen_addresses(port: int) -> list[str]:
 
 
 def tcp_sockets(pid: int) -> tuple[list[Socket], bool]:
-    """Return ``(a process's TCP sockets, True)``.
+    """Return ``(sockets, exact)``: a process's listening and connected TCP sockets, and whether all are its own.
 
-    If its open files cannot be read, return ``(the sockets of its user in its network namespace, False)``.
+    If the process's open files cannot be read, ``exact`` is False, and ``sockets`` are all those that its user has in
+    its network namespace.
     """
     sockets, open_links = _read_sockets(str(pid)), _open_links(pid)
     if open_links is not None:
@@ -414,6 +415,7 @@ def socket_inodes(pid: int) -> list[int]:
 
 
 def _has_socket(pid: int, sockets: set[str]) -> bool | None:
+    """Return whether a process has one of the sockets, given as links; None if its open files cannot be read."""
     links = _open_links(pid)
     return None if links is None else not links.isdisjoint(sockets)
 

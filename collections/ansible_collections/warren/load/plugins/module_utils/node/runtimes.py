@@ -35,7 +35,8 @@ def socket_of(pid: int) -> str:
 
     Its connection is better evidence than its flags: v1.6.0 ignores --containerd-socket.
     """
-    path = next((peer for peer in _peers(pid) if os.path.exists(_in_root(pid, f"{peer}.ttrpc"))), "") or _by_flags(pid)
+    connected = (peer for peer in _peer_paths(pid) if os.path.exists(_in_root(pid, f"{peer}.ttrpc")))
+    path = next(connected, "") or _socket_from_flags(pid)
     path_in_root = _in_root(pid, path)
     # In another mount namespace, the same path may be another socket.
     return path_in_root if path and os.path.exists(path_in_root) and not _is_same(path_in_root, path) else path
@@ -43,16 +44,13 @@ def socket_of(pid: int) -> str:
 
 def survey(sockets: Mapping[int, str]) -> Runtimes:
     """Tell the tested cluster's containerd from other Warrens'. ``sockets`` has socket_of() for its nodes, by pid."""
-    foreign_pids = (
+    other_nodes = (
         pid for pid in process_table.read_process_table() if pid not in sockets and warren_nodes.is_node(pid)
     )
-    foreign_sockets = [path for path in map(socket_of, foreign_pids) if path]
+    their_sockets = [path for path in map(socket_of, other_nodes) if path]
     our_sockets, existing = list(filter(None, sockets.values())), list(filter(os.path.exists, containerd.SOCKETS))
-    foreign = [
-        path
-        for path in dict.fromkeys(our_sockets + existing)
-        if any(_is_same(path, other) for other in foreign_sockets)
-    ]
+    candidates = dict.fromkeys(our_sockets + existing)
+    foreign = [path for path in candidates if any(_is_same(path, other) for other in their_sockets)]
     free = [path for path in existing if path not in foreign]
     default = next(iter(our_sockets + free), containerd.SOCKETS[-1])
     usable = bool(shutil.which("ctr")) and containerd.is_listening(default)
@@ -71,7 +69,8 @@ def _in_root(pid: int, path: str) -> str:
     return f"{process_table.PROC}/{pid}/root{path}"
 
 
-def _by_flags(pid: int) -> str:
+def _socket_from_flags(pid: int) -> str:
+    """Return the containerd socket that a node's command line implies, or "" if it runs no containers."""
     command = warren_nodes.command(pid)
     if process_program.of(pid).is_script or not (command.kind == "worker" or warren_nodes.is_hybrid(pid)):
         return ""
@@ -82,7 +81,7 @@ def _by_flags(pid: int) -> str:
     return containerd.socket_path() if can_embed is None else embedded if can_embed else external
 
 
-def _peers(pid: int) -> list[str]:
+def _peer_paths(pid: int) -> list[str]:
     """Return the paths of the Unix sockets to which a process is connected, as far as the kernel shows them."""
     inodes, names = process_table.socket_inodes(pid), []
     if not inodes:

@@ -55,6 +55,7 @@ class Starts(TypedDict):
 
 
 def stack(log: str) -> list[str]:
+    """Return the message of the first Go crash in a log, followed by its top frames; empty if there is none."""
     parser = CrashParser(MAX_FRAMES)
     for line in _LOGGED.sub("", log).splitlines():
         if parser.needs_more_frames or not parser.lines:

@@ -75,9 +75,8 @@ class SupervisionError(Exception):
 
     def with_last_words(self) -> str:
         """Return the message, and the line of the log that most likely says why: a crash's first, or else the last."""
-        log_lines = (self.crash and self.crash["stack"]) or [line.strip() for line in self.log_tail if line.strip()][
-            -1:
-        ]
+        non_blank = [line.strip() for line in self.log_tail if line.strip()]
+        log_lines = (self.crash and self.crash["stack"]) or non_blank[-1:]
         return f"{self} Its log says: {log_lines[0][:MAX_QUOTED].rstrip('.')}." if log_lines else str(self)
 
 
@@ -144,7 +143,7 @@ def start(program: Program) -> tuple[Record, float]:
                 f"{program.name} cannot start: {ports.describe_listener(port)} listens on {port} already; "
                 f"stop it, or {remedy}."
             )
-    isolation_prefix = _isolate(program)
+    isolation_prefix = _isolation_prefix(program)
     prefix = [*isolation_prefix, *isolation.bypass_proxy(program.peers)]
     _make_directories([os.path.dirname(program.pid_file)])
     remove(program.wipe)
@@ -192,7 +191,7 @@ def start(program: Program) -> tuple[Record, float]:
     return node, time.monotonic() - began
 
 
-def _isolate(program: Program) -> list[str]:
+def _isolation_prefix(program: Program) -> list[str]:
     """Return a command prefix that keeps a node off another Warren's paths, or raise SupervisionError."""
     prefix: list[str] = []
     conflict = ""
@@ -526,6 +525,7 @@ def _rotate_logs(program: Program) -> None:
 
 
 def _unwrapped(record: Record) -> Record:
+    """Return the record of the node that a wrapper has started, or ``record`` itself if there is no wrapper."""
     pid = record.pid if STARTS_NODES in record.labels else warren_nodes.behind(record.pid)
     return record if pid == record.pid else replace(record, pid=pid, start_time=process_table.start_time(pid) or "")
 
@@ -556,9 +556,9 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
             matched = pattern.search(process_table.read_text(program.log_file)) is not None
         if program.confirmed_later:
             timed_out = time.monotonic() - began > program.ready_timeout
-            if timed_out or (pattern and matched) or any(_accepts(port) for port in program.ready_ports):
+            if timed_out or (pattern and matched) or any(_accepts_connections(port) for port in program.ready_ports):
                 return
-        elif matched and all(_accepts(port) for port in program.ready_ports):
+        elif matched and all(_accepts_connections(port) for port in program.ready_ports):
             return
         elif time.monotonic() - began > timeout_factor * program.ready_timeout:
             # Keep waiting while the program uses CPU: at startup, Warren generates a 4096-bit RSA key.
@@ -584,6 +584,7 @@ def _terminate(record: Record, timeout: float) -> bool:
 
 
 def _stop_process(record: Record, timeout: float) -> bool:
+    """Send SIGTERM, and SIGKILL after ``timeout`` seconds. Return whether SIGKILL was needed."""
     if not record.is_running:
         return False
     if isolation.would_delete_foreign_socket(record.pid):
@@ -625,7 +626,7 @@ def _signal(pid: int, number: signal.Signals, group: bool) -> None:
             raise
 
 
-def _accepts(address: str) -> bool:
+def _accepts_connections(address: str) -> bool:
     host, _colon, number = address.rpartition(":")
     try:
         with socket.create_connection((host.strip("[]") or "127.0.0.1", int(number)), timeout=0.5):

@@ -56,7 +56,7 @@ def start(unit: str, script: str, description: str, folder: str | None, stop_tim
         raise SystemdError(f"systemd: {reason.rstrip('.')}", process.returncode)
     deadline = time.monotonic() + START_TIMEOUT
     while time.monotonic() < deadline:
-        properties = _show(unit)
+        properties = _unit_properties(unit)
         pid = int(properties.get("MainPID") or 0)
         if pid and not _is_shell(pid, script):
             return pid
@@ -68,7 +68,7 @@ def start(unit: str, script: str, description: str, folder: str | None, stop_tim
 
 def exit_code(unit: str) -> int | None:
     """Return the exit code of a unit's program, or None while the unit is running."""
-    properties = _show(unit)
+    properties = _unit_properties(unit)
     if properties.get("ActiveState") in ("active", "activating", "reloading", "deactivating"):
         return None
     return int(properties.get("ExecMainStatus") or 0)
@@ -89,7 +89,7 @@ def _is_shell(pid: int, script: str) -> bool:
         return False
 
 
-def _show(unit: str) -> dict[str, str]:
+def _unit_properties(unit: str) -> dict[str, str]:
     process = _run(["systemctl", "show", f"{unit}.service", "--property=MainPID,ActiveState,ExecMainStatus"])
     return dict(line.partition("=")[::2] for line in process.stdout.splitlines())
 

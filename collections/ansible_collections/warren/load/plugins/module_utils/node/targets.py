@@ -79,23 +79,18 @@ def find_all(expected: Sequence[Target], cluster: Sequence[str] | None) -> list[
     if cluster is None:
         return lookups
     # A listed loopback address is relative to the generator. Here, use the address of a manager on this host instead.
-    remote_addresses = [address for address in cluster if not addresses.parse(address).is_loopback]
+    non_loopback = [address for address in cluster if not addresses.parse(address).is_loopback]
     if [(target.kind, pid) for target, pid, _why in lookups if target.kind != "other"] == [("worker", None)]:
-        lookups += _hybrid_managers(remote_addresses)  # the inventory may list its API under another name
+        lookups += _hybrid_managers(non_loopback)  # the inventory may list its API under another name
     local_addresses = [
         warren_nodes.command(pid).api_address for target, pid, _why in lookups if pid and target.kind == "manager"
     ]
-    for worker in warren_nodes.workers_of(remote_addresses + local_addresses):
+    for worker in warren_nodes.workers_of(non_loopback + local_addresses):
         if all(pid != worker for _target, pid, _why in lookups):
             name = re.sub(r"[^\w.-]", "_", warren_nodes.command(worker).node_id)
             name += "-worker" if any(target.name == name for target in expected) else ""
-            lookups.append(
-                (
-                    Target(name, "worker", pprof_url=WORKER_PPROF, api_addresses=remote_addresses + local_addresses),
-                    worker,
-                    "",
-                )
-            )
+            unlisted = Target(name, "worker", pprof_url=WORKER_PPROF, api_addresses=non_loopback + local_addresses)
+            lookups.append((unlisted, worker, ""))
     return lookups
 
 
@@ -123,10 +118,10 @@ def serves_metrics_page(target: Target, pid: int | None) -> bool:
         return process_table.is_listening(pid, port) is not False
     lsof_output = commands.output(["lsof", "-w", "-nP", "-a", "-p", str(pid), "-iTCP", "-sTCP:LISTEN", "-Fn"])
     ports = [addresses.parse(line[1:]).port for line in lsof_output.splitlines() if line.startswith("n")]
-    return not ports or port in ports or not _answers(url.hostname, port)
+    return not ports or port in ports or not _accepts_connections(url.hostname, port)
 
 
-def _answers(host: str | None, port: int) -> bool:
+def _accepts_connections(host: str | None, port: int) -> bool:
     try:
         with socket.create_connection((host, port), timeout=0.5):
             return True

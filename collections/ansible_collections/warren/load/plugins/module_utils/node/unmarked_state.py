@@ -128,6 +128,7 @@ def _has_matching_journal(run: str) -> bool:
 
 
 def _fits(entry: os.DirEntry[str], files: str = "", folders: str = "") -> bool:
+    """Return whether an entry is a file or a folder whose name matches the pattern ``files`` or ``folders``."""
     if entry.is_dir(follow_symlinks=False):
         return re.fullmatch(folders, entry.name) is not None
     return entry.is_file(follow_symlinks=False) and re.fullmatch(files, entry.name) is not None
@@ -153,6 +154,7 @@ def _entries(path: str) -> Iterator[os.DirEntry[str]]:
 
 
 def _require(fits: bool) -> bool:
+    """Return True, or raise _ForeignEntryError if ``fits`` is false."""
     if not fits:
         raise _ForeignEntryError
     return True

@@ -67,9 +67,8 @@ def find(kind: str, api_addresses: Sequence[str], name: str = "") -> tuple[int |
     for process in _candidates(kind, listeners):
         if process.command.kind == kind and not _runs_warren(process):
             continue
-        fit = max(
-            (_manager_fit if kind == "manager" else _worker_fit)(process, address) for address in cluster_addresses
-        )
+        fit_of = _manager_fit if kind == "manager" else _worker_fit
+        fit = max(fit_of(process, address) for address in cluster_addresses)
         if not fit:
             rejections.append(
                 f"the {kind} with pid {process.pid} uses {_printable(process.address)}, not {api_addresses[0]}"
@@ -186,19 +185,20 @@ def _uses_its_address(process: _Candidate) -> bool:
 
 
 def _listens_on(process: _Candidate, *cluster_addresses: addresses.Address) -> bool:
-    return any(_bound(process, address.port) for address in cluster_addresses)
+    return any(_bound_addresses(process, address.port) for address in cluster_addresses)
 
 
-def _bound(process: _Candidate, port: int) -> list[addresses.Address]:
+def _bound_addresses(process: _Candidate, port: int) -> list[addresses.Address]:
     listening = (addresses.parse(row.local) for row in process.sockets if row.listening)
     return [address for address in listening if address.port == port]
 
 
 def _manager_fit(process: _Candidate, cluster_address: addresses.Address) -> Fit:
+    """Return how well the address on which a manager listens fits one of the cluster's."""
     if process_table.has_own_network(process.pid):
         reachable = process.address.port == cluster_address.port and not process.address.is_loopback
         return Fit.TRANSLATED if reachable and _may_lead_to_a_container(cluster_address) else Fit.NONE
-    bound = _bound(process, cluster_address.port) if process.owns_sockets else []
+    bound = _bound_addresses(process, cluster_address.port) if process.owns_sockets else []
     if not bound and process.owns_sockets and _listeners([cluster_address]):
         return Fit.NONE  # it has not got the port that it asks for
     return max(
@@ -215,38 +215,28 @@ def _may_lead_to_a_container(cluster_address: addresses.Address) -> bool:
 
 
 def _worker_fit(process: _Candidate, cluster_address: addresses.Address) -> Fit:
+    """Return how well the address to which a worker connects fits one of the cluster's."""
     flag_address = process.address
     if cluster_address.host == ANY_HOST:
-        return (
-            Fit.TRANSLATED if flag_address.port == cluster_address.port and not flag_address.is_loopback else Fit.NONE
-        )
+        reachable = flag_address.port == cluster_address.port and not flag_address.is_loopback
+        return Fit.TRANSLATED if reachable else Fit.NONE
     peers = (addresses.parse(row.remote) for row in process.sockets if process.owns_sockets and not row.listening)
     if not process_table.has_own_network(process.pid) and any(peer.same_as(cluster_address) for peer in peers):
         return Fit.EXACT
     if flag_address.port != cluster_address.port:
         return Fit.NONE
     if process_table.has_own_network(process.pid):  # its loopback is not the host's
-        return (
-            Fit.NONE
-            if flag_address.is_loopback or cluster_address.is_wildcard
-            else _compare(flag_address, cluster_address)
-        )
-    if (
-        cluster_address.is_wildcard
-    ):  # every address of this host leads to the manager, if the manager listens on all of them
+        unreachable = flag_address.is_loopback or cluster_address.is_wildcard
+        return Fit.NONE if unreachable else _compare(flag_address, cluster_address)
+    if cluster_address.is_wildcard:
+        # Every address of this host leads to the manager, if the manager listens on all of them.
         bound = map(addresses.parse, process_table.listen_addresses(cluster_address.port))
         fallback_fit = Fit.NONE if process_table.has_proc() else Fit.TRANSLATED
-        return (
-            Fit.NONE
-            if not flag_address.is_local
-            else Fit.EXACT
-            if any(address.is_wildcard for address in bound)
-            else fallback_fit
-        )
+        local_fit = Fit.EXACT if any(address.is_wildcard for address in bound) else fallback_fit
+        return local_fit if flag_address.is_local else Fit.NONE
     # Go connects to loopback if it is given a wildcard address.
-    return _compare(
-        addresses.Address("localhost", flag_address.port) if flag_address.is_wildcard else flag_address, cluster_address
-    )
+    destination = addresses.Address("localhost", flag_address.port) if flag_address.is_wildcard else flag_address
+    return _compare(destination, cluster_address)
 
 
 def _compare(node_address: addresses.Address, cluster_address: addresses.Address) -> Fit:

@@ -118,6 +118,7 @@ def _combine(first: dict[str, t.Any], second: dict[str, t.Any]) -> dict[str, t.A
 
 
 def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+    """Return the module's result for the containerd at ``address``."""
     if params["doing"]:
         try:
             progress = containerd.progress(address)

@@ -159,7 +159,8 @@ def acquire(
 ) -> str | None:
     """Take the lock. Return a note if this replaced another run's stale lock. Raises Locked if it is in use.
 
-    With ``dry_run``, the outcome is the same, but nothing is written.
+    ``dead`` is the id of a run that is known to have ended. With ``dry_run``, the outcome is the same, but nothing is
+    written.
     """
     with nullcontext() if dry_run else _guard(path):
         current_lock = read(path)
@@ -186,7 +187,7 @@ def release(
     """Release the lock held by ``run_id``. Return (lock, reason for its removal), or None if nothing was removed.
 
     If ``run_id`` is None, remove the lock only if it is stale, and raise Locked if it is in use. With ``dry_run``,
-    the outcome is the same, but nothing is removed.
+    the outcome is the same, but nothing is removed. ``dead`` is as for acquire().
     """
     if not state_folder.check(os.path.dirname(path)):
         return None
@@ -232,10 +233,8 @@ def stop_abandoned_runs(runs_dir: str, timeout: float) -> list[str]:
 def _work_folders(run_folder: str) -> list[str]:
     """Return a run's folder and its subfolders. Each subfolder belongs to a load engine that runs in the background."""
     try:
-        return [
-            run_folder,
-            *sorted(entry.path for entry in os.scandir(run_folder) if entry.is_dir(follow_symlinks=False)),
-        ]
+        subfolders = sorted(entry.path for entry in os.scandir(run_folder) if entry.is_dir(follow_symlinks=False))
+        return [run_folder, *subfolders]
     except OSError:
         return []
 

@@ -50,7 +50,7 @@ class Removal:
         self._cluster, self._observer, self._unwanted = cluster, Observer(cluster), unwanted
         self._open_at: dict[str, float] = {}  # when each node was last seen open to new containers
         self.removed: set[str] = set()
-        self.left: set[str] = set()
+        self.left: set[str] = set()  # the unwanted nodes that the cluster still lists
         self.loaded: set[str] = set()  # the nodes that stay, because they have replicas of a load test's services
         self.displaced: set[str] = set()  # the foreign services that had a replica on the nodes
 

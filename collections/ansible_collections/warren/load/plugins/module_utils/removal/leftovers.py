@@ -63,15 +63,15 @@ class Leftovers:
         self._canary: str | None = None
         self._reconciler_ran = False  # whether an earlier poll showed that Warren's reconciler has run
         self._warren_active = False  # whether Warren stopped or removed any records between the last two polls
-        self._slowest = 0.0  # the seconds from the delete until Warren last stopped or removed a record
+        self._slowest_removal = 0.0  # the seconds from the delete until Warren last stopped or removed a record
         self._deleted_at: float | None = None
         self._fates: dict[str, str] = {}  # each record's state when it was last seen before its purge
         self._present: dict[str, ContainerRecord] = {}
-        self._seen: dict[str, bool] = {}  # whether each record's desired state was "running" when last seen
+        self._last_should_run: dict[str, bool] = {}  # whether each record's desired state was "running" when last seen
         self._orphaned: set[str] = set()  # records whose service was already gone before the first delete
         self._in_use: set[str] = set()  # records that must not be purged, because their service still exists
-        self._reported: set[str] = set()
-        self._stopped: set[str] = set()  # records that Warren marked for shutdown once their service was gone
+        self._purge_started: set[str] = set()
+        self._marked_by_warren: set[str] = set()  # records that Warren marked for shutdown once their service was gone
         self._vanished: set[str] = set()  # records that disappeared without being purged
 
     def record_delete(self) -> None:
@@ -90,16 +90,15 @@ class Leftovers:
             for service_id, deleted_at in self._deleted_earlier.items()
             if time.time() - deleted_at >= MAX_REMOVAL_TIME
         }
-        return bool(old_services) and old_services <= {
-            record.service_id for record in self._present.values() if _should_run(record)
-        }
+        with_untouched_record = {record.service_id for record in self._present.values() if _should_run(record)}
+        return bool(old_services) and old_services <= with_untouched_record
 
     def _since_delete(self) -> float:
         return math.inf if self._deleted_at is None else time.monotonic() - self._deleted_at
 
     def observe(self, records: dict[str, ContainerRecord], services: set[str]) -> None:
         """Update the state from a poll: the container records by id, and the ids of the services that still exist."""
-        changes_before = len(self._stopped) + len(self._vanished)
+        changes_before = len(self._marked_by_warren) + len(self._vanished)
         self._vanished -= records.keys()  # a lagging follower may omit a record that later reappears
         should_run = {name: _should_run(record) for name, record in records.items()}
         self._in_use = (
@@ -107,36 +106,35 @@ class Leftovers:
         )
         self._orphaned -= self._in_use
         for name in records.keys() - self._in_use:
-            was_running = self._seen.get(name)
+            was_running = self._last_should_run.get(name)
             if was_running is None and self._deleted_at is None:
                 self._orphaned.add(name)
             elif was_running is None:
                 # A record first seen now was created just before the delete, so assume its desired state was "running".
                 was_running = True
             stopped = was_running and not should_run[name] and records[name].actual_state != "failed"
-            if stopped and name not in self._reported:
-                self._stopped.add(name)
+            if stopped and name not in self._purge_started:
+                self._marked_by_warren.add(name)
         just_deleted = self._since_delete() < PROMPT_REMOVAL_TIME
         for record_id in self._present.keys() - records.keys():
-            if record_id not in self._reported or (just_deleted and self._seen[record_id]):
+            if record_id not in self._purge_started or (just_deleted and self._last_should_run[record_id]):
                 self._vanished.add(record_id)
-        self._warren_active = len(self._stopped) + len(self._vanished) > changes_before
+        self._warren_active = len(self._marked_by_warren) + len(self._vanished) > changes_before
         if self._deleted_at is not None:
-            self._slowest = self._since_delete() if self._warren_active else self._slowest
-            marked_fate = MARKED if self._since_delete() >= removal_time(self._slowest) else UNDECIDED
-            for name in records.keys() - self._reported:
+            self._slowest_removal = self._since_delete() if self._warren_active else self._slowest_removal
+            marked_fate = MARKED if self._since_delete() >= removal_time(self._slowest_removal) else UNDECIDED
+            for name in records.keys() - self._purge_started:
                 self._fates[name] = UNTOUCHED if should_run[name] else marked_fate
         self._present = dict(records)
-        self._seen |= should_run
+        self._last_should_run |= should_run
 
     @property
     def being_removed(self) -> bool:
         """Whether Warren has marked most records for shutdown because of the deletes, and still has time for some."""
-        fate_counts = Counter(
-            map(self._fates.get, self._present.keys() - self._in_use - self._orphaned - self._reported)
-        )
-        within_patience = self._since_delete() - self._slowest < self.patience
-        return within_patience and fate_counts[UNDECIDED] > 0 and len(self._stopped) > fate_counts[UNTOUCHED]
+        pending_ids = self._present.keys() - self._in_use - self._orphaned - self._purge_started
+        fate_counts = Counter(map(self._fates.get, pending_ids))
+        within_patience = self._since_delete() - self._slowest_removal < self.patience
+        return within_patience and fate_counts[UNDECIDED] > 0 and len(self._marked_by_warren) > fate_counts[UNTOUCHED]
 
     def to_purge(self) -> list[ContainerRecord]:
         """Return the records that may be purged now. Call this once per poll."""
@@ -158,18 +156,22 @@ class Leftovers:
         elif self.waiting:
             purgeable_ids = self._orphaned | {self._canary}
             records = [record for record in records if record.id in purgeable_ids]
-        self._reported.update(record.id for record in records)
+        self._purge_started.update(record.id for record in records)
         return records
 
     def fates(self, *, earlier: bool = False) -> dict[str, str]:
         """Return what became of each record of the services that were deleted just now, or also ``earlier``, by id."""
-        ids = self._seen.keys() - self._in_use - (set() if earlier else self._orphaned)
+        ids = self._last_should_run.keys() - self._in_use - (set() if earlier else self._orphaned)
         fates = {
             record_id: REMOVED if record_id in self._vanished else self._fates.get(record_id, UNDECIDED)
             for record_id in ids
         }
         other_fates = {fate for record_id, fate in fates.items() if record_id != self._canary}
-        if self._canary in ids - self._vanished and UNTOUCHED not in other_fates and (self._stopped or self._vanished):
+        if (
+            self._canary in ids - self._vanished
+            and UNTOUCHED not in other_fates
+            and (self._marked_by_warren or self._vanished)
+        ):
             # The trial purge came before Warren could act, so only the other records tell what it would have done.
             all_removed = other_fates == {REMOVED} and self._canary not in self._present
             fates[str(self._canary)] = REMOVED if all_removed else UNDECIDED

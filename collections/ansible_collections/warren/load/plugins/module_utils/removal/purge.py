@@ -138,13 +138,13 @@ class Cleanup:
         self._observer = Observer(cluster, time_left=reporter.time_left)
         self._leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
         self.retries = Retries(reporter)
-        self._steps: dict[str, int] = {}  # the furthest purge step that each service and record has reached, by id
+        self._step_by_id: dict[str, int] = {}  # the furthest purge step that each service and record has reached, by id
         self._steps_taken = 0
         self._advanced_at = time.monotonic()  # when Warren last deleted or retired something
-        self._retired = 0  # how many of the remaining records are marked for shutdown
+        self._retired_count = 0  # how many of the remaining records are marked for shutdown
         self._reports_cut_short = False
-        self._ids, self._deleted = _journaled_ids(journal.read(reporter.journal.path), options)
-        self._never_listed = self._ids - self._deleted.keys()
+        self._created_ids, self._deleted_at = _journaled_ids(journal.read(reporter.journal.path), options)
+        self._never_listed = self._created_ids - self._deleted_at.keys()
         self._attempts: Counter[str] = Counter()  # the number of answered delete calls, by service id
         self._acknowledged: set[str] = set()
         self.undeleted: set[str] = set()  # services that are still listed although their delete was acknowledged
@@ -154,11 +154,11 @@ class Cleanup:
         self._last_unanswered: dict[str, float] = {}  # when each service's last unanswered delete was sent, by id
         self.hung = False  # whether the cleanup gave up because DeleteService calls hang
         self.until = math.inf  # the monotonic time after which no write is sent
-        self._late: set[str] = set()
+        self._late_records: set[str] = set()  # records that first appeared long after the deletes
         self._empty_since = math.inf  # the monotonic time at which a poll first found no service left
-        self._roll = ContainerRecorder(reporter)
+        self._recorder = ContainerRecorder(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
-        self.leftovers = Leftovers(self._deleted)
+        self.leftovers = Leftovers(self._deleted_at)
         self.services: dict[str, ServiceRecord] = {}  # every service selected for cleanup so far, by id
         self.containers: dict[str, ContainerRef] = {}  # every container record selected for cleanup so far, by id
         self.services_left: set[str] = set()
@@ -168,9 +168,9 @@ class Cleanup:
         self.foreign = Counter[str]()  # the other containers that should run, by node
         self.claim_records = 0  # container records of the reservation placeholder services; should stay 0
         self.orphans = 0
-        self.failed_once: set[str] = set()
-        self.forced: set[str] = set()
-        self.stuck: set[str] = set()
+        self.failed_once: set[str] = set()  # records that were reported as failed
+        self.forced: set[str] = set()  # records that had to be reported as failed again
+        self.stuck: set[str] = set()  # see find_stuck()
         self.failures: Counter[str] = Counter()
         self.writes = 0
         self.first_delete: float | None = None
@@ -192,9 +192,8 @@ class Cleanup:
             self._unanswered.clear()
         timeout = HUNG_TIMEOUT_DISCARDING if self.leftovers.discarding else HUNG_TIMEOUT
         hanging_seconds = time.monotonic() - self._unanswered_since if self._unanswered else -math.inf
-        if (
-            hanging_seconds >= timeout / 2
-        ):  # start profiling Warren early, while the hanging deletes are still being sent
+        # Start profiling Warren early, while the hanging deletes are still being sent.
+        if hanging_seconds >= timeout / 2:
             self.deletes.report_hanging()
         if hanging_seconds >= timeout and not self.hung:
             self.hung = True
@@ -221,10 +220,10 @@ class Cleanup:
 
         The deadline only guards against a stall. Workers can reset a record's state, so each step counts only once.
         """
-        if step > self._steps.get(item_id, 0):
-            self._steps_taken += step - self._steps.get(item_id, 0)
-            self._steps[item_id] = step
-            if item_id in self._late:
+        if step > self._step_by_id.get(item_id, 0):
+            self._steps_taken += step - self._step_by_id.get(item_id, 0)
+            self._step_by_id[item_id] = step
+            if item_id in self._late_records:
                 return
             if step in (STOPPING, GONE):
                 self._advanced_at = time.monotonic()
@@ -244,7 +243,7 @@ class Cleanup:
         services = [service for service in services if service.id not in self.claims]
         self.services.update((service.id, service) for service in services)
         self.services_left = {service.id for service in services}
-        our_service_ids = self._ids | self.services.keys()
+        our_service_ids = self._created_ids | self.services.keys()
         records, foreign = [], Counter[str]()
         for record in await observer.containers():
             if record.service_id in our_service_ids or self._options.owns(record.service_name):
@@ -256,12 +255,12 @@ class Cleanup:
         self.containers_left = {record.id: record for record in records if record.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)
         retired = [name for name, record in self.containers_left.items() if record.desired_state != "running"]
-        self._retired = len(retired)
+        self._retired_count = len(retired)
         if not self.services_left:
             self._empty_since = min(self._empty_since, time.monotonic())
         for new_id in self.containers_left.keys() - self.containers.keys():
             if time.monotonic() - (self.last_delete or self._empty_since) > LATE_RECORDS:
-                self._late.add(new_id)
+                self._late_records.add(new_id)
             self.containers[new_id] = ContainerRef(
                 new_id, self.containers_left[new_id].service_id, self.containers_left[new_id].service_name
             )
@@ -270,7 +269,7 @@ class Cleanup:
             self._record_step(record_id, GONE)
         for record_id in retired:
             self._record_step(record_id, STOPPING)
-        self._roll.take(self.containers_left.values())
+        self._recorder.take(self.containers_left.values())
 
     async def _find_unlisted(self, listed_ids: set[str]) -> list[ServiceRecord]:
         """Use GetService to find services whose create was acknowledged but that never appeared in a list reply."""
@@ -293,7 +292,7 @@ class Cleanup:
     @property
     def vanished(self) -> int:
         """The number of services that this run created and did not delete, but that no longer exist."""
-        return len(self._ids - self._deleted.keys() - self.services.keys())
+        return len(self._created_ids - self._deleted_at.keys() - self.services.keys())
 
     @property
     def purged(self) -> int:
@@ -321,6 +320,7 @@ class Cleanup:
 
     @property
     def left(self) -> int:
+        """The number of services and container records that remain."""
         return len(self.services_left) + len(self.containers_left)
 
     def progress(self, *, now: bool = False) -> None:
@@ -338,14 +338,14 @@ class Cleanup:
             self._reporter.progress(services_gone, len(self.services), "deletes", deletes_text, now=now)
         elif self.left and self._steps_taken:
             steps = GONE * (len(self.services) + len(self.containers))
-            self._reporter.progress(self._steps_taken, steps, "steps", text + self._under_way(), now=now)
+            self._reporter.progress(self._steps_taken, steps, "steps", text + self._describe_progress(), now=now)
         else:
             self._reporter.progress(records_gone, len(self.containers), "records", text, now=now)
 
-    def _under_way(self) -> str:
+    def _describe_progress(self) -> str:
         """Describe Warren's progress on the remaining records."""
-        if self._retired:
-            return f", {self._retired} marked for shutdown"
+        if self._retired_count:
+            return f", {self._retired_count} marked for shutdown"
         return ", waiting for Warren's reconciler" if self.failed_once else ""
 
     async def write(self, method: str, requests: Iterable[t.Any], seconds: float = math.inf) -> None:
@@ -502,9 +502,8 @@ def why_left(records: Iterable[ContainerRecord]) -> list[str]:
     states: Counter[tuple[bool, str]] = Counter()
     for record in records:
         should_run = record.desired_state == "running"
-        states[
-            should_run, record.actual_state if record.actual_state == ("failed" if should_run else "complete") else ""
-        ] += 1
+        reported_state = "failed" if should_run else "complete"
+        states[should_run, reported_state if record.actual_state == reported_state else ""] += 1
     reasons = {
         (True, "failed"): "reported failed, but not yet processed by Warren's reconciler",
         (True, ""): "reported running again by the worker, each time before Warren's reconciler saw the failure",
@@ -517,7 +516,7 @@ def why_left(records: Iterable[ContainerRecord]) -> list[str]:
 
 
 def _journaled_ids(events: Iterable[dict[str, t.Any]], options: CleanupOptions) -> tuple[set[str], dict[str, float]]:
-    """Return the ids of the services that a run created, and the Unix time of each delete by service id."""
+    """Return ``(created, deleted)``: the ids of a run's services, and the Unix time of each delete by service id."""
     created: set[str] = set()
     deleted: dict[str, float] = {}
     for event in events:

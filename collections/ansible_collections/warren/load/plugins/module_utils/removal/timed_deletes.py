@@ -41,7 +41,7 @@ class TimedDeletes:
         self._origin, self._start = time.time(), time.monotonic()
         # The limit on delete latency does not apply to the settle phase.
         limit = reporter.limits.get("delete-p99") if reporter.phase != "settle" else None
-        self._slow = SlowCalls(reporter, "cleanup", None, limit)
+        self._slow_calls = SlowCalls(reporter, "cleanup", None, limit)
         self._hanging = False
 
     @contextlib.asynccontextmanager
@@ -71,7 +71,7 @@ class TimedDeletes:
         finally:
             if self._reads is not None:
                 self._deletes.append(_Delete(service_id, sent, time.monotonic() - self._start, failure))
-                self._slow.add(1e3 * (self._deletes[-1].done - sent))
+                self._slow_calls.add(1e3 * (self._deletes[-1].done - sent))
 
     def report_hanging(self) -> None:
         """Request a profile of Warren because DeleteService calls are hanging. Do this at most once."""

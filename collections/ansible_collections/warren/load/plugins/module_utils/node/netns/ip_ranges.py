@@ -25,7 +25,7 @@ DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
 
 
 def assign_addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
-    """Assign the lowest free IP addresses of the network to the host names. Raises NetnsError if too few remain."""
+    """Return the network's lowest free IP addresses, by host name. Raises NetnsError if too few remain."""
     taken = {host.address for host in network.hosts.values()} | {network.gateway}
     free = (str(address) for address in ipaddress.ip_network(network.range).hosts() if str(address) not in taken)
     address_by_name = dict(zip(names, free))
@@ -47,9 +47,8 @@ def find_conflict(cidr: str, interfaces: Sequence[Interface], routes: Sequence[R
     for interface in interfaces:
         for address in interface.get("addr_info", []):
             used_range = f"{address['local']}/{address['prefixlen']}"
-            if interface.get("ifname") != own_interface and network.overlaps(
-                ipaddress.ip_network(used_range, strict=False)
-            ):
+            is_foreign = interface.get("ifname") != own_interface
+            if is_foreign and network.overlaps(ipaddress.ip_network(used_range, strict=False)):
                 return f"interface {interface.get('ifname')} ({used_range})"
     names = {interface.get("ifname") for interface in interfaces}
     for route in routes:

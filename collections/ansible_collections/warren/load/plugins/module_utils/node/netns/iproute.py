@@ -53,6 +53,7 @@ def supports_netem() -> bool:
 
 
 def shape(host: Host, shaping: str) -> None:
+    """Apply the netem arguments ``shaping`` to a host's interface, or remove its shaping if they are ""."""
     arguments = ["replace", "dev", "eth0", "root", *shaping.split()] if shaping else ["delete", "dev", "eth0", "root"]
     run([*nsenter(host.pid), "tc", "qdisc", *arguments], may_fail=not shaping)
 
@@ -71,12 +72,14 @@ def ip(*arguments: str, may_fail: bool = False) -> None:
 
 
 def ip_json(*arguments: str, inside: int = 0, may_fail: bool = False) -> list[Entry]:
+    """Return the entries that `ip -json` prints. ``inside`` is the pid whose network namespace to use; 0 is ours."""
     family = [] if arguments[0] == "link" else ["-4"]
     text = run([*(nsenter(inside) if inside else []), "ip", *family, "-json", *arguments], may_fail=may_fail)
     return [entry for entry in json.loads(text or "[]") if entry]
 
 
 def run(argv: list[str], stdin: str = "", may_fail: bool = False) -> str:
+    """Run `ip` or `tc`, and return its stdout. A failure raises NetnsError, or returns "" with ``may_fail``."""
     # Use subprocess, because AnsibleModule.run_command would not pass our lock's file descriptor to the child.
     # The child must inherit the lock on the state directory, so that the lock stays held even if we are killed.
     process = subprocess.run(  # pylint: disable=ansible-bad-function

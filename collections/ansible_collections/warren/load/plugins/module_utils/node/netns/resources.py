@@ -282,9 +282,8 @@ class NetworkResources:
         for name in repaired:  # delete the host's old link, which can linger briefly after its bridge is gone
             iproute.run([*iproute.nsenter(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
         ready_links = self._ready_link_names(switch)
-        incomplete = {
-            link["ifname"] for link in iproute.ip_json("link", "show", "type", "veth", inside=switch)
-        } - ready_links
+        all_links = {link["ifname"] for link in iproute.ip_json("link", "show", "type", "veth", inside=switch)}
+        incomplete = all_links - ready_links
         hosts = [host for host in network.hosts.values() if host.name not in ready_links]
         lines = [f"link delete {host.name}" for host in hosts if host.name in incomplete]
         for host in hosts:

@@ -124,9 +124,7 @@ def stop(folder: str, graceful: bool = False) -> str:
     If ``graceful`` is true, a capture in progress is allowed to finish first.
     """
     record = identity.running_record(os.path.join(folder, "pid.json"))
-    timeout = (
-        float(record.labels.get("cpu_seconds") or 0) + STOP_GRACE_SECONDS if record is not None and graceful else 1.0
-    )
+    timeout = float(record.labels.get("cpu_seconds") or 0) + STOP_GRACE_SECONDS if record and graceful else 1.0
     supervision.stop(os.path.join(folder, "pid.json"), timeout)
     return record.labels.get("run_id", "?") if record is not None else ""
 

@@ -51,7 +51,7 @@ MEMORY_PROFILE_DELAY = 2.0
 # Seconds until the first periodic capture.
 # For the first few captures, the delay doubles each time, up to the configured interval.
 FIRST_CAPTURE_DELAY = 4.0
-EARLY = 3
+EARLY_CAPTURES = 3
 SERVED = {
     "heap": "heap",
     "allocs": "allocs",
@@ -216,10 +216,8 @@ class ProfileCapturer:
         for profile in profiles:
             if profile == "cpu" and not self.seconds:
                 continue
-            row, deadline = (
-                self._capture_one(target, profile, moment, (pid, why), idle_cpu),
-                time.monotonic() + BUSY_TIMEOUT,
-            )
+            row = self._capture_one(target, profile, moment, (pid, why), idle_cpu)
+            deadline = time.monotonic() + BUSY_TIMEOUT
             # Go serves one CPU profile at a time, and the sampler may be taking one.
             while row and row.pop("busy", False) and time.monotonic() < deadline:
                 time.sleep(1.0)
@@ -246,6 +244,10 @@ class ProfileCapturer:
         lookup: tuple[int | None, str],
         idle_cpu: float,
     ) -> ProfileRow | None:
+        """Capture one profile, and return the attempt's record; None if a mutex or block profile is not available.
+
+        ``lookup`` is the result of find() for the target, and ``idle_cpu`` that of _background_cpu().
+        """
         pid, why = lookup
         url = f"{base_url(target)}/{SERVED[profile]}"
         seconds = self.seconds if profile == "cpu" else 0.0
@@ -309,6 +311,7 @@ class ProfileCapturer:
         return moment if moment != "during" else time.strftime("during-%H%M%S", time.gmtime(began))
 
     def _save(self, stem: str, content: bytes) -> str:
+        """Write a profile to a file that does not exist yet, and return the file's name."""
         for number in range(1, 1000):
             name = f"{stem}{f'-{number}' if number > 1 else ''}.pb.gz"
             try:
@@ -347,10 +350,10 @@ def read_rows(folder: str, corrupt_lines: list[str] | None = None) -> list[Profi
 class _StopFlag:
     """A flag that a signal handler sets to make the profiler exit after the capture in progress."""
 
-    asked = False
+    is_set = False
 
     def ask(self, _number: int, _frame: FrameType | None) -> None:
-        self.asked = True
+        self.is_set = True
 
 
 def next_capture_delay(count: int, interval: float) -> float:
@@ -361,7 +364,7 @@ def next_capture_delay(count: int, interval: float) -> float:
     """
     if not interval:
         return float("inf")
-    return min(FIRST_CAPTURE_DELAY * 2**count, interval) if count < EARLY else interval * 2 ** (count // 10)
+    return min(FIRST_CAPTURE_DELAY * 2**count, interval) if count < EARLY_CAPTURES else interval * 2 ** (count // 10)
 
 
 def run(capturer: ProfileCapturer, interval: float, seconds: float, stop_flag: _StopFlag) -> None:
@@ -370,7 +373,7 @@ def run(capturer: ProfileCapturer, interval: float, seconds: float, stop_flag: _
     periodic_due, memory_due, capture_count = begin + next_capture_delay(0, interval), float("inf"), 0
     cpu_thread: threading.Thread | None = None
     steady_started = False
-    while not stop_flag.asked and time.monotonic() - begin < seconds and os.path.isdir(capturer.folder):
+    while not stop_flag.is_set and time.monotonic() - begin < seconds and os.path.isdir(capturer.folder):
         now = time.monotonic()
         if cpu_thread is None and os.path.exists(os.path.join(capturer.folder, LOAD_STARTED_FILE)):
             # Capture the CPU profile in a thread, so that it does not delay the memory profiles.
@@ -398,7 +401,10 @@ def run(capturer: ProfileCapturer, interval: float, seconds: float, stop_flag: _
 
 
 def _try_capture(capturer: ProfileCapturer, moment: str, target_kind: str = "", profiles: tuple[str, ...] = ()) -> bool:
-    """Capture profiles. Return False if they cannot be saved, as when the disk is full or the folder was removed."""
+    """Capture profiles as ProfileCapturer.take() does, and return whether they could be saved.
+
+    Saving fails if the disk is full or the folder was removed, for example.
+    """
     try:
         capturer.take(moment, target_kind, profiles)
     except OSError as error:

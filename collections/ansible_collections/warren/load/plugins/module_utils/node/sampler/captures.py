@@ -53,7 +53,7 @@ class Captures:
     def __init__(self, folder: str, memory_limits: dict[str, float]) -> None:
         self._folder = folder
         self._memory_limits = memory_limits
-        self._served = 0  # the number of capture requests read so far
+        self._requests_read = 0  # the number of capture requests read so far
         self._saved_bytes = 0
         self._captured_rss: dict[str, float] = {}
         self._threads: dict[tuple[str, str], threading.Thread] = {}
@@ -65,7 +65,7 @@ class Captures:
                 requests = _REQUEST.findall(stream.read())
         except OSError:
             return None
-        new_requests, self._served = requests[self._served :], len(requests)
+        new_requests, self._requests_read = requests[self._requests_read :], len(requests)
         if not new_requests:
             return None
         families = sorted({family for reason, _seconds in new_requests for family in reason.split("+")})
@@ -172,6 +172,7 @@ class Captures:
             time.sleep(max(0.0, min(end - now, max(DUMP_INTERVAL, DUMP_PAUSE_FACTOR * (now - began)))))
 
     def _save(self, process: str, url: str, folder: str, name: str, seconds: int = 0) -> bool:
+        """Fetch a profile into ``folder``, and return whether it was saved."""
         if not folder:
             return False
         query = f"profile?seconds={seconds}" if name == "cpu" else name.partition("-")[0]

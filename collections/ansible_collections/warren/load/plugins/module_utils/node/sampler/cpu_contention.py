@@ -57,9 +57,8 @@ def add_contention(
             points = cpu_wait_series(waited.get(row["name"], {}), stolen, busy, warren_series)
             downsampled = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
             idle_times = sorted(idle_marks.get(row["name"], {}))[-MAX_WAIT_POINTS:]
-            entries = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in downsampled] + [
-                f"@{now:.2f}" for now in idle_times
-            ]
+            entries = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in downsampled]
+            entries += [f"@{now:.2f}" for now in idle_times]
             row["cpu_wait"] = " ".join(entries)
 
 
@@ -110,11 +109,11 @@ def cpu_wait_series(
     times = sorted(busy)
     points = [(now, 0.0) for now in times[:1]]
     for before, now in zip(times, times[1:]):
-        machine_cpu, steal = _increase(busy, before, now), _increase(stolen, before, now)
+        machine_cpu, steal_time = _increase(busy, before, now), _increase(stolen, before, now)
         warren_cpu = sum(_increase(counter, before, now) for counter in used_by_warren)
         delay = _increase(waited, before, now) * (max(0.0, 1 - warren_cpu / machine_cpu) if machine_cpu else 0.0)
-        if steal:
-            delay += min(steal, (now - before) * steal / (steal + machine_cpu))
+        if steal_time:
+            delay += min(steal_time, (now - before) * steal_time / (steal_time + machine_cpu))
         points.append((now, points[-1][1] + delay))
     return points
 
@@ -163,11 +162,11 @@ def steal_wait_rate(
     if len(times) < 2 or not manager.times:
         return None
     first, last = min(times), max(times)
-    steal, machine_cpu = _increase_between(stolen, first, last), _increase_between(busy, first, last)
+    steal_time, machine_cpu = _increase_between(stolen, first, last), _increase_between(busy, first, last)
     if not machine_cpu:
         return 0.0
     share = min(1.0, _increase_between(dict(zip(manager.times, manager.cpu)), first, last) / machine_cpu)
-    return 1e3 * min(steal * share / (last - first), steal / (steal + machine_cpu))
+    return 1e3 * min(steal_time * share / (last - first), steal_time / (steal_time + machine_cpu))
 
 
 def _shared_times(

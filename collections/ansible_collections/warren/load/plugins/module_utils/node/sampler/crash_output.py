@@ -13,7 +13,7 @@ import re
 MAX_FRAMES = 3
 _MESSAGE = re.compile(r"(panic|fatal error|SIG[A-Z]+): ")
 _GOROUTINE = re.compile(r"goroutine [1-9]\d* .*\[.*\]:$")  # 0 is the runtime's own stack
-_PLACE = re.compile(r"\s+\S*?([^/\s]+\.go:\d+)")
+_SOURCE_LOCATION = re.compile(r"\s+\S*?([^/\s]+\.go:\d+)")
 _RUNTIME = ("runtime.", "runtime/", "internal/", "panic(", "sync.", "created by ")
 
 
@@ -26,20 +26,20 @@ class CrashParser:
     def __init__(self, max_frames: int = MAX_FRAMES) -> None:
         self._max_frames = max_frames
         self.lines: list[str] = []
-        self._goroutines = 0
+        self._goroutine_count = 0
         self._function = ""
 
     @property
     def needs_more_frames(self) -> bool:
         """Whether a crash message has been found and its stack frames are still being collected."""
-        return 0 < len(self.lines) <= self._max_frames and self._goroutines < 2
+        return 0 < len(self.lines) <= self._max_frames and self._goroutine_count < 2
 
     def add(self, line: str) -> None:
         if not self.lines:
             self.lines += [line] if _MESSAGE.match(line) else []
         elif _GOROUTINE.match(line):
-            self._goroutines += 1
-        elif self._goroutines and (location := _PLACE.match(line)):
+            self._goroutine_count += 1
+        elif self._goroutine_count and (location := _SOURCE_LOCATION.match(line)):
             if not self._function.startswith(_RUNTIME):
                 name = self._function.rpartition("(")[0].rpartition("/")[2]
                 self.lines.append(f"{name} ({location[1]})")

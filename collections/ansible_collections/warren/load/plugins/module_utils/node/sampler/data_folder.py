@@ -32,12 +32,9 @@ _NUMBERS = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*(?:-[0-9a-f]*\d[0-9a-f]*)*\b|\d+")
 
 def find(pid: int, databases: Mapping[str, str]) -> str:
     """Return a process's data folder, valid from any mount namespace, or "" if it is unknown."""
-    data_dir = warren_nodes.data_dir(pid)
-    return (
-        f"{process_table.PROC}/{pid}/root{data_dir}"
-        if data_dir
-        else os.path.dirname(min(databases.values(), default=""))
-    )
+    if data_dir := warren_nodes.data_dir(pid):
+        return f"{process_table.PROC}/{pid}/root{data_dir}"
+    return os.path.dirname(min(databases.values(), default=""))
 
 
 def sizes(folder: str) -> Counter[str]:

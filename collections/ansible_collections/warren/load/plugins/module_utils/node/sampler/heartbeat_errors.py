@@ -32,7 +32,7 @@ class Follower:
         self.count = 0
         self._path = path
         self._stream: IO[bytes] | None = None
-        self._rest = b""  # the beginning of an incomplete last line
+        self._partial_line = b""  # the beginning of an incomplete last line
         with contextlib.suppress(OSError):
             self._open().seek(0, os.SEEK_END)
 
@@ -43,7 +43,7 @@ class Follower:
             stream = self._stream or self._open()
             if os.fstat(stream.fileno()).st_size < stream.tell():  # the file was truncated
                 stream.seek(0)
-                self._rest = b""
+                self._partial_line = b""
             self._read(stream)
             if not os.path.samestat(os.fstat(stream.fileno()), os.stat(self._path)):
                 self._read(self._open())
@@ -52,7 +52,7 @@ class Follower:
     def close(self) -> None:
         if self._stream is not None:
             self._stream.close()
-        self._stream, self._rest = None, b""
+        self._stream, self._partial_line = None, b""
 
     def _open(self) -> IO[bytes]:
         self.close()
@@ -61,9 +61,9 @@ class Follower:
 
     def _read(self, stream: IO[bytes]) -> None:
         while chunk := stream.read(CHUNK):
-            lines, _newline, partial_line = (self._rest + chunk.replace(b"\0", b"")).rpartition(b"\n")
+            lines, _newline, partial_line = (self._partial_line + chunk.replace(b"\0", b"")).rpartition(b"\n")
             self.count += sum(map(is_heartbeat_error, lines.split(b"\n")))
-            self._rest = partial_line[:MAX_HEARTBEAT_BYTES]
+            self._partial_line = partial_line[:MAX_HEARTBEAT_BYTES]
 
 
 def from_journal(location: str, cursor: str) -> dict[float, float | None]:

@@ -89,16 +89,12 @@ def row_from_samples(
     if mapped := series.rss[rss_peak_index] - series.private[rss_peak_index]:
         row["mapped_at_peak"] = megabytes(mapped, 1)
     if target.kind != "other":
-        row["open_files_growth"] = count_growth(
-            series, series.open_files, window, min(min_trend_seconds, MIN_COUNT_WINDOW)
-        )
-        row["goroutines_growth"] = count_growth(
-            series, values_at(series.times, goroutine_counts or {}), window, min(min_trend_seconds, MIN_COUNT_WINDOW)
-        )
+        min_seconds = min(min_trend_seconds, MIN_COUNT_WINDOW)
+        goroutine_samples = values_at(series.times, goroutine_counts or {})
+        row["open_files_growth"] = count_growth(series, series.open_files, window, min_seconds)
+        row["goroutines_growth"] = count_growth(series, goroutine_samples, window, min_seconds)
         hosted_containers = containers["count_peak"] if containers and target.kind == "manager" else 0
-        row["rises"] = rising_usage.find_rising(
-            series, values_at(series.times, goroutine_counts or {}), window, hosted_containers
-        )
+        row["rises"] = rising_usage.find_rising(series, goroutine_samples, window, hosted_containers)
     if target.kind == "manager":
         row["metrics"] = {
             name: values

@@ -115,16 +115,16 @@ class TargetState:
     target: Target
     pid: int | None = None
     start: str = ""
-    absent: bool = False
-    seen: bool = False
-    search_at: float = 0.0
-    page_at: float = 0.0
+    absent: bool = False  # whether resources.csv already says that the process is not running
+    seen: bool = False  # whether the process has ever been found
+    search_at: float = 0.0  # the monotonic time from which the whole process table may be searched again
+    page_at: float = 0.0  # the monotonic time from which a failed scrape may be retried
     contained: bool = False  # whether any container has been seen on this worker so far
     failures: int = 0  # consecutive failed scrapes
     answered: bool = False  # whether any scrape has succeeded
     # The cached result of the last ownership check, as (pid, whether that process serves the metrics page).
     owner: tuple[int, bool] | None = None
-    told: dict[str, float] = field(default_factory=dict)
+    told: dict[str, float] = field(default_factory=dict)  # the metrics of the last scrape; empty if it failed
     rss: int = 0
     data_files: dict[str, str] = field(default_factory=dict)  # the paths of a manager's databases
     growth: data_folder.Growth | None = None
@@ -322,6 +322,7 @@ class Sampler:
         return self._usage_line(now, watch.target.name, usage)
 
     def _scrape_target(self, watch: TargetState, now: float, clock: float) -> str:
+        """Scrape the target's page if that is due, and return the new lines for metrics.csv."""
         target = watch.target
         url = target.metrics_url or target.pprof_url
         if url is None or clock < watch.page_at or (not target.metrics_url and self.rounds % SCRAPES_PER_PROFILE):

@@ -41,11 +41,8 @@ def find_rising(
     for name, values in (("goroutines", goroutines), ("open_files", series.open_files)):
         points = [(series.times[index], value) for index in since_restart if (value := values[index]) is not None]
         min_rise = MIN_COUNT_RISE + (containers * GOROUTINES_PER_CONTAINER if name == "goroutines" else 0)
-        if (
-            points
-            and min(value for now, value in points if now >= points[-1][0] - SUSTAINED_SECONDS)
-            >= points[0][1] + min_rise
-        ):
+        final_values = [value for now, value in points if now >= points[-1][0] - SUSTAINED_SECONDS]
+        if points and min(final_values) >= points[0][1] + min_rise:
             rises[name] = {"first": float(points[0][1]), "last": float(points[-1][1])}
     begin, end = window
     steady_memory = [

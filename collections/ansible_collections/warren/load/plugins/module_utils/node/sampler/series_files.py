@@ -73,19 +73,21 @@ def read_series(path: str, on_unreadable: Callable[[str], None] = _ignore) -> di
                 series.absent = True
                 series.began_absent = series.began_absent or not series.times
                 continue
-            values = (_finite(cells[0]), (int(pid), start_time), int(rss), int(private or rss))
-            optional = (_finite(cpu) if cpu else None, int(files) if files else None, int(threads) if threads else None)
+            timestamp, process = _finite(cells[0]), (int(pid), start_time)
+            rss_bytes, private_bytes = int(rss), int(private or rss)
+            cpu_seconds = _finite(cpu) if cpu else None
+            file_count, thread_count = int(files) if files else None, int(threads) if threads else None
         except ValueError:
             on_unreadable(line)
             continue
         series.absent = False
-        series.times.append(values[0])
-        series.identities.append(values[1])
-        series.rss.append(values[2])
-        series.private.append(values[3])
-        series.cpu.append(optional[0])
-        series.open_files.append(optional[1])
-        series.threads.append(optional[2])
+        series.times.append(timestamp)
+        series.identities.append(process)
+        series.rss.append(rss_bytes)
+        series.private.append(private_bytes)
+        series.cpu.append(cpu_seconds)
+        series.open_files.append(file_count)
+        series.threads.append(thread_count)
     return series_by_name
 
 

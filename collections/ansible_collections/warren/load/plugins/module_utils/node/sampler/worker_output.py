@@ -26,7 +26,7 @@ _WARREN_UNIT = re.compile(r"/([^/\n]*warren[^/\n]*\.service)$", re.MULTILINE)
 
 def stderr_file(pid: int | None, log: str) -> str:
     """Return the file that a process's stderr is redirected to, or "" if there is none or it is ``log``."""
-    path = _stream(pid, 2)
+    path = _descriptor_target(pid, 2)
     return path if os.path.isfile(path) and path != os.path.realpath(log) else ""
 
 
@@ -50,12 +50,12 @@ def summarise(
 
 
 def _destination(pid: int | None, log: str) -> tuple[str, str]:
+    """Return ``(kind, location)`` of a worker's output, such as ``("file", path)``. The location may be ""."""
     if log:
         return "journal" if log.startswith(journald.PREFIX) else "file", log.removeprefix(journald.PREFIX)
-    stdout, cgroups = _stream(pid, 1), process_table.read_text(f"{process_table.PROC}/{pid}/cgroup")
-    if (container := _DOCKER.search(cgroups)) and cgroups != process_table.read_text(
-        f"{process_table.PROC}/self/cgroup"
-    ):
+    stdout, cgroups = _descriptor_target(pid, 1), process_table.read_text(f"{process_table.PROC}/{pid}/cgroup")
+    container = _DOCKER.search(cgroups)
+    if container and cgroups != process_table.read_text(f"{process_table.PROC}/self/cgroup"):
         return "docker", container[1]
     if stdout.startswith(("/dev/pts/", "/dev/tty", "/dev/console")):
         return "terminal", stdout
@@ -66,7 +66,7 @@ def _destination(pid: int | None, log: str) -> tuple[str, str]:
     return ("journal", unit[1]) if unit else ("unknown", "")
 
 
-def _stream(pid: int | None, descriptor: int) -> str:
+def _descriptor_target(pid: int | None, descriptor: int) -> str:
     try:
         return os.readlink(f"{process_table.PROC}/{pid}/fd/{descriptor}")
     except OSError:
