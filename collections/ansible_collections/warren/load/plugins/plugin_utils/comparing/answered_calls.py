@@ -29,7 +29,7 @@ def answered_calls(folder: Path, measurements: Measurements) -> dict[str, list[f
     times: dict[str, list[float]] = {}
     for path in sorted(folder.glob("samples/*-samples.csv.gz")):
         try:
-            for method, time in _sampled(path):
+            for method, time in _sampled_calls(path):
                 times.setdefault(method, []).append(time)
         except (OSError, EOFError, zlib.error, csv.Error, ValueError, TypeError) as error:
             raise ValueError(f"samples/{path.name} is damaged") from error
@@ -39,7 +39,8 @@ def answered_calls(folder: Path, measurements: Measurements) -> dict[str, list[f
     return times
 
 
-def _sampled(path: Path) -> Iterator[tuple[str, float]]:
+def _sampled_calls(path: Path) -> Iterator[tuple[str, float]]:
+    """Yield (method, Unix time of the reply) for each answered call in a sample file. Wrong replies count too."""
     with gzip.open(path, "rt", encoding="utf-8", newline="") as stream:
         rows = csv.DictReader(stream)
         columns = set(rows.fieldnames or ())

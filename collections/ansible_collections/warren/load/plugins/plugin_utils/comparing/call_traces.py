@@ -71,6 +71,7 @@ def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
 
 
 def _read(folder: Path) -> dict[str, _Samples]:
+    """Return one side's samples by kind: those of its CPU profile, and those of its goroutine dumps."""
     trace = t.cast(Trace, untrusted.load_json(untrusted.read_file(folder / TRACE_FILE)))
     stacks, period = read_stacks(folder / "profiles" / trace["cpu"], "cpu") if trace["cpu"] else ({}, 1.0)
     dump_counts: dict[Stack, float] = {

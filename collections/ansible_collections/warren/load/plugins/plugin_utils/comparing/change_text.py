@@ -37,20 +37,23 @@ def moved(
     verdict: ChangeVerdict,
     functions: Sequence[Gain],
     size: str = "",
-    step: tuple[str, str] = ("", ""),
+    next_step: tuple[str, str] = ("", ""),
 ) -> list[Block]:
-    """Return one block for the changes with this verdict. ``step`` is the advice if no function explains a loss."""
+    """Return one block for the changes with this verdict, or [] if there are none.
+
+    ``next_step`` is the (advice, command) to give if no function explains a loss.
+    """
     worse, measure_ids = verdict == SLOWER, {change.measure.id for change in changes}
     matching = [change for change in changes if change.verdict == verdict and change.measure.part_of not in measure_ids]
     if not matching:
         return []
     main = (main_loss(matching) if worse else next(iter(improvements(matching)), None)) or matching[0]
     if convert(1, main.measure.unit, "1") and not main.measure.primary:  # no profile explains a count of errors
-        functions, step = [], ("Compare the single runs, which the report links.", "")
+        functions, next_step = [], ("Compare the single runs, which the report links.", "")
     suspects = sorted(functions, key=lambda gain: gain.kind != PROFILE_OF_MEASURE.get(main.measure.id, gain.kind))
     headline = at_size(size, _movement(main))
     other_changes = [change for change in matching if change is not main]
-    advice, command = ("Review what changed in this code.", "") if suspects else step
+    advice, command = ("Review what changed in this code.", "") if suspects else next_step
     return [
         Block(
             "fail" if worse else "pass",
@@ -68,6 +71,7 @@ def moved(
 
 
 def _movement(change: Change) -> str:
+    """Return a clause such as ``Manager CPU rose by 12 %``."""
     percent = change.percent or 0.0
     if change.difference is None and percent >= 100:
         return f"{change.measure.label} is {1 + percent / 100:.{int(percent < 900)}f} times as high"
@@ -139,6 +143,7 @@ def _is_bounded(change: Change) -> bool:
 
 
 def listed(changes: Sequence[Change]) -> str:
+    """Name the changes with their sizes, such as ``Manager CPU +4.2 %``. A long list is truncated."""
     return truncate_list([f"{change.measure.label} {size_text(change)}" for change in changes], 4)
 
 

@@ -141,11 +141,15 @@ def _alpha(measure: Measure) -> float:
 
 
 def _judge(measure: Measure, base: Sequence[float], new: Sequence[float], tolerance: float, *, paired: bool) -> Change:
-    """Test a change. A very bad run widens the interval, so also test whether a milder one would prove a loss."""
+    """Return the tested change of a measure.
+
+    A very bad run widens the interval. If a milder one would prove a loss, the change is undecided and ``masked_loss``
+    is set.
+    """
     change = _test_change(measure, base, new, tolerance, paired=paired)
     if change.verdict != SLOWER and change.loss > tolerance:
         milder = (_test_change(measure, base, values, tolerance, paired=paired) for values in _capped(change))
-        if any(change.verdict == SLOWER for change in milder):
+        if any(variant.verdict == SLOWER for variant in milder):
             return dataclasses.replace(change, verdict=UNKNOWN, masked_loss=True)
     return change
 

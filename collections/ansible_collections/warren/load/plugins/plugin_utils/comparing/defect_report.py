@@ -23,6 +23,7 @@ _PREDICATES = {RELAPSED: "is back", NOT_FIXED: "is listed as fixed, but was seen
 
 
 def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]:
+    """Yield a block for each defect that prevents a pass. ``size`` is the label of a large size, if any."""
     for change in (change for change in changes if not change.green):
         defect, predicate = change.defect, _PREDICATES.get(change.verdict, f"is {change.verdict}")
         brief = at_size(size, f"{'the' if size else 'The'} defect {defect.id} {predicate}")
@@ -98,6 +99,7 @@ def remarks(changes: Sequence[DefectChange]) -> list[Note]:
 
 
 def case(change: DefectChange) -> Case:
+    """Return the JUnit test case of a defect."""
     decided = change.new.absent or change.differs if change.listed else change.verdict != UNDECIDED
     state: CaseState = "failure" if not change.green else "passed" if decided else "skipped"
     text = _line(change)
@@ -106,6 +108,7 @@ def case(change: DefectChange) -> Case:
 
 
 def data(change: DefectChange) -> dict[str, object]:
+    """Return a defect's entry in summary.json."""
     sides = {"base": change.base._asdict(), "new": change.new._asdict()}
     return {"id": change.defect.id, "verdict": change.verdict, "listed": change.listed, **sides}
 

@@ -131,18 +131,22 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
 
 
 def _records_defects(document: Results) -> bool:
-    """Releases before 0.6 recorded neither the defects nor the list of fixed ones."""
+    """Return whether a run can record defects. Releases before 0.6 stored neither them nor the list of fixed ones."""
     return "defects" in document["measurements"] or "fixed" in document["run"]
 
 
 def _is_relapse(base: Tally, new: Tally) -> bool:
-    """Compare the runs that tested the defect. The first rule serves sets that are too small for Fisher's test."""
+    """Return whether the defect is back, judging by the runs that tested it.
+
+    The first rule serves sets that are too small for Fisher's test.
+    """
     if base.absent and not base.seen and new.mostly_seen:
         return True
     return fisher(base.seen, base.tested, new.seen, new.tested) <= ALPHA
 
 
 def _verdict(base: Tally, new: Tally, new_runs: int) -> DefectVerdict:
+    """Judge a defect that is not rare. ``new_runs`` counts the finished new runs that can record defects."""
     if _is_relapse(base, new):
         return RELAPSED
     at_worst = new._replace(seen=max(new.seen, new_runs - new.absent))
@@ -169,7 +173,11 @@ def _row(document: Results, defect: Defect) -> Mapping[str, object]:
 
 
 def _tally(runs: RunSet, defect: Defect) -> Tally:
-    """Count runs, because events within a run are not independent. Manager starts are, so each of those counts."""
+    """Return how often a set of runs showed a defect, and how often it ruled the defect out.
+
+    Each run is one trial, because events within a run are not independent. Manager starts are, so for the start-up
+    panic each start is a trial.
+    """
     rows = [_row(run, defect) for run in (*runs.documents, *runs.broken)]
     if defect == START_PANIC:
         panics, start_count = (sum(int(value_at(row, key) or 0) for row in rows) for key in ("count", "of"))

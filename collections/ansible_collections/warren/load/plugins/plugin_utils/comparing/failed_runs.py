@@ -79,6 +79,11 @@ def _crash(document: Results) -> crashes.Crash | None:
 
 
 def _ending_block(group: Sequence[_Ending], runs: RunSet, side: str, size: str, unrelated_ids: set[str]) -> Block:
+    """Return the block for runs that ended in the same way.
+
+    ``unrelated_ids`` are the objectives that also failed in runs that finished without a crash. They are not listed as
+    effects.
+    """
     document, error, crash = group[-1]
     run_share = f"{len(group)} of {pluralize(runs.attempts, f'{side} run'.strip())}"
     failed = failed_objectives(RunSet([ending.document for ending in group if ending.document]))

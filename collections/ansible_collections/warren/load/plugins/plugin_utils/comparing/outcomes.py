@@ -55,8 +55,8 @@ def failures(base: RunSet, new: RunSet) -> Iterator[Excess]:
         yield Excess("error", len(base.errors), len(new.errors))
     before, after = failed_objectives(base), failed_objectives(new)
     for objective, count in after.items():
-        chance = fisher(before[objective], _judged(base), count, _judged(new))
-        first_miss = objective.exact and not before[objective] and _judged(base)
+        chance = fisher(before[objective], _judged_count(base), count, _judged_count(new))
+        first_miss = objective.exact and not before[objective] and _judged_count(base)
         if first_miss or derives_from(objective.id, NEVER_ACCEPTED) or chance <= _SIGNIFICANCE / len({*before, *after}):
             yield Excess("fail", before[objective], count, objective)
 
@@ -67,16 +67,16 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[Excess]:
         yield Excess("error", len(base.errors), len(new.errors))
 
     def more_often(base_count: int, new_count: int) -> bool:
-        return new_count * _judged(base) > base_count * _judged(new)
+        return new_count * _judged_count(base) > base_count * _judged_count(new)
 
     before = failed_objectives(base)
     for objective, count in failed_objectives(new).items():
-        chance = fisher(before[objective], _judged(base), count, _judged(new))
+        chance = fisher(before[objective], _judged_count(base), count, _judged_count(new))
         if chance <= _DOUBT_P_VALUE or (objective.exact and more_often(before[objective], count)):
             yield Excess("fail", before[objective], count, objective)
     before = _count(base, _lacks_evidence)
     for objective, count in (_count(new, _lacks_evidence) | lost_verdicts(base, new)).items():
-        if count == _judged(new) or more_often(before[objective], count):
+        if count == _judged_count(new) or more_often(before[objective], count):
             yield Excess("not judged", before[objective], count, objective)
     red_counts = [sum(not document["judgement"]["green"] for document in runs.documents) for runs in (base, new)]
     if fisher(red_counts[0], len(base.documents), red_counts[1], len(new.documents)) <= _SIGNIFICANCE:
@@ -141,13 +141,15 @@ def _lacks_evidence(entry: Judgement) -> bool:
 
 
 def _count(runs: RunSet, matches: Callable[[Judgement], bool]) -> collections.Counter[Objective]:
+    """Count, for each objective, the runs whose judgement of it matches. Aborted runs are included."""
     entries = (entry for document in (*runs.documents, *runs.broken) for entry in compared_objectives(document))
     return collections.Counter(
         Objective(entry["id"], _label(entry), entry["direction"] == "equal") for entry in entries if matches(entry)
     )
 
 
-def _judged(runs: RunSet) -> int:
+def _judged_count(runs: RunSet) -> int:
+    """Count the runs that have a judgement: the finished ones, and the aborted ones that wrote results."""
     return len(runs.documents) + len(runs.broken)
 
 

@@ -109,7 +109,7 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = Fal
                 mirrored = [usage._replace(base=usage.new, new=usage.base) for usage in usages]
                 saving_candidates += _candidates(subject, mirrored, total, names[0], notes)
     alpha = ALPHA / max(1, len(candidates)) if corrected else ALPHA
-    gains, savings = _certain(candidates, alpha, saving=False), _certain(saving_candidates, alpha, saving=True)
+    gains, savings = _significant(candidates, alpha, saving=False), _significant(saving_candidates, alpha, saving=True)
     explained = {gain.process for gain in gains if gain.function}
     notes += [
         f"{gain.sentence} See the flame graph of the {gain.process}." for gain in gains if gain.process not in explained
@@ -122,7 +122,7 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = Fal
     )
 
 
-def _certain(candidates: Sequence[_Candidate], alpha: float, *, saving: bool) -> list[Gain]:
+def _significant(candidates: Sequence[_Candidate], alpha: float, *, saving: bool) -> list[Gain]:
     """Return each function's largest significant increase of each kind, CPU first and then by size."""
     gains = [gain for candidate in candidates if (gain := _gain(candidate, alpha, saving=saving))]
     largest: dict[tuple[str, str, str], Gain] = {}
@@ -132,6 +132,7 @@ def _certain(candidates: Sequence[_Candidate], alpha: float, *, saving: bool) ->
 
 
 def _read(folders: Sequence[Path], side: str, notes: list[str], *, heap: bool) -> dict[Subject, list[Usage]]:
+    """Return the runs' usages by subject, and append a note to ``notes`` for each problem with their profiles."""
     usages: dict[Subject, list[Usage]] = {}
     runs_by_problem: dict[str, list[str]] = {}
     for folder in folders:
@@ -212,6 +213,7 @@ def _candidates(
 
 
 def _rate(parts: Sequence[RunUsage]) -> float:
+    """Return the runs' mean usage per call or per second."""
     return statistics.fmean(part.amount / part.work for part in parts)
 
 
@@ -224,6 +226,7 @@ def _test_usage_change(usage: FunctionUsage, work_of: Callable[[RunUsage], float
 
 
 def _gain(candidate: _Candidate, alpha: float, *, saving: bool) -> Gain | None:
+    """Return a candidate's increase, or None if it is too small or not significant."""
     (kind, process), usage, total, replaced = candidate
     base, new = _rate(usage.base) + replaced, _rate(usage.new)
     mean_work = statistics.fmean(part.work for part in (*usage.base, *usage.new))
@@ -248,6 +251,7 @@ def _main_contributor(usage: FunctionUsage, key: Callable[[Owner], str]) -> str:
 
 
 def _call_sites(parts: Sequence[RunUsage], callee: str) -> list[int]:
+    """Return the numbers of the lines that each cause at least MIN_CALL_SITE_SHARE of the callee's usage."""
     rate_by_location = mean_rates(parts, lambda owner: owner.location if owner.callee == callee else "")
     rate_by_location.pop("", None)
     min_rate = MIN_CALL_SITE_SHARE * sum(rate_by_location.values())

@@ -59,10 +59,9 @@ def owner(stack: Stack, common_functions: Collection[str]) -> Owner:
     warren_indexes = [index for index, name in enumerate(names) if _is_ours(name)]
     method = next(filter(None, (_method(name) for name in names)), "")
     # Only usage outside the handler is attributed to an interceptor.
-    warren_indexes = (
-        warren_indexes
-        or [index for index, name in enumerate(names) if name.startswith(MODULE) and "Interceptor" in name][-1:]
-    )
+    if not warren_indexes:
+        interceptors = [index for index, name in enumerate(names) if name.startswith(MODULE) and "Interceptor" in name]
+        warren_indexes = interceptors[-1:]
     if not warren_indexes:
         return Owner("", "")
     logic_indexes = [index for index in warren_indexes if _WARREN_LOGIC.search(names[index])] or warren_indexes[:1]

@@ -61,17 +61,17 @@ class UsageBreakdown:
         for run in self._runs:
             for method, calls in run.calls.items():
                 max_calls[method] = max(calls, max_calls.get(method, 0))
-        self._needed = {
+        self._min_calls = {
             method: max(MIN_CALLS, MIN_COVERAGE * calls) for method, calls in max_calls.items() if calls >= MIN_CALLS
         }
-        self._busiest = max(self._needed, key=self._needed.__getitem__, default="")
+        self._main_method = max(self._min_calls, key=self._min_calls.__getitem__, default="")
         self._owners: dict[Stack, Owner] = {}
         for run in self._runs:
             for stack in run.stacks:
                 if stack not in self._owners:
                     stack_owner = owner(stack, shared)
                     self._owners[stack] = (
-                        stack_owner if stack_owner.method in self._needed else stack_owner._replace(method="")
+                        stack_owner if stack_owner.method in self._min_calls else stack_owner._replace(method="")
                     )
 
     def total(self) -> float:
@@ -83,7 +83,7 @@ class UsageBreakdown:
 
         A run is left out for a method if its profile covers too few calls of that method.
         """
-        split = [[(run, self._split(run)) for run in side] for side in self.sides]
+        split = [[(run, self._amounts(run)) for run in side] for side in self.sides]
         usages = []
         for key in sorted({key for side in split for _run, amounts in side for key in amounts}):
             base, new = (
@@ -99,21 +99,23 @@ class UsageBreakdown:
 
     def by_stack(self) -> list[list[dict[tuple[str, ...], float]]]:
         """Return the usage by stack for each run of each side, normalized to the mean call count or duration."""
-        sides = [[run for run in side if self._work(run, self._busiest)] or side for side in self.sides]
+        sides = [[run for run in side if self._work(run, self._main_method)] or side for side in self.sides]
         mean_work = {
             method: statistics.fmean([work for side in sides for run in side if (work := self._work(run, method))])
-            for method in ("", *self._needed)
+            for method in ("", *self._min_calls)
             if any(self._work(run, method) for side in sides for run in side)
         }
         return [[self._scaled(run, mean_work) for run in side] for side in sides]
 
     def _work(self, run: Usage, method: str) -> float:
+        """Return the run's number of calls of ``method``, or 0 if they are too few. For "", return its seconds."""
         if not method:
             return run.seconds
         calls = run.calls.get(method, 0)
-        return calls if calls >= self._needed[method] else 0
+        return calls if calls >= self._min_calls[method] else 0
 
-    def _split(self, run: Usage) -> dict[tuple[str, str], dict[Owner, float]]:
+    def _amounts(self, run: Usage) -> dict[tuple[str, str], dict[Owner, float]]:
+        """Return a run's usage by (function, API method), and within that by owner."""
         split: dict[tuple[str, str], dict[Owner, float]] = {}
         for stack, value in run.stacks.items():
             stack_owner = self._owners[stack]
@@ -122,6 +124,7 @@ class UsageBreakdown:
         return split
 
     def _scaled(self, run: Usage, mean_work: dict[str, float]) -> dict[tuple[str, ...], float]:
+        """Return a run's usage by stack, as if it had done the mean work of each method."""
         scaled: dict[tuple[str, ...], float] = collections.defaultdict(float)
         for stack, value in run.stacks.items():
             method = self._owners[stack].method

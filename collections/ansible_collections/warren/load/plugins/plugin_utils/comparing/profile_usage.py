@@ -94,11 +94,8 @@ def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str
     for processes, by_name in rows_by_kind.items():
         for kind, reader in readers:
             has_cpu_profile = any(row["profile"] == "cpu" for process_rows in by_name.values() for row in process_rows)
-            if (kind, processes) == (
-                CPU,
-                "workers",
-            ) and not has_cpu_profile:  # expected in large clusters and in release 0.2
-                continue
+            if (kind, processes) == (CPU, "workers") and not has_cpu_profile:
+                continue  # expected in large clusters and in release 0.2
             try:
                 counts_calls = processes == "managers" and kind != HEAP
                 captures = [reader(folder / "profiles", process_rows) for process_rows in by_name.values()]

@@ -24,6 +24,7 @@ TAKE_PROFILES = "To find the function, run both programs with -e profile=true.",
 
 
 def problems(size: SizeOutcome) -> list[Block]:
+    """Return the blocks that say why a size did not pass, or [] if it did."""
     rounds, next_step = size.rounds, TAKE_PROFILES
     if size.green:
         return []
@@ -51,6 +52,7 @@ def tolerated(size: SizeOutcome) -> list[Block]:
 
 
 def doubts(size: SizeOutcome) -> Iterator[str]:
+    """Yield the caveats of a size: why it was skipped, or the possible losses with which it passed."""
     if size.verdict == SKIPPED:
         reason = "the base program fails" if size.rounds.base_failures else "the rounds did not finish"
         yield f"With {size.rounds.label}, nothing was compared, because {reason}."

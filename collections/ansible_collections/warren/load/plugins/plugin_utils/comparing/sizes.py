@@ -55,14 +55,14 @@ class SizeRounds:
 
     @property
     def base_failures(self) -> int:
-        return _failures(self.base) + _failures(self.control)
+        return _failure_count(self.base) + _failure_count(self.control)
 
     @property
     def new_fails(self) -> bool:
         failed = (
             entry for document in (*self.new.documents, *self.new.broken) for entry in _failed_objectives(document)
         )
-        return _failures(self.new) > 1 or any(derives_from(entry["id"], CERTAIN_FAILURES) for entry in failed)
+        return _failure_count(self.new) > 1 or any(derives_from(entry["id"], CERTAIN_FAILURES) for entry in failed)
 
     @property
     def has_failure(self) -> bool:
@@ -87,7 +87,7 @@ class SizeRounds:
         return [
             Excess("not judged", 0, run_count, objective)
             for objective, run_count in unjudged_counts.items()
-            if unjudged_counts.total() + _failures(self.new) > 1 or derives_from(objective.id, CERTAIN_FAILURES)
+            if unjudged_counts.total() + _failure_count(self.new) > 1 or derives_from(objective.id, CERTAIN_FAILURES)
         ]
 
     def changes(self, threshold: float) -> list[Change]:
@@ -189,7 +189,7 @@ def _gains(rounds: SizeRounds, change: Change) -> list[Gain]:
     ]
 
 
-def _failures(runs: RunSet) -> int:
+def _failure_count(runs: RunSet) -> int:
     """Count the runs that aborted or missed an exact objective. Other limits apply only to the small load."""
     return len(runs.errors) + sum(bool(_failed_objectives(document)) for document in runs.documents)
 

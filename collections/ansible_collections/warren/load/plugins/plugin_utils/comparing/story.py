@@ -37,7 +37,10 @@ def tell(
     error: str,
     series: str,
 ) -> Story:
-    """``profiles`` is None if the runs took none. ``error`` says why the comparison is incomplete."""
+    """Return the summary of a comparison.
+
+    ``profiles`` is None if the runs took none. ``error`` says why the comparison is incomplete.
+    """
     base, new = sides["base"], sides["new"]
     aborts, tolerated = failed_runs.endings(new, "new"), failed_runs.endings(base, "base")
     if gate.verdict == ERROR:
@@ -58,9 +61,8 @@ def tell(
         next_step = "No function stands out, so look at the flame graphs in the report.", ""
     elif profiles:
         next_step = "The profiles could not be compared. The report's notes say why.", ""
-    problems += (
-        change_text.moved(gate.changes, SLOWER, profiles.gains if profiles else [], step=next_step) + large_problems
-    )
+    problems += change_text.moved(gate.changes, SLOWER, profiles.gains if profiles else [], next_step=next_step)
+    problems += large_problems
     if not aborts:
         problems += failed_runs.missing_values(missing_measures(base, new, gate.changes))
     doubts = [change_text.undecided(gate.undecided, series)] if gate.verdict == UNKNOWN else []

@@ -204,11 +204,8 @@ def _profile_changes(base: RunSet, new: RunSet, changes: Sequence[Change], trace
         gains = dataclasses.replace(gains, savings=[])
     traced_changes = worth_tracing(changes)
     traced_gains = trace_gains(traces, traced_changes) if traces else []
-    return (
-        gains.after(traced_gains, [])
-        if any(change.verdict == SLOWER for change in traced_changes)
-        else gains.after([], traced_gains)
-    )
+    got_slower = any(change.verdict == SLOWER for change in traced_changes)
+    return gains.after(traced_gains, []) if got_slower else gains.after([], traced_gains)
 
 
 def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:

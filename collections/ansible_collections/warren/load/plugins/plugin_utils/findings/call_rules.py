@@ -187,8 +187,8 @@ def generator_overhead(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 "host-floor",
                 "warning",
-                f"Most of the {percentile} of {number(response)} ms comes from the generator's host: during calibration, "
-                f"calls to a dummy server on that host took {number(overhead)} ms",
+                f"Most of the {percentile} of {number(response)} ms comes from the generator's host: during "
+                f"calibration, calls to a dummy server on that host took {number(overhead)} ms",
             )
             return
 
@@ -252,12 +252,12 @@ def throughput(evidence: Evidence) -> Iterator[Finding]:
 def retried(evidence: Evidence) -> Iterator[Finding]:
     """Report calls that failed and were retried: as a warning, or as a note if the run injected a fault."""
     retries_by_phase = {str(phase.get("name")): counts_at(phase, "retries") for phase in evidence.phases}
-    counts = {name: sum(texts.values()) for name, texts in retries_by_phase.items() if texts}
+    counts = {name: sum(retries.values()) for name, retries in retries_by_phase.items() if retries}
     if scrapes := sum(count_at(row, "scrapes_failed") or 0 for row in evidence.table("resources.sampler")):
         counts["the collection of metrics"] = scrapes
     if not counts:
         return
-    texts: Counter[str] = sum((Counter(retries) for retries in retries_by_phase.values()), Counter())
+    by_error: Counter[str] = sum((Counter(retries) for retries in retries_by_phase.values()), Counter())
     total = sum(counts.values())
     by_phase = ": " + ", ".join(f"{count} in {name}" for name, count in counts.items())
     if len(counts) == 1:
@@ -266,7 +266,7 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
         "retries",
         "note" if evidence.get("faults.faults") else "warning",
         f"{pluralize(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated{by_phase}"
-        f"{format_counts(dict(texts.most_common()))}",
+        f"{format_counts(dict(by_error.most_common()))}",
     )
 
 
@@ -276,11 +276,7 @@ def generator(evidence: Evidence) -> Iterator[Finding]:
         if isinstance(part, dict) and isinstance(part.get("shares_host_with"), list):
             neighbours += [str(name) for name in part["shares_host_with"] if str(name) not in neighbours]
     if neighbours:
-        names = (
-            neighbours[0]
-            if len(neighbours) == 1
-            else f"{', '.join(neighbours[:3])}{' and more' if len(neighbours) > 3 else ''}"
-        )
+        names = ", ".join(neighbours[:3]) + (" and more" if len(neighbours) > 3 else "")
         yield Finding("shared-host", "warning", f"The generator shared the CPU of its host with {names}")
 
 

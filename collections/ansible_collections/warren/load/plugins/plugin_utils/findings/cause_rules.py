@@ -84,10 +84,10 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             )
             limit_text += f"limit {quantity(min(SLOW_SYNC, limit), 'ms')}"
             detail = f"a sync took {quantity(sync_ms, 'ms')} before the load ({limit_text})"
-            slow_disks.append((sync_ms, f"The disk of {name} is slow: {detail}{_commit_time(row)}"))
+            slow_disks.append((sync_ms, f"The disk of {name} is slow: {detail}{_commit_suffix(row)}"))
         elif apply_ms and apply_ms > SLOW_APPLY and share >= 50:
             detail = f"Warren was syncing in {share:.0f} % of the samples"
-            slow_disks.append((apply_ms / 2, f"The disk of {name} was slow under load: {detail}{_commit_time(row)}"))
+            slow_disks.append((apply_ms / 2, f"The disk of {name} was slow under load: {detail}{_commit_suffix(row)}"))
         if (
             (free := value_at(row, "disk.free")) is not None
             and free < MIN_FREE_DISK_MB
@@ -96,12 +96,12 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
             yield Finding("disk-full", "warning", sentence, advice="Free space in the manager's data directory.")
     if slow_disks:
-        yield _hardware(
+        yield _hardware_finding(
             evidence, "slow-disk", *max(slow_disks), f"Put the managers' data on a faster disk. {KEEP_SYNCS}"
         )
 
 
-def _hardware(evidence: Evidence, name: str, delay_ms: float, sentence: str, advice: str) -> Finding:
+def _hardware_finding(evidence: Evidence, name: str, delay_ms: float, sentence: str, advice: str) -> Finding:
     commits = (raft_times.histogram_mean_ms(row, raft_times.COMMIT) for row in evidence.processes("managers"))
     facts = {"delay": delay_ms, "commit": max(filter(None, commits), default=None)}
     finding = Finding(name, "warning", sentence, advice=advice, role=HARDWARE)
@@ -137,13 +137,13 @@ def network(evidence: Evidence) -> Iterator[Finding]:
         ms, row, peer = slowest
         leader = max(managers, key=lambda manager: raft_times.histogram_mean_ms(manager, raft_times.COMMIT) or 0.0)
         detail = f"a round trip from {row['name']} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
-        sentence = f"The network between the managers is slow: {detail}{_commit_time(leader)}"
-        yield _hardware(
+        sentence = f"The network between the managers is slow: {detail}{_commit_suffix(leader)}"
+        yield _hardware_finding(
             evidence, "slow-network", ms, sentence, "Put the managers closer together, such as in one region."
         )
 
 
-def _commit_time(manager: Measurements) -> str:
+def _commit_suffix(manager: Measurements) -> str:
     commit = raft_times.histogram_mean_ms(manager, raft_times.COMMIT)
     return f", and a Raft commit took {quantity(commit, 'ms')} on average" if commit else ""
 
@@ -157,8 +157,8 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
             key = (site["kind"], site["function"], site.get("rpc"))
             previous = suspects.get(key, (0.0, site, set()))
             weight = max(weights.values())
-            better = (weight, amount(site)) >= (previous[0], amount(previous[1]))
-            suspects[key] = (max(weight, previous[0]), site if better else previous[1], previous[2].union(weights))
+            is_better = (weight, amount(site)) >= (previous[0], amount(previous[1]))
+            suspects[key] = (max(weight, previous[0]), site if is_better else previous[1], previous[2].union(weights))
     ranked = sorted(suspects.values(), key=lambda suspect: -suspect[0])
     for rank, (weight, site, misses) in enumerate(ranked):
         families = {miss.family for miss in misses}
@@ -191,6 +191,7 @@ def scheduler_stalls(evidence: Evidence) -> Iterator[Finding]:
 
 
 def amount(site: Measurements) -> float:
+    """Return a site's absolute usage, in the unit of its profile's total, such as cores or MB."""
     return (value_at(site, "share") or 0.0) / 100 * (value_at(site, "total") or 0.0)
 
 
@@ -227,13 +228,13 @@ def _sentence(site: Measurements) -> str:
     if holder := tree_at(site, "holder"):
         holder_state = _STATES.get(text_at(holder, "state"), "")
         lead_in = "The commits were waiting for" if site.get("state") == "raft" else "The likely holder is"
-        sentence += (
-            f". {lead_in} a goroutine that was {holder_state} in {', called by '.join(texts_at(holder, 'frames')[:2])}"
-        )
+        holder_location = ", called by ".join(texts_at(holder, "frames")[:2])
+        sentence += f". {lead_in} a goroutine that was {holder_state} in {holder_location}"
     return sentence
 
 
 def where(site: Measurements) -> str:
+    """Name a site's function and its callers, such as ``a, called by b, from c``."""
     function, *callers = texts_at(site, "frames")
     return function + "".join(f", {word} {frame}" for word, frame in zip(("called by", "from"), callers, strict=False))
 

@@ -106,7 +106,7 @@ def running(evidence: Evidence) -> Iterator[Finding]:
     elif evidence.value("await.nodes_ready") == 0:
         details = details or ["No node was ready to run the containers."]
     elif evidence.stuck_on_workers() and not evidence.get("failed_starts.is_cause"):
-        longest, started = (evidence.read("await.scheduling_latency.max"), evidence.read("containers.started"))
+        longest, started = evidence.read("await.scheduling_latency.max"), evidence.read("containers.started")
         details.insert(
             0, f"All were placed within {longest} s, but containerd had started {started} of them by the end."
         )

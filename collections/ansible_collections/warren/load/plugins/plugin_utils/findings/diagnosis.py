@@ -85,8 +85,8 @@ class ClusterSnapshot:
 Check = t.Callable[[ClusterSnapshot], t.Iterator[Finding]]
 
 
-def _restart(snapshot: ClusterSnapshot, advice: str, *, manager: bool = False, anew: bool = False) -> str:
-    """Complete advice to start nodes: workers, a ``manager``, or the whole cluster ``anew``."""
+def _remedy(snapshot: ClusterSnapshot, advice: str, *, manager: bool = False, anew: bool = False) -> str:
+    """Return ``advice``, completed with how to start workers, a ``manager``, or the whole cluster ``anew``."""
     if not snapshot.ours:
         empty = " on empty data directories" if anew else ""
         return (
@@ -186,7 +186,7 @@ def check_managers_running(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
             advice = "Free disk space on the host, and start the manager again"
         elif "panic" in signs:
             advice = "The manager's log has the stack trace. Start the manager again"
-        remedy = _restart(snapshot, advice, manager=True, anew="bootstrap" in signs)
+        remedy = _remedy(snapshot, advice, manager=True, anew="bootstrap" in signs)
         stopped_by_remedy.setdefault(remedy, {})[host] = _exit_evidence(row)
     for remedy, by_host in stopped_by_remedy.items():
         plural = "{count} managers are not running: {who}."
@@ -205,16 +205,16 @@ def check_workers_running(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     for name, row in (
         (host, row) for host, row in snapshot.expected_processes() if host in dead_hosts and row["name"] in dead_hosts
     ):
-        remedy = _restart(snapshot, "Start it")
+        remedy = _remedy(snapshot, "Start it")
         signs = row.get("signs", {})
         if "containerd" in signs:
-            remedy = _restart(snapshot, "The worker needs containerd and runc: install them on its host, then start it")
+            remedy = _remedy(snapshot, "The worker needs containerd and runc: install them on its host, then start it")
         elif "certificate" in signs:
-            remedy = _restart(
+            remedy = _remedy(
                 snapshot, "The worker has another cluster's certificates, so start the cluster again", anew=True
             )
         elif "not_leader" in signs:
-            remedy = _restart(snapshot, "The worker's manager is not the leader: connect the worker to the leader")
+            remedy = _remedy(snapshot, "The worker's manager is not the leader: connect the worker to the leader")
         stopped_by_remedy.setdefault(remedy, {})[name] = _exit_evidence(row)
     for remedy, by_host in stopped_by_remedy.items():
         plural = "{count} workers are not running: {who}."
@@ -235,7 +235,7 @@ def check_workers_running(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
             "workers",
             f"{_names(missing)} {_is_are(missing)} not registered.",
             f"The cluster knows {len(status_by_node)} nodes.",
-            _restart(
+            _remedy(
                 snapshot,
                 "See the worker's log in the archive. To register all workers, start the cluster again",
                 anew=True,
@@ -267,7 +267,7 @@ def check_leader(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
             "leader",
             "The cluster has no leader, so it cannot create or delete anything.",
             f"{len(answering)} of {len(voters)} voters answer, and none leads.",
-            _restart(
+            _remedy(
                 snapshot,
                 "A majority of the voters must run and reach each other on port 7946; if the majority is lost for "
                 "good, start the cluster again",
@@ -280,7 +280,7 @@ def check_leader(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
             "leader",
             f"{_names(unreachable)} {_is_are(unreachable)} not reachable on the API port.",
             f"{len(answering)} of {len(managers)} managers answer; dead managers still count as Raft voters.",
-            _restart(snapshot, "Rejoin them", manager=True),
+            _remedy(snapshot, "Rejoin them", manager=True),
         )
     yield from _grouped_finding(
         "leader",
@@ -323,7 +323,7 @@ def check_cpu_and_disk(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
         },
         "The disk of {who} is nearly full.",
         "The disks of {count} hosts are nearly full: {who}.",
-        _restart(snapshot, "Raft stops when the disk is full: free some space, or start the cluster again", anew=True),
+        _remedy(snapshot, "Raft stops when the disk is full: free some space, or start the cluster again", anew=True),
     )
     yield from _grouped_finding(
         "disk",
@@ -427,7 +427,8 @@ def check_scheduling(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
             name, line, age = current_hits[0]
             yield Finding(
                 "containers",
-                f"{_names(hit[0] for hit in current_hits)} {predicate}; {_many(ended_ages)} exited or never started.",
+                f"{_names(hit[0] for hit in current_hits)} {predicate}; "
+                f"{_count_text(ended_ages)} exited or never started.",
                 f"{name}, for a container created {age:.0f} s ago: {line}",
                 f"{remedy}.",
             )
@@ -447,17 +448,18 @@ def check_scheduling(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
         if healthy_nodes.isdisjoint(snapshot.node_ids(name))
     ]
     if heartbeat_errors:
+        first_name, first_match = heartbeat_errors[0]
         yield Finding(
             "workers",
             f"Heartbeats of {_names(name for name, _sign in heartbeat_errors)} failed.",
-            f"{heartbeat_errors[0][0]}, {heartbeat_errors[0][1]['count']} times: {_format_symptom(heartbeat_errors[0][1])}",
+            f"{first_name}, {first_match['count']} times: {_format_symptom(first_match)}",
             _heartbeat_remedy(snapshot),
         )
 
 
 def _heartbeat_remedy(snapshot: ClusterSnapshot) -> str:
     if snapshot.symptom_matches("not_leader", "worker"):
-        return _restart(snapshot, "Workers logged that their manager is not the leader: connect them to the leader")
+        return _remedy(snapshot, "Workers logged that their manager is not the leader: connect them to the leader")
     return (
         "Look for heartbeat errors in the workers' logs. If the workers cannot reach the leader, cluster-up reconnects "
         "them; if their calls time out, the leader may be slow."
@@ -469,7 +471,7 @@ def _container_age(line: str, ended_ages: dict[str, float]) -> float | None:
     return next((age for container, age in ended_ages.items() if container in line), None)
 
 
-def _many(ended_ages: dict[str, float]) -> str:
+def _count_text(ended_ages: dict[str, float]) -> str:
     return f"{pluralize(len(ended_ages), 'container')} of existing services"
 
 
@@ -511,9 +513,8 @@ def check_container_records(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
     nodes_by_host = {host: [nodes[name] for name in snapshot.node_ids(host) if name in nodes] for host in listings}
     groups = [([host], nodes_by_host[host]) for host in sorted(host_counts) if nodes_by_host[host]]
     # For hosts whose node was not found, only the totals can be compared.
-    if "node_list" in snapshot.cluster and (
-        unmatched := sorted(host for host in host_counts if not nodes_by_host[host])
-    ):
+    unmatched = sorted(host for host in host_counts if not nodes_by_host[host])
+    if "node_list" in snapshot.cluster and unmatched:
         located = [node for host_nodes in nodes_by_host.values() for node in host_nodes]
         groups.append((unmatched, [node for node in nodes.values() if node not in located]))
     for hosts, group_nodes in groups:
@@ -572,7 +573,7 @@ def check_endpoints(snapshot: ClusterSnapshot) -> t.Iterator[Finding]:
         },
         "Port 9090 of {who} belongs to another program.",
         "Port 9090 of {count} hosts belongs to another program: {who}.",
-        _restart(
+        _remedy(
             snapshot, "Stop that program (Prometheus also uses this port), then start the cluster again", anew=True
         ),
     )
@@ -612,9 +613,8 @@ def missing_data(snapshot: ClusterSnapshot) -> dict[str, str]:
     for trouble in _troubles(snapshot):
         by_predicate.setdefault(trouble.predicate, []).extend(trouble.hosts)
     if snapshot.uninspected:
-        by_predicate[f"{_is_are(snapshot.uninspected)} not inspected with warren_load_endpoint"] = list(
-            snapshot.uninspected
-        )
+        not_inspected = f"{_is_are(snapshot.uninspected)} not inspected with warren_load_endpoint"
+        by_predicate[not_inspected] = list(snapshot.uninspected)
     stopped = [row["name"] for _host, row in snapshot.expected_processes() if not row["pid"]]
     reasons = {
         "hosts": " and ".join(f"{folded(hosts, MAX_NAMES)} {predicate}" for predicate, hosts in by_predicate.items()),

@@ -45,6 +45,7 @@ _WHY_DATABASE = "Leftover container records may explain the growth."
 
 
 def _defects(records_left: int, fates: Fates) -> list[str]:
+    """Return the known defect that leftover records show, unless Warren had marked them all for shutdown."""
     return [RECORDS.id] if records_left > fates.marked + fates.forgotten else []
 
 
@@ -205,11 +206,12 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             defects=[REMOVED_NODES.id],
         )
     if records_left > stuck:
+        removable = records_left - stuck
         reasons = "; ".join(texts_at(evidence.measurements, "cleanup.why_left"))
         yield Finding(
             "records-left",
             "problem",
-            f"{pluralize(records_left - stuck, 'container record')} of the run {'was' if records_left - stuck == 1 else 'were'} left "
+            f"{pluralize(removable, 'container record')} of the run {'was' if removable == 1 else 'were'} left "
             f"because the cleanup ended early{f' ({reasons})' if reasons else ''}",
             "Run cleanup.yml to remove them.",
             objective="no-leftover",

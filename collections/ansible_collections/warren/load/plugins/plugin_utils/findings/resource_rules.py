@@ -104,7 +104,8 @@ def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
         yield _Lines(name, count_at(group, "count") or 0, text_at(group, "first"), expected)
 
 
-def _logged(kind: str, severity: str, noun: str, groups: list[_Lines], because: str = "") -> Iterator[Finding]:
+def _log_finding(kind: str, severity: str, noun: str, groups: list[_Lines], because: str = "") -> Iterator[Finding]:
+    """Yield one finding for all these log lines, which quotes the process that logged the most."""
     totals = sum((Counter({lines.process: lines.total}) for lines in groups), Counter[str]())
     for name, top_count in totals.most_common(1):
         amount, first_line = (
@@ -124,15 +125,15 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
     errors = [lines for row in evidence.processes() for lines in _errors(row, evidence)]
     unexpected = [lines for lines in errors if not lines.expected]
     severity = "warning" if sum(lines.total for lines in unexpected) > explained else "note"
-    yield from _logged("error", severity, "error", unexpected)
+    yield from _log_finding("error", severity, "error", unexpected)
     expected = [lines for lines in errors if lines.expected]
-    yield from _logged("fault", "note", "connection error", expected, "That is expected of the fault.")
+    yield from _log_finding("fault", "note", "connection error", expected, "That is expected of the fault.")
     for level, noun, because in (("warning", "warning", ""), ("refused", "refused write", reason)):
         groups = [
             _Lines(text_at(row, "name"), count_at(row, f"log.{level}") or 0, text_at(row, f"log.first_{level}"))
             for row in evidence.processes()
         ]
-        yield from _logged(level, "note", noun, groups, because)
+        yield from _log_finding(level, "note", noun, groups, because)
     if journaled := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
         pointer = f"For {journaled[0].get('name')}, see {lookup(journaled[0], 'log.place')}"
         yield Finding(

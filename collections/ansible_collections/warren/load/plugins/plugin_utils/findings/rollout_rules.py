@@ -75,8 +75,8 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"downtime-{key}",
                 "warning",
-                f"Step {key}: no poll saw a service without replicas, but {number(possibly_down)} of {services} may have "
-                "had none between two polls",
+                f"Step {key}: no poll saw a service without replicas, but {number(possibly_down)} of {services} "
+                "may have had none between two polls",
                 f"All their replicas changed between polls that were at most {resolution} s apart.",
             )
 

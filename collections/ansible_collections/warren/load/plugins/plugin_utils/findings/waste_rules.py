@@ -44,11 +44,15 @@ def waste(evidence: Evidence) -> Iterator[Finding]:
             if kind.endswith("cpu"):
                 yield from _cpu(excess, evidence)
             elif kind == "log":
-                yield Finding("waste-log", "warning", f"{row['name']} logged {_amounts(excess)}.{_longest_line(row)}")
+                yield Finding(
+                    "waste-log", "warning", f"{row['name']} logged {_excess_text(excess)}.{_longest_line(row)}"
+                )
             else:
                 lead_in = f"{row['name']} wrote" if kind == "written" else f"The data folder of {row['name']} grew by"
                 yield Finding(
-                    f"waste-{kind.replace('_', '-')}", "warning", f"{lead_in} {_amounts(excess)}.{_files(row, kind)}"
+                    f"waste-{kind.replace('_', '-')}",
+                    "warning",
+                    f"{lead_in} {_excess_text(excess)}.{_files_text(row, kind)}",
                 )
 
 
@@ -59,7 +63,9 @@ def _cpu(excess: Measurements, evidence: Evidence) -> Iterator[Finding]:
     usage_text = f"{excess['process']} used {number(round(require(excess, 'used')))} % of a core"
     sentence = f"{usage_text} before the load began"
     if excess["what"] == "cpu":
-        sentence = f"{usage_text}, where {_work(excess)} justify at most {number(round(require(excess, 'allowed')))} %"
+        sentence = (
+            f"{usage_text}, where {_work_text(excess)} justify at most {number(round(require(excess, 'allowed')))} %"
+        )
     # A profile explains the cost only if the process was still that busy while it was taken.
     busy_sites = [site for site in sites if 100 * cause_rules.amount(site) >= require(excess, "used") / 4]
     if site := max(busy_sites, key=cause_rules.amount, default=None):
@@ -69,19 +75,19 @@ def _cpu(excess: Measurements, evidence: Evidence) -> Iterator[Finding]:
         yield Finding("waste-cpu", "warning", sentence, advice="To find the function, run with -e profile=true.")
 
 
-def _work(excess: Measurements) -> str:
+def _work_text(excess: Measurements) -> str:
     return (
         f"{pluralize(count_at(excess, 'calls') or 0, 'call')} and "
         f"{pluralize(count_at(excess, 'records') or 0, 'record')}"
     )
 
 
-def _amounts(excess: Measurements) -> str:
+def _excess_text(excess: Measurements) -> str:
     used, allowed = (quantity(require(excess, name), "MB") for name in ("used", "allowed"))
-    return f"{used}, where {_work(excess)} justify at most {allowed}"
+    return f"{used}, where {_work_text(excess)} justify at most {allowed}"
 
 
-def _files(row: Measurements, kind: str) -> str:
+def _files_text(row: Measurements, kind: str) -> str:
     """Name the files that grew. Writes can also go to files that do not grow."""
     grown = {name: value_at(size) for name, size in tree_at(row, "grown_files").items()}
     rewritten = {name: value_at(size) for name, size in tree_at(row, "rewritten_files").items() if name not in grown}

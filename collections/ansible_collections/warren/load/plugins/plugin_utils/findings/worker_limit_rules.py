@@ -51,8 +51,8 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
         yield _finding(
             evidence,
             RECONNECT,
-            f"Before {pluralize(reconnects, 'successful reconnect')}, hollow workers backed off for {number(mean_wait)} s on "
-            "average",
+            f"Before {pluralize(reconnects, 'successful reconnect')}, hollow workers backed off for "
+            f"{number(mean_wait)} s on average",
         )
 
 

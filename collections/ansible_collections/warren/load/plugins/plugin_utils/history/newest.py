@@ -65,11 +65,14 @@ def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
         prefix = f"{group.runs[-1].scenario} (group {group.id}): " if len(current_groups) > 1 else ""
         compared = _compared_runs(group, runs)
         regressions = [block for _first, block in _regressions(compared, prefix)]
-        problems += [*_failed(group.runs, runs, prefix), *regressions]
-        old_groups = [other for other in groups if other not in current_groups and _load(other) == _load(group)]
-        for old_group in (
-            other for other in old_groups if newest.started - other.runs[-1].started < OTHER_HOSTS_WINDOW
-        ):
+        problems += [*_failure_blocks(group.runs, runs, prefix), *regressions]
+        old_groups = [
+            other
+            for other in groups
+            if other not in current_groups and _load_conditions(other) == _load_conditions(group)
+        ]
+        recent_groups = (other for other in old_groups if newest.started - other.runs[-1].started < OTHER_HOSTS_WINDOW)
+        for old_group in recent_groups:
             caveat = f"The newest run cannot be compared with these runs, which had {_differences(old_group, group)}."
             problems += [
                 dataclasses.replace(block, evidence=[caveat, *block.evidence])
@@ -87,7 +90,8 @@ def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
     return State([], f"Run {newest.id} passed, and shows no regression.")
 
 
-def _load(group: Group) -> dict[str, str]:
+def _load_conditions(group: Group) -> dict[str, str]:
+    """Return a group's test conditions, without those that describe the test bed."""
     return {name: value for name, value in group.runs[0].conditions.items() if name not in _OF_THE_TEST_BED}
 
 
@@ -114,7 +118,7 @@ def _unfinished_runs(runs: Runs, newest: Record) -> Iterator[Block]:
         yield Block("error", f"Run {lost[-1]} has no usable results.", advice=_READ_LOG)
 
 
-def _failed(records: Sequence[Record], runs: Runs, prefix: str) -> Iterator[Block]:
+def _failure_blocks(records: Sequence[Record], runs: Runs, prefix: str) -> Iterator[Block]:
     """Yield a block if the newest runs did not pass, with the main problem of the last one."""
     if failed := list(itertools.takewhile(lambda run: not run.green, reversed(records))):
         subject = f"The newest {len(failed)} runs, from {failed[-1].id} on," if failed[1:] else f"Run {failed[0].id}"
@@ -136,7 +140,7 @@ def _failed(records: Sequence[Record], runs: Runs, prefix: str) -> Iterator[Bloc
 
 
 def _regressions(runs: Sequence[Record], prefix: str) -> Iterator[tuple[Record, Block]]:
-    """Yield each run at which open regressions began, with one block for all of them."""
+    """Yield (run, block) for each run at which open regressions began. The block covers all that began there."""
     measures_by_start: dict[int, list[Measure]] = {}
     for measure in (candidate for candidate in measures_of(runs) if candidate != SEND_LAG and not candidate.part_of):
         if (start := _regression_start(measure, runs)) is not None:

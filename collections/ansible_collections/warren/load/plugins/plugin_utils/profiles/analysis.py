@@ -116,7 +116,7 @@ def study(
             if position < MAX_GRAPHED:
                 compared = services > 0 and not restarted
                 analysis.pages.update(
-                    _flame_graphs(process.first, process.captures, folder, first_create, compared=compared)
+                    _flame_graphs(process.first_row, process.captures, folder, first_create, compared=compared)
                 )
                 analysis.pages.update(_diff_flame_graphs(process, earlier_paths))
         except ProfileError as error:
@@ -137,11 +137,12 @@ class _Process:
     ``services`` is the number of services created and removed during the heap series.
     ``churned`` is the number of services created and removed during the goroutine series.
     ``hours`` is the duration of the heap series if the load was steady, or else 0.
-    ``own`` maps (capture moment, profile type) to the process's entry in the profile index.
+    ``first_row`` is the process's first entry in the profile index.
+    ``captures`` maps (capture moment, profile type) to the process's entry in the profile index.
     """
 
     def __init__(self, first_row: Row, captures: dict[tuple[str, str], Row], folder: Path) -> None:
-        self.first, self.captures, self.folder = first_row, captures, folder
+        self.first_row, self.captures, self.folder = first_row, captures, folder
         self.name = str(first_row["process"])
         self.cpu: Profile | None = None
         self.steady_cpu: Profile | None = None
@@ -189,7 +190,7 @@ class _Process:
 
 
 def _rows_of_process(rows: list[Row], process: _Process, profile: str) -> list[Row]:
-    key = (process.first["kind"], process.name)
+    key = (process.first_row["kind"], process.name)
     return [row for row in rows if row["profile"] == profile and (row["kind"], row["process"]) == key]
 
 
@@ -252,7 +253,7 @@ def _earlier_profiles(process: _Process, earlier: Earlier | None) -> dict[str, P
     return {
         row["profile"]: earlier.folder / row["file"]
         for row in rows
-        if earlier and (row["process"], row["host"]) == (process.name, process.first["host"])
+        if earlier and (row["process"], row["host"]) == (process.name, process.first_row["host"])
     }
 
 
@@ -284,7 +285,7 @@ def _read(captures: dict[tuple[str, str], Row], folder: Path, profile: str, *mom
 
 def _findings(processes: list[_Process]) -> Iterator[remarks.Remark]:
     """Yield the findings: the top CPU and heap users across all processes, then heap and goroutine growth."""
-    managers = [process for process in processes if process.first["kind"] == "manager"]
+    managers = [process for process in processes if process.first_row["kind"] == "manager"]
     cpus = {process.name: process.cpu for process in processes if process.cpu is not None}
     yield from _first_few(remarks.cpu_remarks(cpus, ours=WARREN, known=KNOWN))
     cpus = {process.name: process.steady_cpu for process in processes if process.steady_cpu is not None}
@@ -327,7 +328,7 @@ def _first_few(all_remarks: Iterable[remarks.Remark]) -> list[remarks.Remark]:
 
 def _restarted(rows: list[Row], process: _Process) -> bool:
     """Return whether the process's profiles have different pids, in which case their heaps cannot be compared."""
-    key = (process.first["kind"], process.name)
+    key = (process.first_row["kind"], process.name)
     return len({row["pid"] for row in rows if (row["kind"], row["process"]) == key and row.get("pid")}) > 1
 
 

@@ -100,11 +100,8 @@ def cost(profiles: Mapping[str, object]) -> str:
     largest = max(measured, key=lambda row: require(row, "cpu"))
     cpu_text = f"{number(1e3 * require(largest, 'cpu'))} ms of CPU"
     exclusion = ", excluding the CPU profile" if largest["cpu_profiled"] else ""
-    return (
-        f"{text}; they cost "
-        + (f"it {cpu_text}" if len(measured) == 1 else f"at most {cpu_text} per process")
-        + exclusion
-    )
+    amount = f"it {cpu_text}" if len(measured) == 1 else f"at most {cpu_text} per process"
+    return f"{text}; they cost {amount}{exclusion}"
 
 
 # Deprecated aliases

@@ -106,7 +106,7 @@ def answer(question: Question) -> tuple[list[Line], list[Measurements]]:
         raise ProfileError(f"{question.file} has no samples of {scale.kind.type}{filter_text}.")
     title = f"{scale.kind.type} of {Path(question.file).name}" + (f", less {Path(base).name}" if base else "")
     head: list[Line] = [[(title, "title")], [(f"Percentages are relative to {scale.value(scale.total)}.", "")]]
-    head += [[(bars.why, "dim")]] if bars.why else []
+    head += [[(bars.failure_reason, "dim")]] if bars.failure_reason else []
     omitted = len(rows) - question.rows
     footer: list[Line] = [[(f"{omitted} more (rows=0 shows all)", "dim")]] if question.rows and omitted > 0 else []
     return head + lines + footer, rows
@@ -117,11 +117,11 @@ class _ErrorBars:
 
     def __init__(self, profile: Profile, before: Profile | None, kind: str) -> None:
         self.profile, self.before, self.kind = profile, before, kind
-        self.why = ""
+        self.failure_reason = ""
         try:
             self.available = bool(self.by_location(views.stack_key))
         except sampling.DeltaError as error:
-            self.available, self.why = False, str(error)
+            self.available, self.failure_reason = False, str(error)
         except ProfileError:
             self.available = False  # no intervals: not a heap profile, or the sampling rates differ
 

@@ -206,6 +206,7 @@ def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiter_counts: Sequence[
 
 
 def _largest(kind: str, stacks: Counter[_Stack], total: float) -> list[Site]:
+    """Return a site for each Warren function with at least MIN_SITE_SHARE of the samples' values, largest first."""
     groups = _group_stacks(
         Counter({stack: value for stack, value in stacks.items() if stack.warren_frames}), lambda stack: stack.function
     )
@@ -225,6 +226,7 @@ def _group_stacks(stacks: Counter[_Stack], key: t.Callable[[_Stack], object]) ->
 
 
 def _site(kind: str, group: Counter[_Stack], stacks_total: int, total: float) -> Site:
+    """Return the site of a group of stacks. Its share is relative to ``stacks_total``; ``total`` is only reported."""
     share = _percent(group.total(), stacks_total)
     function = next(iter(group)).function
     return {

@@ -68,9 +68,8 @@ def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], lis
                 unpacked.append({**row, "top": top})
     except tarfile.TarError as error:
         raise OSError(f"the archive of the profiles is damaged ({error})") from error
-    return unpacked, notes + [
-        f"{name} is missing from the files that its host sent: capture it again." for name in pending_rows
-    ]
+    notes += [f"{name} is missing from the files that its host sent: capture it again." for name in pending_rows]
+    return unpacked, notes
 
 
 def top_of(profile: Profile, kind: str) -> Top | None:

@@ -207,35 +207,22 @@ def _objectives(report: Report) -> Iterator[Line]:
     label_width, value_width, target_width, accept_width = (
         max([minimum, *(width(row[column]) for row in cells)]) for column, minimum in enumerate((22, 8, 7, 7))
     )
-    overflow = (
-        2
-        + label_width
-        + 1
-        + value_width
-        + 2
-        + target_width
-        + 2
-        + accept_width
-        + 2
-        + 11
-        + max(map(width, marks), default=0)
-        - MAX_TABLE_WIDTH
-    )
+    width_before_marks = 2 + label_width + 1 + value_width + 2 + target_width + 2 + accept_width + 2 + 11
+    overflow = width_before_marks + max(map(width, marks), default=0) - MAX_TABLE_WIDTH
     if overflow > 0:
         for long, short in _SHORT_MARKS.items():
             marks = [mark.replace(long, short) for mark in marks]
         overflow -= 6
     label_width = max(label_width - max(overflow, 0), 10)
-    heading = f"  {'Objective':<{label_width}} {'Value':>{value_width}}  {'Target':<{target_width}}  {'Accept.':<{accept_width}}  {'Level':<11}"
+    heading = f"  {'Objective':<{label_width}} {'Value':>{value_width}}  "
+    heading += f"{'Target':<{target_width}}  {'Accept.':<{accept_width}}  {'Level':<11}"
     yield [(heading + ("On" if any(marks) else ""), "dim")]
     printed_notes: set[str] = set()
     for row, mark, (name, value, target, acceptable) in zip(judged, marks, cells, strict=True):
+        limits = f"{target:<{target_width}}  {acceptable:<{accept_width}}"
         yield [
             (f"{row.sign} ", row.verdict),
-            (
-                f"{pad(name, label_width)} {value:>{value_width}}  {target:<{target_width}}  {acceptable:<{accept_width}}  ",
-                "",
-            ),
+            (f"{pad(name, label_width)} {value:>{value_width}}  {limits}  ", ""),
             (f"{row.level:<11}", row.level),
             (mark, "mark"),
         ]

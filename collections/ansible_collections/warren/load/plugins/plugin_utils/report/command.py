@@ -166,6 +166,7 @@ def relocate(document: Results, folder: Path) -> None:
 
 
 def _seeded(repeated: shell.Command, run: RunInfo) -> shell.Command:
+    """Return the command with the run's seed, if the run recorded one."""
     return repeated if run.get("seed") in (None, "") else repeated.setting(warren_load_seed=run.get("seed"))
 
 

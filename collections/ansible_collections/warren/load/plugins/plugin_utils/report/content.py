@@ -163,6 +163,7 @@ def _findings(document: Results) -> t.Iterator[Finding]:
 
 
 def _warnings(findings: t.Sequence[Finding], reported: t.Sequence[Problem]) -> list[Finding]:
+    """Return the findings that need attention and that no problem covers, most important first."""
     busy, quoted = (busy_host(findings), [text for problem in reported for text in problem.evidence[:MAX_EVIDENCE]])
     covered = [
         finding

@@ -269,7 +269,7 @@ def objective_case(judgement: Judgement, problem: Problem | None = None) -> Case
     value_text = str(judgement.get("shown") or "") or (
         quantity(value, unit) if isinstance(value, (int, float)) else "not measured"
     )
-    limit_text = _limit(judgement)
+    limit_text = _limit_text(judgement)
     note = str(judgement.get("note") or "")
     message = f"{judgement.get('statistic')} {value_text}, limit {limit_text}" if limit is not None else value_text
     if state != "passed":
@@ -329,7 +329,7 @@ def foreign_cases(content: bytes) -> list[Case]:
     return [case for case in cases if case.classname in (PLAYBOOK, TASKS, HOSTS)]
 
 
-def _limit(judgement: Judgement) -> str:
+def _limit_text(judgement: Judgement) -> str:
     limit = judgement.get("limit")
     if not isinstance(limit, (int, float)):
         return "none"

@@ -27,7 +27,10 @@ def _by_state(document: Results) -> tuple[list[str], list[str], list[str]]:
 
 
 def sentences(document: Results) -> Iterator[tuple[str, str]]:
-    """Yield the summary's lines. A listed defect that was seen is left out, because it is a problem."""
+    """Yield (sentence, option to copy or "") for each line of the summary.
+
+    A listed defect that was seen is left out, because it is a problem.
+    """
     (seen, absent, untested), fixed = _by_state(document), texts_at(document, "run.fixed")
     if unlisted_seen := [name for name in seen if name not in fixed]:
         label = "Known defects seen" if unlisted_seen == seen else "Other known defects seen"

@@ -104,7 +104,7 @@ def describe(group: Group, document: Results) -> Problem:
         advice = advice or "Run again, and if the data is still missing, check that the scenario measures it."
         problem = Problem(group.verdict, "Required objectives could not be judged", (), evidence, (), advice, command)
     else:
-        problem = (_listed_defect if group.rows[0].get("defect") in DEFECTS else _miss)(group, document)
+        problem = (_describe_relapse if group.rows[0].get("defect") in DEFECTS else _describe_miss)(group, document)
     return dataclasses.replace(
         problem,
         title=sentence(problem.title, capital=bool(group.test_bed)),
@@ -114,7 +114,7 @@ def describe(group: Group, document: Results) -> Problem:
     )
 
 
-def _listed_defect(group: Group, document: Results) -> Problem:
+def _describe_relapse(group: Group, document: Results) -> Problem:
     defects = [DEFECTS[row["defect"]] for row in group.rows if "defect" in row]
     names, several, quoted = all_of([defect.id for defect in defects]), len(defects) > 1, group.findings[:1]
     subject = f"The defects {names} are" if several else f"The defect {names} is"
@@ -139,7 +139,7 @@ def _listed_defect(group: Group, document: Results) -> Problem:
     )
 
 
-def _miss(group: Group, document: Results) -> Problem:
+def _describe_miss(group: Group, document: Results) -> Problem:
     main_row, culprits = group.rows[0], named_causes(group.rows, group.findings, document)
     restatements = [
         finding
@@ -215,6 +215,7 @@ def _details(finding: Finding) -> Sequence[str]:
 
 
 def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Sequence[Finding]) -> list[str]:
+    """Return the sentences that list what else failed or is in doubt. Phases in ``quoted`` are left out."""
     failed = [row["label"] for row in rows if row["verdict"] == "fail"]
     failed += [f"the phase {finding.phase}" for finding in findings if finding.phase and finding not in quoted]
     parts = {"Also failed": failed, "Also in doubt": [row["label"] for row in rows if row["verdict"] != "fail"]}
@@ -233,6 +234,7 @@ def _timer_limits(rows: Sequence[Judgement]) -> Iterator[str]:
 
 
 def _doubt(group: Group, document: Results) -> Iterator[str]:
+    """Yield why the group's invalid objectives are in doubt, if this is the group that says so."""
     invalid = [row for row in group.rows if row["verdict"] == "invalid"]
     if group.in_doubt:
         row, busy = invalid[0], busy_host(group.findings)
@@ -257,6 +259,7 @@ def _remedy(findings: Sequence[Finding]) -> tuple[str, str]:
 
 
 def _next_step(group: Group, findings: Sequence[Finding], document: Results) -> tuple[str, str]:
+    """Return (advice, command) for a group. Either may be empty."""
     main_row, family = group.rows[0], causes.family(group.rows[0])
     # Running again cannot change a failed verdict, or a sleep in Warren's code.
     if document["judgement"]["verdict"] == "fail" or (findings and findings[0].role in (CODE, CAUSE)):
@@ -276,7 +279,5 @@ def _next_step(group: Group, findings: Sequence[Finding], document: Results) -> 
     elif family == "containers" and main_row.get("at_least"):
         setting = "await_deadline"
     current = present_value(document, f"run.settings.{setting}", f"run.{setting}", f"measurements.leaks.{setting}")
-    return (
-        f"Run again with a higher warren_load_{setting}{current}." if setting else "Run again with more samples.",
-        "",
-    )
+    advice = f"Run again with a higher warren_load_{setting}{current}." if setting else "Run again with more samples."
+    return advice, ""

@@ -55,7 +55,8 @@ def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
     reason, other_problems = deciding[0].brief, deciding[1:]
     if relapses.keys() & deciding[0].objectives:
         verb = "are" if len(relapses) > 1 else "is"
-        reason = f"The run saw {pluralize(len(relapses), 'defect')} that {verb} listed as fixed: {all_of(list(relapses.values()))}"
+        names = all_of(list(relapses.values()))
+        reason = f"The run saw {pluralize(len(relapses), 'defect')} that {verb} listed as fixed: {names}"
         other_problems = [problem for problem in other_problems if relapses.keys().isdisjoint(problem.objectives)]
     return f"{reason}. The run has {pluralize(len(other_problems), 'more failure')}" if other_problems else reason
 
@@ -65,7 +66,7 @@ class _Unsorted:
 
     def __init__(self, document: Results, findings: list[Finding]) -> None:
         self._document, self._findings = document, findings
-        self._leading = leading_objective(document["measurements"])
+        self._leading_objective = leading_objective(document["measurements"])
         self._rows = [
             row for row in document["judgement"]["objectives"] if row["verdict"] not in ("pass", "not judged")
         ]
@@ -89,20 +90,22 @@ class _Unsorted:
         return sorted(groups, key=lambda group: (not group.is_crash, _ORDER.index(group.verdict)))
 
     def _take(self, matches: Callable[[Finding], object]) -> list[Finding]:
+        """Remove the matching findings from the unassigned ones, and return them."""
         taken = list(filter(matches, self._findings))
         self._findings = [finding for finding in self._findings if not matches(finding)]
         return taken
 
     def _take_rows(self, matches: Callable[[Judgement], object]) -> list[Judgement]:
+        """Remove the matching objectives from the unassigned ones, and return them."""
         taken = list(filter(matches, self._rows))
         self._rows = [row for row in self._rows if not matches(row)]
         return taken
 
-    def _named(self, rows: Sequence[Judgement]) -> list[Finding]:
+    def _causes_of(self, rows: Sequence[Judgement]) -> list[Finding]:
         return named_causes(rows, self._findings, self._document)
 
     def _by_cause(self, rows: Sequence[Judgement]) -> list[list[Judgement]]:
-        return causes.group_by_cause(rows, self._leading, self._document["measurements"])
+        return causes.group_by_cause(rows, self._leading_objective, self._document["measurements"])
 
     def _follows(self, rows: Sequence[Judgement], miss: Miss | Judgement) -> bool:
         table = causes.Causes(self._document["measurements"], rows)
@@ -110,7 +113,7 @@ class _Unsorted:
 
     def _group(self, verdict: Verdict, rows: list[Judgement]) -> Group:
         """Give a group the findings that relate to its objectives, and the failed phases that it explains."""
-        families, cause_findings = set(map(causes.family, rows)), self._named(rows)
+        families, cause_findings = set(map(causes.family, rows)), self._causes_of(rows)
         objectives = set(map(causes.objective, rows))
 
         def belongs(finding: Finding) -> bool:
@@ -165,15 +168,15 @@ class _Unsorted:
         """Group the failed objectives. Groups with the same best cause merge, and undecided objectives join them."""
         merged: dict[int, list[Judgement]] = {}
         for rows in self._by_cause(self._take_rows(lambda row: row["verdict"] == "fail")):
-            merged.setdefault(id(next(iter(self._named(rows)), rows)), []).extend(rows)
+            merged.setdefault(id(next(iter(self._causes_of(rows)), rows)), []).extend(rows)
         return [self._with_undecided(rows) for rows in merged.values()]
 
     def _with_undecided(self, rows: list[Judgement]) -> Group:
-        best_cause = self._named(rows)[:1]
+        best_cause = self._causes_of(rows)[:1]
         families = {
             causes.family(row)
             for row in self._rows
-            if row.get("failing") and best_cause and self._named([row])[:1] == best_cause
+            if row.get("failing") and best_cause and self._causes_of([row])[:1] == best_cause
         }
         undecided_rows = self._take_rows(lambda row: causes.family(row) in families or self._follows(rows, row))
         return self._group("fail", rows + undecided_rows)
@@ -187,6 +190,7 @@ class _Unsorted:
         return [self._group(verdict, group) for group in groups]
 
     def _unproven(self, groups: Sequence[Group]) -> list[Group]:
+        """Return a group for the required objectives that were not judged, or [] if ``groups`` explain them."""
         grouped = [row for group in groups for row in group.rows]
         rows = [
             row

@@ -61,7 +61,7 @@ def sections(document: Results) -> tuple[Section, ...]:
         sources = {
             "configuration": _configuration,
             **standalone.sections,
-            "cost": _costs,
+            "cost": _process_costs,
             "steps": _steps,
             "disks": _disks,
             "rpcs": _rpcs,
@@ -71,7 +71,7 @@ def sections(document: Results) -> tuple[Section, ...]:
         sources = {
             "configuration": _configuration,
             "results": _results,
-            "cost": _costs,
+            "cost": _process_costs,
             "nodes": nodes.section,
             "steps": _steps,
         }
@@ -203,31 +203,24 @@ def _results(document: Results) -> Iterator[Entry]:
         tail = tail_of(lookup(measured, "latency.send_lag"))
         lag = value_at(measured, f"latency.send_lag.{tail}")
         yield fact("Measured Calls", text + (f", send lag {tail} {number(lag)}ms" if lag is not None else ""))
-    yield from _cost(measured)
+    yield from _cost_per_call(measured)
     if warm_up_calls := count_at(measured, "latency.warm_up.calls"):
         seconds = value_at(measured, "latency.warm_up.seconds") or 0.0
         yield fact("Warm-Up", f"{warm_up_calls} calls in {number(seconds)}s, not counted")
     yield fact("Generator", audit_text(document))
     purged = count_at(measured, "cleanup.containers_purged")
     if purged is not None:
-        leftovers = (count_at(measured, "cleanup.containers_left") or 0) + (
-            count_at(measured, "cleanup.services_left") or 0
-        )
+        leftovers = sum(count_at(measured, f"cleanup.{name}") or 0 for name in ("containers_left", "services_left"))
         cleanup_time = value_at(measured, "cleanup.duration")
         by_warren = count_at(measured, "cleanup.containers_removed_by_warren")
-        text = (
-            f"{purged} records purged, "
-            + (f"{by_warren} removed by Warren, " if by_warren else "")
-            + f"{leftovers} left"
-        )
+        by_warren_text = f", {by_warren} removed by Warren" if by_warren else ""
+        text = f"{purged} records purged{by_warren_text}, {leftovers} left"
         if (discarded := count_at(measured, "cleanup.containers_discarded")) is not None:
-            text = f"{discarded} records discarded with the cluster" + (
-                f", {by_warren} removed by Warren" if by_warren else ""
-            )
+            text = f"{discarded} records discarded with the cluster{by_warren_text}"
         yield fact("Cleanup", text + (f", {number(cleanup_time)}s" if cleanup_time else ""))
 
 
-def _cost(measured: Measurements) -> Iterator[Entry]:
+def _cost_per_call(measured: Measurements) -> Iterator[Entry]:
     """Yield the managers' CPU time and allocations per measured call, unless both are unknown."""
     cpu, allocated = (value_at(measured, f"cost.{name}_per_call") for name in ("cpu", "allocated"))
     if cpu is None and allocated is None:
@@ -298,7 +291,7 @@ def _steps(document: Results) -> Iterator[Entry]:
         yield fact(key, ", ".join(texts))
 
 
-def _costs(document: Results) -> Iterator[Entry]:
+def _process_costs(document: Results) -> Iterator[Entry]:
     """Yield a line with the cost of the manager that used the most CPU, and one for the worker that did."""
     lines = []
     for kind in ("manager", "worker"):

@@ -61,7 +61,7 @@ def _markers(run: Run, name: str, points: Points, color: str, symbol: str) -> li
     return [trace | {"hovertemplate": "%{y:,.2f} ms"}] if slowest else []
 
 
-def _failures(run: Run) -> list[Row]:
+def _failure_markers(run: Run) -> list[Row]:
     return _markers(run, "failed", [(time, took) for time, took, _error in _failed(run)], base.RED, "x")
 
 
@@ -91,7 +91,7 @@ def percentiles(run: Run) -> Iterator[Chart]:
             data.append(base.line(name, run.bin_centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
     data += _markers(run, "slowest create", _answered(run, "creates"), base.GREEN, "diamond")
     data += _markers(run, "slowest delete", _answered(run, "deletes"), base.PURPLE, "square")
-    data += _failures(run)
+    data += _failure_markers(run)
     if not data:
         return
     plotted = [value for trace in data for value in trace["y"] if value is not None]
@@ -128,7 +128,7 @@ def heat_map(run: Run) -> Iterator[Chart]:
     calls = _answered(run, *COLORS)
     if not calls:
         return
-    response_times = [took for _at, took in calls]
+    response_times = [took for _time, took in calls]
     low = max(min(response_times), MIN_PLOTTED_MS)
     high = max(4 * low, *response_times)
     edges = [round(low * (high / low) ** (row / HEAT_ROWS), 4) for row in range(HEAT_ROWS + 1)]
@@ -162,7 +162,7 @@ def heat_map(run: Run) -> Iterator[Chart]:
         },
         "hovertemplate": "%{z} calls of about %{y:,.2f} ms at %{x}<extra></extra>",
     }
-    failures = _failures(run)
+    failures = _failure_markers(run)
     failed_times = [took for trace in failures for took in trace["y"]]
     bands = [sum(map(sum, cells[row : row + 4])) for row in range(0, HEAT_ROWS, 4)]
     yield Chart(
@@ -235,7 +235,7 @@ def distribution(run: Run) -> Iterator[Chart]:
     """Chart the response time by percentile, with the tail stretched as in HdrHistogram's plots."""
     groups: dict[str, list[float]] = defaultdict(list)
     for calls in run.calls:
-        groups[_name(calls)] += [took for _at, took in calls.answered]
+        groups[_name(calls)] += [took for _time, took in calls.answered]
     ordered = {
         name: sorted(latencies)
         for name, latencies in sorted(groups.items(), key=lambda pair: -len(pair[1]))

@@ -60,7 +60,7 @@ def against_size(run: Run) -> Iterator[Chart]:
             "showlegend": True,
             "xaxis": base.axis(size_label, rangemode="tozero"),
             "yaxis": base.axis(unit, **({"type": "log"} if len(figures) > 1 else {"rangemode": "tozero"})),
-            "shapes": [_limit(failed_size)] if (failed_size := search["fails_at"]) else [],
+            "shapes": [_failed_size_line(failed_size)] if (failed_size := search["fails_at"]) else [],
         }
         cells = [(row["size"], *(row[figure] for figure in figures), outcome_text(row)) for row in measured_rows]
         yield Chart(
@@ -103,6 +103,6 @@ def _fitted_curve_traces(curve: Growth, smallest: int, largest: int, predict: in
     return traces
 
 
-def _limit(size: int) -> Row:
+def _failed_size_line(size: int) -> Row:
     line = {"color": base.RED, "width": 1, "dash": "dash"}
     return {"type": "line", "yref": "paper", "y0": 0, "y1": 1, "x0": size, "x1": size, "line": line}

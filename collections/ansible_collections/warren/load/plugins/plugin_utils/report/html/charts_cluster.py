@@ -90,8 +90,8 @@ class _Service:
     """The events of one service, from the journal and the samples. Times are seconds since the run began."""
 
     def __init__(self, sent: float, replicas: int) -> None:
-        self.sent = sent
-        self.deleted = math.inf
+        self.sent_at = sent
+        self.deleted_at = math.inf
         self.replicas: Points = [(sent, replicas)]
         self.running: Points = []
         self.placed: dict[str, float] = {}
@@ -111,7 +111,7 @@ def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
                 by_id[event["id"]] = by_name[event["service"]]
             elif kind == "delete":
                 for key in by_id.keys() & event["ids"]:
-                    by_id[key].deleted = min(by_id[key].deleted, now)
+                    by_id[key].deleted_at = min(by_id[key].deleted_at, now)
             elif kind == "rollout":
                 for key in by_id.keys() & event["replicas"]:
                     by_id[key].replicas.append((now, int(event["replicas"][key])))
@@ -142,9 +142,9 @@ def _add_sampled_start_times(run: Run, by_name: dict[str, _Service]) -> None:
                 break  # this file has no container samples
             if name in by_name:
                 with contextlib.suppress(ValueError):
-                    by_name[name].placed[container] = by_name[name].sent + max(0.0, finite_float(to_placed))
+                    by_name[name].placed[container] = by_name[name].sent_at + max(0.0, finite_float(to_placed))
                 with contextlib.suppress(ValueError):
-                    running_times[name].setdefault(container, by_name[name].sent + finite_float(to_running))
+                    running_times[name].setdefault(container, by_name[name].sent_at + finite_float(to_running))
     for name, times in running_times.items():
         service = by_name[name]
         first_polled = min(service.running, default=(math.inf, 0))[0]
@@ -164,14 +164,15 @@ def _running_total(run: Run, changes: Points) -> Points:
     return [(0, 0), *point_by_tick.values(), (run.end, total)]
 
 
-def _changes(levels: Points, until: float) -> Points:
+def _level_changes(levels: Points, until: float) -> Points:
+    """Convert (time, level) points to (time, change) points. The level starts at 0, and returns to 0 at ``until``."""
     points = [(0.0, 0.0), *sorted(level for level in levels if level[0] < until), (until, 0.0)]
-    return [(time, level - before) for (_at, before), (time, level) in itertools.pairwise(points)]
+    return [(time, level - before) for (_time, before), (time, level) in itertools.pairwise(points)]
 
 
-def _steps(name: str, points: Points, color: str, **style: object) -> Row:
+def _step_line(name: str, points: Points, color: str, **style: object) -> Row:
     return base.line(
-        name, [round(time, 3) for time, _y in points], [y for _at, y in points], color, shape="hv", **style
+        name, [round(time, 3) for time, _y in points], [y for _time, y in points], color, shape="hv", **style
     )
 
 
@@ -191,16 +192,18 @@ def containers(run: Run) -> Iterator[Chart]:
         return
     changes: dict[str, Points] = {"created": [], "scheduled": [], "running": []}
     for service in services:
-        changes["created"] += _changes(service.replicas, service.deleted)
-        changes["running"] += _changes(service.running, service.deleted)
+        changes["created"] += _level_changes(service.replicas, service.deleted_at)
+        changes["running"] += _level_changes(service.running, service.deleted_at)
         for container, placed_at in service.placed.items():
-            changes["scheduled"] += _changes([(placed_at, 1)], min(service.deleted, end_times.get(container, math.inf)))
+            changes["scheduled"] += _level_changes(
+                [(placed_at, 1)], min(service.deleted_at, end_times.get(container, math.inf))
+            )
     curves = {name: _running_total(run, points) for name, points in changes.items()}
     peaks = {name: max(curve, key=lambda point: point[1]) for name, curve in curves.items()}
     data = [
-        _steps("created", curves["created"], base.GRAY, dash="dot"),
-        _steps("scheduled", curves["scheduled"], base.BLUE),
-        _steps("running", curves["running"], base.GREEN) | {"fill": "tozeroy", "fillcolor": "rgba(22,163,74,0.14)"},
+        _step_line("created", curves["created"], base.GRAY, dash="dot"),
+        _step_line("scheduled", curves["scheduled"], base.BLUE),
+        _step_line("running", curves["running"], base.GREEN) | {"fill": "tozeroy", "fillcolor": "rgba(22,163,74,0.14)"},
     ]
     # Give all curves the same times, because Plotly's hover box omits a curve that has no point near the cursor.
     times = sorted({time for trace in data for time in trace["x"]})
@@ -240,14 +243,13 @@ def workers(run: Run) -> Iterator[Chart]:
         if event["event"] == "phase-ended" and ready is not None:
             polled.append((event["t"], finite_float(ready)))
     if polled:
-        curves["ready"] = ([(0.0, finite_float(ready_at_start))] if ready_at_start else []) + sorted(
-            polled, key=lambda point: point[0]
-        )
+        initial = [(0.0, finite_float(ready_at_start))] if ready_at_start else []
+        curves["ready"] = initial + sorted(polled, key=lambda point: point[0])
     # Warren's node gauge keeps its last value when a count drops to 0, so use it only to show that workers were lost.
     for process, metrics in run.metrics.items():
         if points := [point for point in metrics.get(NODES + 'role="worker",status="down"}', []) if point[1] > 0]:
             curves[f"down, per {process.name}'s metrics"] = points
-    most_ready = max((count for _at, count in curves.get("ready", [])), default=0)
+    most_ready = max((count for _time, count in curves.get("ready", [])), default=0)
     loss_times = [
         time for name, points in curves.items() for time, count in points if name != "ready" or count < most_ready
     ]
@@ -258,7 +260,7 @@ def workers(run: Run) -> Iterator[Chart]:
         low_time, fewest = min(curves["ready"], key=lambda point: point[1])
         summary += f"; the low was {fewest:.0f} of {most_ready:.0f} ready, at {number(low_time)} s"
     data = [
-        _steps(name, points, base.GREEN if name == "ready" else base.RED)
+        _step_line(name, points, base.GREEN if name == "ready" else base.RED)
         | {"mode": "lines+markers", "marker": {"size": 5}}
         for name, points in curves.items()
     ]

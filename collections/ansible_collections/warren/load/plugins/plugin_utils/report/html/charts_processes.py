@@ -50,14 +50,16 @@ def _process_rows(run: Run) -> dict[Process, Row]:
 
 
 def _kinds(run: Run, processes: t.Iterable[Process]) -> dict[Process, str]:
+    """Return each process's kind (manager, worker, host or other). If none was recorded, guess it from the name."""
     recorded = {process.name: row.get("kind") for process, row in _process_rows(run).items()}
     guessed = {manager["name"]: "manager" for manager in run.get("environment.managers") or []}
     guessed |= {"-": "host", "engine": "other", "hollow-workers": "other"}
     return {process: recorded.get(process.name) or guessed.get(process.name, "worker") for process in processes}
 
 
-def _peaks(run: Run, points: Points, scale: float = 1.0, most: float = math.inf) -> Curve:
-    return [min(max(values) * scale, most) if values else None for values in run.binned(points)]
+def _peaks(run: Run, points: Points, scale: float = 1.0, cap: float = math.inf) -> Curve:
+    """Return the largest value in each time bin, times ``scale`` and capped at ``cap``. An empty bin has None."""
+    return [min(max(values) * scale, cap) if values else None for values in run.binned(points)]
 
 
 def _rates(points: Points) -> Points:
@@ -67,7 +69,10 @@ def _rates(points: Points) -> Points:
 
 
 def _fill_gauge(run: Run, process: Process, points: Points) -> Points:
-    """Resample a gauge to one point per time bin while the process ran. The input has points only at changes."""
+    """Return a gauge's points, with the current value repeated at the start of each time bin while the process ran.
+
+    ``points`` has a point only where the value changed. A NaN value starts a gap, which is not filled.
+    """
     rss_samples = run.usage.get(process, {}).get("rss_bytes")
     last_time = rss_samples[-1][0] if rss_samples else max(series[-1][0] for series in run.metrics[process].values())
     filled = []
@@ -92,14 +97,13 @@ def _peak(curve: Curve) -> float:
 
 
 def _band(run: Run, label: str, curves: list[Curve]) -> list[Row]:
+    """Return the traces that draw many curves as one shaded range with a median line."""
     columns = [[value for value in column if value is not None] for column in zip(*curves, strict=True)]
 
     def across(name: str, pick: Callable[[list[float]], float], width: float) -> Row:
         values = [pick(column) if column else None for column in columns]
-        return base.line(name, run.bin_centers, values, base.GRAY, width=width) | {
-            "legendgroup": label,
-            "mode": "lines",
-        }
+        trace = base.line(name, run.bin_centers, values, base.GRAY, width=width)
+        return trace | {"legendgroup": label, "mode": "lines"}
 
     return [
         across(f"{label}: lowest", min, 0) | {"showlegend": False, "connectgaps": True},
@@ -188,7 +192,7 @@ def host_cpu(run: Run) -> Iterator[Chart]:
     """Chart each host's CPU use."""
     cores = {host_label(host["name"]): host.get("cores") for host in run.get("environment.hosts") or []}
     curves = {
-        process: _peaks(run, _rates(metrics["cpu_busy_s"]), 100 / cores[process.host], most=100)
+        process: _peaks(run, _rates(metrics["cpu_busy_s"]), 100 / cores[process.host], cap=100)
         for process, metrics in run.metrics.items()
         if "cpu_busy_s" in metrics and cores.get(process.host)
     }
@@ -235,7 +239,7 @@ def goroutines(run: Run) -> Iterator[Chart]:
     }
     description = "Goroutines of each process that exports them"
     if rate := run.get("measurements.resources.goroutines_growth"):
-        description += f"; the fastest sustained growth is {_interval(rate)} per minute"
+        description += f"; the fastest sustained growth is {_estimate_text(rate)} per minute"
     yield from _chart_by_process(run, "goroutines", "Goroutines", description, "", curves)
 
 
@@ -246,7 +250,7 @@ def raft(run: Run) -> Iterator[Chart]:
         sums = dict(metrics.get(f"{RAFT}_sum", []))
         scrapes = [(time, count, sums[time]) for time, count in metrics.get(f"{RAFT}_count", []) if time in sums]
         means = [
-            (time, (s1 - s0) / (n1 - n0)) for (_at, n0, s0), (time, n1, s1) in itertools.pairwise(scrapes) if n1 > n0
+            (time, (s1 - s0) / (n1 - n0)) for (_time, n0, s0), (time, n1, s1) in itertools.pairwise(scrapes) if n1 > n0
         ]
         curves[process] = [
             max(values) * 1e3 if values else None for values in run.binned(p for p in means if p[1] >= 0)
@@ -279,13 +283,13 @@ def soak(run: Run) -> Iterator[Chart]:
         description = f"Change in {title} since the hold began"
         rate = run.get(f"measurements.resources.{key}_growth")
         if rate:
-            description += f"; the fastest sustained growth is {_interval(rate)} {unit or 'files'} per minute"
+            description += f"; the fastest sustained growth is {_estimate_text(rate)} {unit or 'files'} per minute"
         name, yaxis = f"soak-{key.replace('_', '-')}", base.axis(f"change ({unit or 'files'})")
         for chart in _chart_by_process(run, name, f"Soak trend: {title}", description, unit, curves, yaxis=yaxis):
             yield dataclasses.replace(chart, summary=f"{description}.")
 
 
-def _interval(figure: Row) -> str:
+def _estimate_text(figure: Row) -> str:
     has_bounds = figure["low"] is not None and figure["high"] is not None and figure["low"] != figure["high"]
     return number(figure["value"]) + (f" ({number(figure['low'])} to {number(figure['high'])})" if has_bounds else "")
 
@@ -314,6 +318,6 @@ def leaks(run: Run) -> Iterator[Chart]:
             {"data": data, "layout": layout | {"xaxis": base.axis("services deleted", fixedrange=True)}},
             base.table(
                 ["Process", f"Before ({unit})", f"After ({unit})", "Per service"],
-                [(row["process"], row["before"], row["after"], _interval(row["per_service"])) for row in rows],
+                [(row["process"], row["before"], row["after"], _estimate_text(row["per_service"])) for row in rows],
             ),
         )

@@ -112,8 +112,8 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
     return Chart(
         f"flame-{row['kind']}-{row['profile']}",
         base.title_with_caveats(run, f"Flame graph: {subject} of {clean(row['process'])}", "simulator"),
-        f"{format_value(root.width)} of {subject} under load. Callers are drawn above callees, and Warren's own code is dark "
-        "orange. Click a frame to zoom.",
+        f"{format_value(root.width)} of {subject} under load. Callers are drawn above callees, and Warren's own "
+        "code is dark orange. Click a frame to zoom.",
         {"data": [icicle], "layout": layout | {"uniformtext": {"minsize": 9, "mode": "hide"}}},
         base.table(
             ["Function", "Self", "Share (%)"],

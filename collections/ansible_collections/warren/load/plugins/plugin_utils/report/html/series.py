@@ -325,6 +325,7 @@ def host_label(host: str) -> str:
 
 
 def _points(cells: Iterable[tuple[str, str]], run_start: float) -> Points:
+    """Convert (Unix time, value) cells to points in seconds since ``run_start``. Implausible cells are skipped."""
     points = []
     for unix_time, cell in cells:
         try:
