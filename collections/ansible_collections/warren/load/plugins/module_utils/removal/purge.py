@@ -207,7 +207,10 @@ class Cleanup:
             await lost_writes.record_lost_writes(self._cluster, self._reporter, self.services_left, time.time())
 
     async def first_look(self) -> None:
-        """Make the initial poll, retrying if the cluster is unavailable. Raise the last error if all retries fail."""
+        """Poll like look(), but retry while the cluster is unavailable. Raise the last error if all retries fail.
+
+        Despite its name, this may be called any number of times.
+        """
         await self.retries(self.look)
 
     def failed(self, error: WarrenError) -> None:
