@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 QUICK, SLOW = 3.0, 6.0  # seconds for a join
 FIRST_WINDOW = 2
 ATTEMPTS = 4
-PROMISED = 15.0  # seconds within which a node joins, according to Warren's documentation
+PROMISED_SECONDS = 15.0  # seconds within which a node joins, according to Warren's documentation
 POLL_INTERVAL = 0.1
 TIMED_OUT = "DeadlineExceeded"
 Result = dict[str, t.Any]
@@ -54,7 +54,7 @@ class Joins:
             try:
                 result = start()
                 timed_out = bool(result.get("failed")) and TIMED_OUT in "".join(result.get("log_tail", [])[-1:])
-                self._adapt(began, result.get("ready_seconds"), timed_out)
+                self._adapt_window(began, result.get("ready_seconds"), timed_out)
             finally:
                 with self._progress() as progress:
                     progress["running"].remove(os.getpid())
@@ -73,7 +73,7 @@ class Joins:
         if len(seconds) > 1:
             duration_text += f" (median), and {quantity(max(seconds), 's')} at most"
         timeouts_note = f" {pluralize(timeouts, 'attempt')} timed out." if timeouts else ""
-        return f"A join took {duration_text}; Warren promises {PROMISED:g} s.{timeouts_note}"
+        return f"A join took {duration_text}; Warren promises {PROMISED_SECONDS:g} s.{timeouts_note}"
 
     def _wait_for_room(self) -> None:
         while True:
@@ -84,7 +84,8 @@ class Joins:
                     return
             time.sleep(POLL_INTERVAL)
 
-    def _adapt(self, began: float, seconds: float | None, timed_out: bool) -> None:
+    def _adapt_window(self, began: float, seconds: float | None, timed_out: bool) -> None:
+        """Record a join. Halve the window if it was slow, or widen it if it was quick and the window nearly full."""
         with self._progress() as progress:
             progress["timeouts"] += timed_out
             if seconds is not None:

@@ -75,7 +75,8 @@ def find(
         built_for, digest = binary_architecture(str(path)), sha256(str(path))
         if built_for not in (ANY, architecture) and architecture != ANY:
             raise SourceError(
-                f"warren_load_binary: {path} was built for {built_for}, but its name says {architecture}: check how it was built."
+                f"warren_load_binary: {path} was built for {built_for}, but its name says {architecture}: "
+                "check how it was built."
             )
         _verify_digest(str(path), digest, expected_digests.get(architecture) or expected_digests.get(ANY))
         binaries[built_for if architecture == ANY else architecture] = {"path": str(path), "sha256": digest}
@@ -101,7 +102,7 @@ def dialect_of(source: str, digests: object = None, folder: Path | None = None) 
 
 
 def has_rpc(source: str, digests: object, folder: Path, method: str) -> bool:
-    """Return whether a binary's API has an RPC of the dialect "containers". True if that cannot be told yet."""
+    """Return whether a binary serves ``method``, an RPC of the dialect "containers". True if that is not known yet."""
     if local_copy := _readable_copy(source, digests, folder):
         return serves_rpc(str(local_copy[0]), method)
     return dialect_of(source) != "tasks"
@@ -168,14 +169,15 @@ def _parse_digests(source: str, digests: object) -> dict[str, str]:
 def _verify_digest(file_label: str, digest: str, expected_digest: str | None) -> None:
     if expected_digest and digest != expected_digest:
         raise SourceError(
-            f"warren_load_binary: {file_label} has sha256:{digest}, but warren_load_binary_sha256 expects sha256:{expected_digest}: "
-            "the file is not used; check its source."
+            f"warren_load_binary: {file_label} has sha256:{digest}, but warren_load_binary_sha256 expects "
+            f"sha256:{expected_digest}: the file is not used; check its source."
         )
 
 
 def _download_all(
     source: str, digests: dict[str, str], folder: Path, opener: Opener, skip_download: bool
 ) -> dict[str, dict[str, str]]:
+    """Download the binaries that are not in ``folder`` yet, and return ``{architecture: {path, sha256}}``."""
     binaries = {}
     try:
         folder_exists = state_folder.check(str(folder))
@@ -195,13 +197,15 @@ def _download_all(
         built_for = binary_architecture(str(path))
         if built_for not in (ANY, architecture) and architecture != ANY:
             raise SourceError(
-                f"warren_load_binary: {display_url} was built for {built_for}, not for {architecture}: check the path or URL."
+                f"warren_load_binary: {display_url} was built for {built_for}, not for {architecture}: "
+                "check the path or URL."
             )
         binaries[built_for if architecture == ANY else architecture] = {"path": str(path), "sha256": sha256(str(path))}
     return binaries
 
 
 def _download(url: str, display_url: str, expected_digest: str, path: Path, opener: Opener) -> None:
+    """Download and verify a binary or a release archive, and store the executable at ``path``."""
     path.parent.mkdir(parents=True, exist_ok=True)
     partial_path = path.with_name("loaded")
     try:
@@ -223,8 +227,7 @@ def _download(url: str, display_url: str, expected_digest: str, path: Path, open
             except (tarfile.TarError, zlib.error, lzma.LZMAError, EOFError, OSError) as error:
                 raise SourceError(
                     f"warren_load_binary: {display_url} cannot be unpacked ({untrusted.sanitise_line(str(error))}): "
-                    "compare its "
-                    "SHA-256 with that of the release, and check that the disk has free space."
+                    "compare its SHA-256 with that of the release, and check that the disk has free space."
                 ) from error
             partial_path.unlink()
             partial_path = path.with_name("unpacked")
@@ -242,8 +245,8 @@ def _copy_limited(source: t.IO[bytes], target: t.IO[bytes], display_url: str) ->
         remaining -= len(chunk)
         if remaining < 0:
             raise SourceError(
-                f"warren_load_binary: {display_url} has more than {untrusted.megabytes(MAX_RELEASE_BYTES)}, which is too "
-                "large for Warren: check that the setting names the program or its release archive."
+                f"warren_load_binary: {display_url} has more than {untrusted.megabytes(MAX_RELEASE_BYTES)}, which is "
+                "too large for Warren: check that the setting names the program or its release archive."
             )
         target.write(chunk)
 
@@ -256,8 +259,9 @@ def _unpack(archive: Path, target: Path, display_url: str) -> None:
             total_bytes += member.size
             if number >= MAX_ARCHIVE_FILES or total_bytes > MAX_RELEASE_BYTES:
                 raise SourceError(
-                    f"warren_load_binary: {display_url} unpacks to more than {untrusted.megabytes(MAX_RELEASE_BYTES)} or "
-                    f"{MAX_ARCHIVE_FILES} files: check that it is a Warren release."
+                    f"warren_load_binary: {display_url} unpacks to more than "
+                    f"{untrusted.megabytes(MAX_RELEASE_BYTES)} or {MAX_ARCHIVE_FILES} files: "
+                    "check that it is a Warren release."
                 )
             if member.isfile() and Path(member.name).name.startswith("warren"):
                 members.append(member)

@@ -39,9 +39,9 @@ DOWNLOAD_TIMEOUT = 900  # timeout in seconds for downloading all wheels
 PIP_ENV_OVERRIDES = {"PIP_USER": "0", "PIP_REQUIRE_VIRTUALENV": "0"}
 DATE = (2026, 1, 1, 0, 0, 0)
 NO_WHEEL = re.compile(r"No matching distribution found for ([\w.-]+)|Because ([\w.-]+)")
-SILENT = re.compile(r"connection broken by|Failed to fetch")
+INDEX_UNREACHABLE = re.compile(r"connection broken by|Failed to fetch")
 PINNED = re.compile(r"^([\w.-]+)==([\w.]+)", re.MULTILINE)
-OTHER_FILE = re.compile(r"DO NOT MATCH THE HASHES|Hash mismatch")
+HASH_MISMATCH = re.compile(r"DO NOT MATCH THE HASHES|Hash mismatch")
 # The tested versions of the libraries and their dependencies, pinned with hashes.
 TESTED = Path(__file__).parents[3] / "roles/generator/files/libraries.txt"
 
@@ -184,11 +184,11 @@ class Source:
             if not output:
                 if arguments is not attempts[0]:
                     Display().warning(
-                        f"The package index lacks the tested libraries for {platform}, so hosts get the newest ones, which "
-                        "are not checked by hash. To choose them yourself, set warren_load_wheels."
+                        f"The package index lacks the tested libraries for {platform}, so hosts get the newest ones, "
+                        "which are not checked by hash. To choose them yourself, set warren_load_wheels."
                     )
                 return
-            if SILENT.search(output) or OTHER_FILE.search(output):
+            if INDEX_UNREACHABLE.search(output) or HASH_MISMATCH.search(output):
                 break
         raise WheelsError(self._error_message(output, platform))
 
@@ -217,9 +217,9 @@ class Source:
 
     def _error_message(self, output: str, platform: Platform) -> str:
         """Turn the output of a failed pip or uv run into a one-sentence error message."""
-        if SILENT.search(output):
+        if INDEX_UNREACHABLE.search(output):
             return _unreachable_message()
-        if OTHER_FILE.search(output):
+        if HASH_MISMATCH.search(output):
             return (
                 "The package index returned a library whose SHA-256 differs from that of the tested file, so no "
                 "library is installed: name an index that you trust in PIP_INDEX_URL (UV_DEFAULT_INDEX for uv), or "
@@ -230,8 +230,8 @@ class Source:
             package = next(filter(None, match.groups()), "") if match else _package_name(self.requirements[0])
             in_folder = f" in {self.wheels}" if self.wheels else ""
             return (
-                f"There is no wheel of {package} for {platform}{in_folder}: build one on such a host (pip wheel --wheel-dir "
-                f"wheels {' '.join(_package_name(requirement) for requirement in self.requirements)}), and name the "
+                f"There is no wheel of {package} for {platform}{in_folder}: build one on such a host "
+                f"(pip wheel --wheel-dir wheels {' '.join(map(_package_name, self.requirements))}), and name the "
                 "folder in warren_load_wheels."
             )
         reasons = [line for line in output.splitlines() if "error" in line.lower()] or output.splitlines()[-1:]

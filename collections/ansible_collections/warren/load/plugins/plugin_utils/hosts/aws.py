@@ -32,7 +32,7 @@ IO2_IOPS = 3000  # as many as gp3 has; Warren waits for each sync, so it gains f
 SUBNET_PREFIX = 20  # the prefix length of a subnet; each zone gets one subnet
 RESERVED_ADDRESSES = 5  # addresses that AWS reserves in every subnet
 # Matches the EC2 instance families that count towards AWS's vCPU quota for Standard instances.
-STANDARD = re.compile(r"(?!dl|hpc|inf|mac|trn)[acdhimrtz]")
+STANDARD_TYPE = re.compile(r"(?!dl|hpc|inf|mac|trn)[acdhimrtz]")
 EXPIRY_SCRIPT = "/var/lib/cloud/scripts/per-boot/warren-load-expiry"
 
 
@@ -120,7 +120,7 @@ class Aws(Provider):
     def machine_types(self, limits: t.Mapping[str, object]) -> dict[str, MachineType]:
         return {
             name: MachineType(info["memory"], "arm64" if "arm64" in info["architectures"] else "amd64")
-            for name, info in _typed(limits).get("types", {}).items()
+            for name, info in _as_limits(limits).get("types", {}).items()
         }
 
     def surcharge(self, facts: Facts) -> float:
@@ -144,7 +144,7 @@ class Aws(Provider):
         findings = Findings(values={"user_data": user_data(facts["expires"]), "volumes": _volumes(facts)})
         if missing["manager"] and facts["manager_disk_type"] == "io2":
             findings.lines.append(("disk", f"io2 with {IO2_IOPS} IOPS for new managers, gp3 for the other hosts"))
-        limits = _typed(facts["capacity"])
+        limits = _as_limits(facts["capacity"])
         if not limits:
             return findings
         new_host_types = [facts["types"][role] for role in ROLES for _host in range(missing[role])]
@@ -183,16 +183,12 @@ def user_data(expires: str) -> str:
 
 def _volumes(facts: Facts) -> dict[str, dict[str, object]]:
     """Return the root volume of each host role, as the option ``ebs`` of the module ec2_instance takes it."""
-    gp3_volume: dict[str, object] = {
-        "volume_size": facts["disk_gb"],
-        "volume_type": "gp3",
-        "delete_on_termination": True,
-    }
+    gp3: dict[str, object] = {"volume_size": facts["disk_gb"], "volume_type": "gp3", "delete_on_termination": True}
     manager_overrides = {"volume_type": "io2", "iops": IO2_IOPS} if facts["manager_disk_type"] == "io2" else {}
-    return {role: {**gp3_volume, **(manager_overrides if role == "manager" else {})} for role in ROLES}
+    return {role: {**gp3, **(manager_overrides if role == "manager" else {})} for role in ROLES}
 
 
-def _typed(limits: t.Mapping[str, object]) -> _Limits:
+def _as_limits(limits: t.Mapping[str, object]) -> _Limits:
     return t.cast("_Limits", limits)
 
 
@@ -200,12 +196,13 @@ def _choose_images(
     facts: Facts, types: t.Mapping[str, str], machine_types: t.Mapping[str, MachineType], findings: Findings
 ) -> None:
     """Choose a machine image for each host role: the newest one that matches the machine type's architecture."""
-    oldest_first = sorted(_typed(facts["capacity"])["images"], key=lambda image: image["creation_date"])
+    oldest_first = sorted(_as_limits(facts["capacity"])["images"], key=lambda image: image["creation_date"])
     newest = {image["architecture"].replace("x86_64", "amd64"): image for image in oldest_first}
     if imageless_types := sorted({name for name in types.values() if machine_types[name].architecture not in newest}):
+        unfit_type = imageless_types[0]
         findings.errors.append(
-            f"warren_load_machine_image: {facts['image']} is for {' and '.join(sorted(newest))}, but {imageless_types[0]} needs "
-            f"{machine_types[imageless_types[0]].architecture}: choose another image or other warren_load_machine_types."
+            f"warren_load_machine_image: {facts['image']} is for {' and '.join(sorted(newest))}, but {unfit_type} "
+            f"needs {machine_types[unfit_type].architecture}: choose another image or other warren_load_machine_types."
         )
         return
     images = {role: newest[machine_types[name].architecture] for role, name in types.items()}
@@ -214,36 +211,36 @@ def _choose_images(
 
 
 def _check_quota(facts: Facts, starting_types: t.Sequence[str], findings: Findings) -> None:
-    limits = _typed(facts["capacity"])
+    limits = _as_limits(facts["capacity"])
 
     def vcpus(types: t.Iterable[str]) -> int:
-        return sum(limits["types"].get(name, {}).get("vcpus", 0) for name in types if STANDARD.match(name))
+        return sum(limits["types"].get(name, {}).get("vcpus", 0) for name in types if STANDARD_TYPE.match(name))
 
     needed, used_vcpus, quota = vcpus(starting_types), vcpus(limits["running"]), limits["quota"]
     if "error" in quota:
         findings.lines.append(("quota", f"not checked ({quota['error']}); the new hosts need {needed} vCPUs"))
     elif needed and used_vcpus + needed > quota["vcpus"]:
         findings.errors.append(
-            f"The new hosts need {needed} vCPUs, but the quota in {facts['place']} is {quota['vcpus']} and {used_vcpus} are "
-            f"in use: create fewer hosts, or raise EC2 quota {quota['code']} to {used_vcpus + needed} in Service Quotas."
+            f"The new hosts need {needed} vCPUs, but the quota in {facts['place']} is {quota['vcpus']} and "
+            f"{used_vcpus} are in use: create fewer hosts, or raise EC2 quota {quota['code']} to "
+            f"{used_vcpus + needed} in Service Quotas."
         )
     else:
         findings.lines.append(("quota", f"{needed} vCPUs needed, {max(0, quota['vcpus'] - used_vcpus)} free"))
-    if unchecked_types := sorted({name for name in starting_types if not STANDARD.match(name)}):
+    if unchecked_types := sorted({name for name in starting_types if not STANDARD_TYPE.match(name)}):
         findings.lines.append(("quota", f"not checked for {', '.join(unchecked_types)}"))
 
 
 def _choose_zone(facts: Facts, cluster_hosts: t.Sequence[Row], types: t.Collection[str], findings: Findings) -> str:
-    """Return the requested zone, or else choose one that offers all ``types``.
+    """Return the requested zone, or else choose one that offers all ``types``. Return "" if none will do.
 
     Prefer the zone of the newest host, and then a zone that already has a subnet.
     """
-    limits = _typed(facts["capacity"])
+    limits = _as_limits(facts["capacity"])
     usable = [zone for zone in limits["zones"] if all(zone in limits["types"][name]["zones"] for name in types)]
     zones_in_use = [row["place"] for row in sorted(cluster_hosts, key=lambda row: row["made"], reverse=True)]
-    preferred = (
-        [facts["zone"]] if facts["zone"] else [*zones_in_use, *(net["zone"] for net in limits["subnets"]), *usable]
-    )
+    subnet_zones = [subnet["zone"] for subnet in limits["subnets"]]
+    preferred = [facts["zone"]] if facts["zone"] else [*zones_in_use, *subnet_zones, *usable]
     zone = next((zone for zone in preferred if zone in usable), "")
     type_names = " and ".join(sorted(types)) or "hosts"
     if not usable:
@@ -252,7 +249,8 @@ def _choose_zone(facts: Facts, cluster_hosts: t.Sequence[Row], types: t.Collecti
         )
     elif not zone:
         findings.errors.append(
-            f"warren_load_zone is {facts['zone']!r}, which does not offer {type_names}: choose one of {', '.join(usable)}."
+            f"warren_load_zone is {facts['zone']!r}, which does not offer {type_names}: "
+            f"choose one of {', '.join(usable)}."
         )
     else:
         other_zones = sorted(set(zones_in_use) - {zone})
@@ -266,7 +264,7 @@ def _choose_subnet(facts: Facts, zone: str, host_count: int, findings: Findings)
 
     Use the zone's existing subnet if there is one, or else the first free address range of the VPC.
     """
-    subnets, network = _typed(facts["capacity"])["subnets"], ipaddress.ip_network(facts["network"])
+    subnets, network = _as_limits(facts["capacity"])["subnets"], ipaddress.ip_network(facts["network"])
     subnet = next((existing for existing in subnets if existing["zone"] == zone), None)
     if subnet is None:
         used_ranges = [ipaddress.ip_network(existing["cidr"]) for existing in subnets]

@@ -193,7 +193,8 @@ def _given_types(public: Public) -> dict[str, str]:
     if isinstance(setting, t.Mapping) and set(setting) <= {f"{role}s" for role in ROLES}:
         return {role: str(setting[f"{role}s"]) for role in ROLES if setting.get(f"{role}s")}
     public.errors.append(
-        f"warren_load_machine_types is {setting!r}: give one type for all, or types for managers, workers and generators."
+        f"warren_load_machine_types is {setting!r}: give one type for all, or types for managers, workers and "
+        "generators."
     )
     return {}
 

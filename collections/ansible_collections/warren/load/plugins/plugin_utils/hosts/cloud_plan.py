@@ -41,11 +41,11 @@ def plan(facts: Facts, existing: t.Sequence[Row], now: dt.datetime) -> Plan:
     errors = [*duplicate_errors, *limit_findings.errors, *fit_findings.errors]
     warnings = [*fit_findings.warnings, *([] if duplicate_errors else other_regions.notes(facts))]
     facts = {**facts, "image": limit_findings.values.get("image") or facts["image"]}
-    if cloud.terminates and (
-        expired_ids := [row["id"] for row in asleep if (parse_expiry(row["expires"]) or now) < now]
-    ):
+    expired_ids = [row["id"] for row in asleep if cloud.terminates and (parse_expiry(row["expires"]) or now) < now]
+    if expired_ids:
         errors.append(
-            f"Stopped host {expired_ids[0]} has expired and would terminate when started: run hosts-down, then hosts-up."
+            f"Stopped host {expired_ids[0]} has expired and would terminate when started: "
+            "run hosts-down, then hosts-up."
         )
     before_login = 0 if hosts_by_role["manager"] else 1
     after_login = {**missing, "manager": missing["manager"] - before_login}

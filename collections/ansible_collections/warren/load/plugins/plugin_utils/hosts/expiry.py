@@ -44,6 +44,6 @@ def expiry_error(variables: Variables, seconds: float, now: dt.datetime) -> str:
     return (
         f"The run may take {math.ceil(seconds / 60)} min and needs {EXPIRY_MARGIN_SECONDS // 60} min to spare, "
         f"but {host} terminates "
-        f"in {max(0, int(seconds_left / 60))} min ({expires:%Y-%m-%d %H:%M} UTC): shorten the run, or run hosts-down and then "
-        f"hosts-up with -e warren_load_expires_after={hours_needed(seconds)}."
+        f"in {max(0, int(seconds_left / 60))} min ({expires:%Y-%m-%d %H:%M} UTC): shorten the run, or run "
+        f"hosts-down and then hosts-up with -e warren_load_expires_after={hours_needed(seconds)}."
     )

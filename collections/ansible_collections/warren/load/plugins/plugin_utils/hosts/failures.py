@@ -115,8 +115,8 @@ def explain_api_error(provider: Provider, facts: Facts, api_message: str, existi
         else f"none of the {host_count} exists"
     )
     return (
-        f"{facts['title']} did not create all hosts of {facts['name']}, because {why}: {billing_note}. Either run hosts-down "
-        f"to remove what was created, or {remedy}, and run hosts-up again to create the missing hosts."
+        f"{facts['title']} did not create all hosts of {facts['name']}, because {why}: {billing_note}. Either run "
+        f"hosts-down to remove what was created, or {remedy}, and run hosts-up again to create the missing hosts."
     )
 
 
@@ -150,8 +150,8 @@ def login_failure(facts: Facts, login: FailedLogin) -> str:
     hosts_cost = f"{host} and {pluralize(other_host_count, 'other host')} cost" if other_host_count else f"{host} costs"
     pending_note = f"; {pluralize(int(login['pending']), 'more host')} will be created once the login works"
     return (
-        f"Cannot log in to {host}{as_user}, because {cause}: {remedy}, then run hosts-up again. {hosts_cost} money until you "
-        f"run hosts-down{pending_note if int(login['pending']) else ''}."
+        f"Cannot log in to {host}{as_user}, because {cause}: {remedy}, then run hosts-up again. {hosts_cost} money "
+        f"until you run hosts-down{pending_note if int(login['pending']) else ''}."
     )
 
 

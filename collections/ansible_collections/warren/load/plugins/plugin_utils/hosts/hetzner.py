@@ -83,7 +83,7 @@ class Hetzner(Provider):
     def machine_types(self, limits: t.Mapping[str, object]) -> dict[str, MachineType]:
         return {
             server_type["name"]: hetzner_types.machine_type(server_type)
-            for server_type in _typed(limits).get("types", [])
+            for server_type in _as_limits(limits).get("types", [])
         }
 
     def cost_note(self, facts: Facts) -> str:
@@ -97,7 +97,7 @@ class Hetzner(Provider):
         _check_location(facts, mine, findings)
         if any(missing.values()):
             roles = [role for role in ROLES if missing[role]]
-            hetzner_types.choose(facts, _typed(facts["capacity"]).get("types"), roles, mine, findings)
+            hetzner_types.choose(facts, _as_limits(facts["capacity"]).get("types"), roles, mine, findings)
             _check_image(facts, roles, findings)
         total = len(mine) + sum(missing.values())
         limit = min(MAX_NETWORK_SERVERS, ipaddress.ip_network(facts["network"]).num_addresses - RESERVED_ADDRESSES)
@@ -111,13 +111,13 @@ class Hetzner(Provider):
         return findings
 
 
-def _typed(limits: t.Mapping[str, object]) -> _Limits:
+def _as_limits(limits: t.Mapping[str, object]) -> _Limits:
     return t.cast("_Limits", limits)
 
 
 def _check_image(facts: Facts, roles: t.Sequence[str], findings: Findings) -> None:
     """Reject an image with which the module cannot create the servers of these roles."""
-    limits = _typed(facts["capacity"])
+    limits = _as_limits(facts["capacity"])
     if (images := limits.get("images")) is None:
         findings.lines.append(("image", "not checked: Hetzner did not list it"))
         return
@@ -138,7 +138,7 @@ def _check_image(facts: Facts, roles: t.Sequence[str], findings: Findings) -> No
 
 def _check_location(facts: Facts, own_servers: t.Sequence[Row], findings: Findings) -> None:
     """Reject a location that differs from the existing servers', because the inventory shows only one location."""
-    place, limits = facts["place"], _typed(facts["capacity"])
+    place, limits = facts["place"], _as_limits(facts["capacity"])
     zones = {subnet["network_zone"] for network in limits.get("networks", []) for subnet in network["subnetworks"]}
     if other_places := [row["place"] for row in own_servers if row["place"] != place]:
         counts = " and ".join(

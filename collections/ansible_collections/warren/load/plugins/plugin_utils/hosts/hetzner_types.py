@@ -66,7 +66,8 @@ def choose(
                 "warren_load_machine_types."
             )
         return
-    place, stock = facts["place"], {server_type["name"]: _in_stock(server_type) for server_type in server_types}
+    place = facts["place"]
+    stock = {server_type["name"]: _stocked_locations(server_type) for server_type in server_types}
     types = findings.values["_types"] = dict(facts["types"])
     places: dict[str, set[str]] = {}  # for each type or requirement, the locations that have it in stock
     for role in roles:
@@ -74,7 +75,7 @@ def choose(
             places[types[role]] = stock.get(types[role], set())
             continue
         existing_types = {row["type"] for row in cluster_hosts if row["role"] == role}
-        requirement, fitting_types = _fitting(facts, server_types, role, existing_types)
+        requirement, fitting_types = _fitting_types(facts, server_types, role, existing_types)
         places[requirement] = {location for server_type in fitting_types for location in stock[server_type["name"]]}
         # Hosts of one role keep one type if they can, so that their measurements are comparable.
         fitting_types.sort(
@@ -93,7 +94,7 @@ def choose(
         findings.errors.append(f"Hetzner does not offer {lacking_text} in {place} at the moment: {remedy}.")
 
 
-def _in_stock(server_type: ServerType) -> set[str]:
+def _stocked_locations(server_type: ServerType) -> set[str]:
     """Return the locations in which the type is neither sold out nor retired."""
     now = dt.datetime.now(dt.UTC)
     return {
@@ -106,12 +107,12 @@ def _in_stock(server_type: ServerType) -> set[str]:
     }
 
 
-def _fitting(
+def _fitting_types(
     facts: Facts, server_types: t.Sequence[ServerType], role: str, existing_types: t.Collection[str]
 ) -> tuple[str, list[ServerType]]:
-    """Return what a role's hosts need, as text, and the types that have it."""
+    """Return ``(requirement, types)``: a description of what a role's hosts need, and the types that provide it."""
     use = facts["use"]
-    # A cheaper Arm type needs evidence, because the binary and the images that are given later must run on it.
+    # Choose a cheaper Arm type only with evidence that it will do: the binary and the images must run on it.
     built_for = _built_for(use["binary"])
     architectures_in_use = [
         machine_type(server_type).architecture for server_type in server_types if server_type["name"] in existing_types
@@ -126,9 +127,8 @@ def _fitting(
     if role == "worker" and use["real_workers"]:
         needed_mb = memory_for(on_fullest_worker(use, facts["counts"]["worker"]), use["container_memory"])
         # A load that exceeds every type is refused by suitability.check, which has better advice.
-        memory = max(
-            memory, min(needed_mb, max((machine_type(server_type).memory for server_type in usable), default=0))
-        )
+        largest_mb = max((machine_type(server_type).memory for server_type in usable), default=0)
+        memory = max(memory, min(needed_mb, largest_mb))
     requirement = f"{architecture} type with at least {MIN_CORES} vCPUs and {math.ceil(memory / 1024)} GB"
     return requirement, [server_type for server_type in usable if machine_type(server_type).memory >= memory]
 

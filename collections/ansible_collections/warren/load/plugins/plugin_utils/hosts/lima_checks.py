@@ -90,6 +90,7 @@ def name_conflict_error(
 ) -> str:
     """Return an error message if a requested VM name is taken by a VM that this inventory does not own, or else "".
 
+    ``wanted`` are the requested VMs, ``there`` the existing ones by name, and ``mark`` this inventory's owner id.
     ``half`` lists the names of the VMs whose creation was interrupted.
     """
     for name in (vm.name for vm in wanted):
@@ -117,7 +118,8 @@ def size_mismatch_warnings(
 ) -> list[str]:
     """Return warnings about existing VMs whose CPUs, memory or disk differ from the requested sizes.
 
-    ``limactl`` is how the user runs that program in a shell.
+    ``wanted`` are the requested VMs, and ``there`` the existing ones by name. ``limactl`` is how the user runs that
+    program in a shell.
     """
     commands, disk_mismatches = {}, []
     for vm in (vm for vm in wanted if vm.name in there and there[vm.name]["config"]):
@@ -140,8 +142,8 @@ def size_mismatch_warnings(
         )
     if disk_mismatches:
         warnings.append(
-            f"{', '.join(disk_mismatches)}: created with a disk size that differs from lima_hosts_disk, and left unchanged. "
-            "To recreate the VMs with the new size, run hosts-down, then hosts-up."
+            f"{', '.join(disk_mismatches)}: created with a disk size that differs from lima_hosts_disk, and left "
+            "unchanged. To recreate the VMs with the new size, run hosts-down, then hosts-up."
         )
     return warnings
 

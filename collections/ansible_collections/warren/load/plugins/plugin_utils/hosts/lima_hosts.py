@@ -256,7 +256,8 @@ class VmManager:
         while other_commands := self.others():
             if time.monotonic() > deadline:
                 raise LimactlError(
-                    f"`{other_commands[0]}` is still running, and Lima allows only one change at a time: stop that command."
+                    f"`{other_commands[0]}` is still running, and Lima allows only one change at a time: "
+                    "stop that command."
                 )
             if other_commands[0] != reported_command:
                 reported_command = other_commands[0]

@@ -35,7 +35,7 @@ class Sizing:
         return [
             vm
             if vm.definition.get("memory")
-            else dataclasses.replace(vm, definition=vm.definition | {"memory": _size_text(self._memory(vm))})
+            else dataclasses.replace(vm, definition=vm.definition | {"memory": _size_text(self._planned_bytes(vm))})
             for vm in self.requested
         ]
 
@@ -44,14 +44,15 @@ class Sizing:
         return [
             vm
             for vm in self.requested
-            if not vm.definition.get("memory") and self._needed(vm) > (self._present(vm) or DEFAULT_MEMORY)
+            if not vm.definition.get("memory") and self._needed_bytes(vm) > (self._existing_bytes(vm) or DEFAULT_MEMORY)
         ]
 
     def notes(self) -> list[str]:
         """Return a line for each memory size that was raised to fit the load."""
         names_by_need: dict[str, list[str]] = {}
         for vm in self.grown():
-            names_by_need.setdefault(f"{gib(self._memory(vm))} of memory for {self._load_on(vm)}", []).append(vm.name)
+            need = f"{gib(self._planned_bytes(vm))} of memory for {self._load_text(vm)}"
+            names_by_need.setdefault(need, []).append(vm.name)
         return [
             f"{', '.join(names)} {'needs' if len(names) == 1 else 'each need'} {need}"
             for need, names in names_by_need.items()
@@ -59,16 +60,16 @@ class Sizing:
 
     def warnings(self) -> list[str]:
         """Return a warning if the user gave a worker less memory than the load needs."""
-        undersized_vms = [vm for vm in self.requested if self._memory(vm) < self._needed(vm)]
+        undersized_vms = [vm for vm in self.requested if self._planned_bytes(vm) < self._needed_bytes(vm)]
         if not undersized_vms:
             return []
-        fullest = max(undersized_vms, key=self._needed)
-        memory = self._memory(fullest)
+        fullest = max(undersized_vms, key=self._needed_bytes)
+        memory = self._planned_bytes(fullest)
         capacity = containers_in(memory / MIB, self.use["container_memory"])
         return [
-            f"The load will not fit: Warren places {self._load_on(fullest)} on {fullest.name}, and the {gib(memory)} "
-            f"that you gave it hold about {capacity}. Give it {gib(_whole_gib(self._needed(fullest)))}, or leave out the "
-            f"workers' memory (lima_hosts_memory, lima_hosts_worker), or use {HOLLOW}.{self._assumption}"
+            f"The load will not fit: Warren places {self._load_text(fullest)} on {fullest.name}, and the {gib(memory)} "
+            f"that you gave it hold about {capacity}. Give it {gib(_whole_gib(self._needed_bytes(fullest)))}, or "
+            f"leave out the workers' memory (lima_hosts_memory, lima_hosts_worker), or use {HOLLOW}.{self._assumption}"
         ]
 
     @property
@@ -89,15 +90,14 @@ class Sizing:
         free_memory = machine.memory or 0  # advise a load that needs no swapping
         if machine.total_memory is not None:
             free_memory = min(free_memory, machine.total_memory - machine.vm_memory)
-        fullest = max(grown_vms, key=self._needed)
+        fullest = max(grown_vms, key=self._needed_bytes)
         remedies = [f"use hollow workers ({HOLLOW})"]
         other_vms_memory = self._to_allocate(vm for vm in self.requested if vm is not fullest)
-        room = (free_memory - other_vms_memory + self._running(fullest)) // GIB * GIB
+        room = (free_memory - other_vms_memory + self._running_bytes(fullest)) // GIB * GIB
         if len(grown_vms) == 1 and room >= DEFAULT_MEMORY:
             capacity = containers_in(room / MIB, self.use["container_memory"])
-            remedies.insert(
-                0, f"choose a load of at most {pluralize(capacity, 'container')} (-e services=… -e replicas=…)"
-            )
+            max_load = pluralize(capacity, "container")
+            remedies.insert(0, f"choose a load of at most {max_load} (-e services=… -e replicas=…)")
         else:
             remedies.insert(0, "choose a smaller load (-e services=… -e replicas=…)")
         minimal_vms = [*[vm for vm in self.requested if vm.role == "manager"][:1], fullest]
@@ -105,49 +105,48 @@ class Sizing:
             generators = " -e generators=0" if any(vm.role == "generator" for vm in self.requested) else ""
             remedies.insert(0, f"ask for fewer VMs (-e managers=1 -e workers=1{generators})")
         return (
-            f"{fullest.name} needs {gib(self._memory(fullest))} of memory for {self._load_on(fullest)}, so the VMs "
-            f"would take another {gib(self.added_memory)}, but {limit}: "
+            f"{fullest.name} needs {gib(self._planned_bytes(fullest))} of memory for {self._load_text(fullest)}, "
+            f"so the VMs would take another {gib(self.added_memory)}, but {limit}: "
             f"{', '.join(remedies[:-1])}, or {remedies[-1]}.{self._assumption}"
         )
 
     @property
-    def _workers(self) -> list[str]:
+    def _worker_names(self) -> list[str]:
         return sorted(vm.name for vm in self.requested if vm.role == "worker")
 
     @property
     def _assumption(self) -> str:
-        return placement_assumption(self.use, len(self._workers))
+        return placement_assumption(self.use, len(self._worker_names))
 
-    def _containers(self, vm: Wanted) -> int:
+    def _container_count(self, vm: Wanted) -> int:
         """Return a VM's container count. Unless placement is fixed, only the first worker by name gets replicas."""
         if vm.role != "worker" or not (self.use["real_workers"] and self.use["container_memory"]):
             return 0
-        gets_replicas = vm.name == self._workers[0] or PLACEMENT.id in self.use["fixed"]
-        return on_fullest_worker(self.use, len(self._workers)) if gets_replicas else self.use["per_node"]
+        gets_replicas = vm.name == self._worker_names[0] or PLACEMENT.id in self.use["fixed"]
+        return on_fullest_worker(self.use, len(self._worker_names)) if gets_replicas else self.use["per_node"]
 
-    def _load_on(self, vm: Wanted) -> str:
-        return f"{pluralize(self._containers(vm), 'container')} of {self.use['container_memory']:g} MB"
+    def _load_text(self, vm: Wanted) -> str:
+        return f"{pluralize(self._container_count(vm), 'container')} of {self.use['container_memory']:g} MB"
 
-    def _needed(self, vm: Wanted) -> int:
-        containers = self._containers(vm)
+    def _needed_bytes(self, vm: Wanted) -> int:
+        containers = self._container_count(vm)
         return math.ceil(memory_for(containers, self.use["container_memory"]) * MIB) if containers else 0
 
-    def _memory(self, vm: Wanted) -> int:
+    def _planned_bytes(self, vm: Wanted) -> int:
         if configured_size := vm.definition.get("memory"):
             return size(configured_size)
-        current_memory, needed = self._present(vm), self._needed(vm)
-        return (
-            current_memory if current_memory and current_memory >= needed else max(DEFAULT_MEMORY, _whole_gib(needed))
-        )
+        existing, needed = self._existing_bytes(vm), self._needed_bytes(vm)
+        return existing if existing and existing >= needed else max(DEFAULT_MEMORY, _whole_gib(needed))
 
-    def _present(self, vm: Wanted) -> int:
+    def _existing_bytes(self, vm: Wanted) -> int:
         return (self.existing[vm.name]["memory"] or 0) if vm.name in self.existing else 0
 
-    def _running(self, vm: Wanted) -> int:
-        return self._present(vm) if vm.name in self.existing and self.existing[vm.name]["status"] == "Running" else 0
+    def _running_bytes(self, vm: Wanted) -> int:
+        is_running = vm.name in self.existing and self.existing[vm.name]["status"] == "Running"
+        return self._existing_bytes(vm) if is_running else 0
 
     def _to_allocate(self, vms: t.Iterable[Wanted]) -> int:
-        return sum(max(0, self._memory(vm) - self._running(vm)) for vm in vms)
+        return sum(max(0, self._planned_bytes(vm) - self._running_bytes(vm)) for vm in vms)
 
 
 def _whole_gib(byte_count: int) -> int:

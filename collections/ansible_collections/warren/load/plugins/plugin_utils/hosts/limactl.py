@@ -62,12 +62,9 @@ class CommandResult:
         """The last error message in stderr, without the logrus timestamp and level."""
         lines = [line for line in self.stderr.splitlines() if line.strip()]
         error_lines = [line for line in lines if re.search(r"level=(fatal|error)\b|^panic:", line)] or lines
-        match = re.search(r'\bmsg="((?:[^"\\]|\\.)*)"', error_lines[-1]) if error_lines else None
-        text = (
-            match[1].replace('\\"', '"')
-            if match
-            else (error_lines[-1].strip() if error_lines else "it printed no output")
-        )
+        last_line = error_lines[-1] if error_lines else "it printed no output"
+        match = re.search(r'\bmsg="((?:[^"\\]|\\.)*)"', last_line)
+        text = match[1].replace('\\"', '"') if match else last_line.strip()
         return log_lines.format_line(text.removeprefix("panic: "))
 
 

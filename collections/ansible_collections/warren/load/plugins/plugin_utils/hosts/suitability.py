@@ -62,15 +62,15 @@ def containers_in(memory: float, container_mb: float) -> int:
 
 def on_fullest_worker(use: IntendedUse, workers: int) -> int:
     """Return the most containers that one of the workers gets."""
-    return use["per_node"] + math.ceil(use["containers"] / _sharing(use, workers))
+    return use["per_node"] + math.ceil(use["containers"] / _workers_with_replicas(use, workers))
 
 
 def placement_assumption(use: IntendedUse, workers: int) -> str:
     """Return the note on placement to append to a message about memory, with a leading space, or "" if irrelevant."""
-    return f" {PLACEMENT.assumption}" if use["containers"] and _sharing(use, workers) < workers else ""
+    return f" {PLACEMENT.assumption}" if use["containers"] and _workers_with_replicas(use, workers) < workers else ""
 
 
-def _sharing(use: IntendedUse, workers: int) -> int:
+def _workers_with_replicas(use: IntendedUse, workers: int) -> int:
     return max(1, workers) if PLACEMENT.id in use["fixed"] else 1
 
 
@@ -94,6 +94,7 @@ def intended_use(public: Public, read_services: t.Callable[[str], str]) -> Inten
 
 
 def _services_by_kind(public: Public, read_services: t.Callable[[str], str]) -> list[tuple[Kind, int]]:
+    """Return (kind, number of services) for each kind that is not meant to fail, or [] if no load is specified."""
     if all(public.given(name) is None for name in ("scale", "services", "replicas", "services_file")):
         return []
     scale = SCALES[public.get("scale")]
@@ -121,9 +122,8 @@ def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], miss
     }
     use = facts["use"]
     node_types = types["manager"] + (types["worker"] if use["real_workers"] else [])
-    dialect = _inspect_binary(
-        use["binary"], {machine_types[name].architecture for name in node_types if name in machine_types}, findings
-    )
+    architectures = {machine_types[name].architecture for name in node_types if name in machine_types}
+    dialect = _inspect_binary(use["binary"], architectures, findings)
     if use["one_manager"]:
         findings.lines.append(("Warren", f"1 manager. {MANAGER_JOIN.assumption}"))
     elif MANAGER_JOIN.id not in use["fixed"]:
@@ -153,8 +153,7 @@ def _inspect_binary(source: str, architectures: t.Collection[str], findings: Fin
         except OSError as error:
             findings.errors.append(
                 f"warren_load_binary: cannot read {untrusted.sanitise_line(path)} ({error.strerror}): "
-                "give the path of a Linux "
-                "build of Warren."
+                "give the path of a Linux build of Warren."
             )
         except ProgramError as error:
             findings.errors.append(f"warren_load_binary: {error}")
@@ -196,8 +195,8 @@ def _check_size(use: IntendedUse, worker_count: int, findings: Findings) -> None
     elif not containers and worker_count > SCALES[LARGEST_SCALE]["workers"]:
         too_large = " or ".join(f"load-{name}.yml" for name, size in CONTAINERS.items() if size > HEAVY_NODE)
         findings.warnings.append(
-            f"Warren is unlikely to hold {too_large}, even with {worker_count} workers: {reason} To load every worker, add "
-            f"-e {shell.quote(shell.assignment('services_file', shell.starter_file(GLOBAL_EXAMPLE)))} "
+            f"Warren is unlikely to hold {too_large}, even with {worker_count} workers: {reason} To load every "
+            f"worker, add -e {shell.quote(shell.assignment('services_file', shell.starter_file(GLOBAL_EXAMPLE)))} "
             f"-e services={max(1, CONTAINERS[LARGEST_SCALE] // worker_count)}. "
             f"{HEARTBEATS.assumption}"
         )
@@ -206,26 +205,24 @@ def _check_size(use: IntendedUse, worker_count: int, findings: Findings) -> None
 def _check_memory(
     use: IntendedUse, types: t.Collection[str], machine_types: t.Mapping[str, MachineType], findings: Findings
 ) -> None:
-    """Check that the smallest worker can hold the most that a worker gets. ``types`` has one entry per worker."""
+    """Check that the smallest worker could hold the fullest one's containers. ``types`` has one entry per worker."""
     if unknown := sorted(name for name in set(types) if name not in machine_types):
         findings.lines.append(("loads", f"not checked: the memory of {', '.join(unknown)} is unknown"))
         return
     smallest_type = min(types, key=lambda name: machine_types[name].memory)
     container_mb = use["container_memory"]
     capacity = containers_in(machine_types[smallest_type].memory, container_mb)
-    peak_containers, sharing_workers = on_fullest_worker(use, len(types)), _sharing(use, len(types))
+    peak_containers, sharing_workers = on_fullest_worker(use, len(types)), _workers_with_replicas(use, len(types))
     placement = f"all {peak_containers} containers on one worker"
     if use["per_node"] or sharing_workers > 1:
-        placement = (
-            f"{pluralize(peak_containers, 'container')} on {'the fullest' if use['containers'] and sharing_workers == 1 else 'each'} "
-            "worker"
-        )
+        which_worker = "the fullest" if use["containers"] and sharing_workers == 1 else "each"
+        placement = f"{pluralize(peak_containers, 'container')} on {which_worker} worker"
     if peak_containers > capacity:
         needed_gb = memory_for(peak_containers, container_mb) / 1024
         findings.errors.append(
             f"Warren places {placement}, and {smallest_type} has memory for only about {capacity} containers of "
-            f"{container_mb:g} MB each: choose workers with at least {needed_gb:.1f} GB (warren_load_machine_types), or "
-            f"use -e warren_load_worker_kind=hollow.{placement_assumption(use, len(types))}"
+            f"{container_mb:g} MB each: choose workers with at least {needed_gb:.1f} GB (warren_load_machine_types), "
+            f"or use -e warren_load_worker_kind=hollow.{placement_assumption(use, len(types))}"
         )
     if use["per_node"]:
         findings.lines.append(("loads", f"{placement}; one {smallest_type} has memory for about {capacity}"))
@@ -233,8 +230,8 @@ def _check_memory(
     fitting_scales = [name for name, size in CONTAINERS.items() if size <= capacity * sharing_workers]
     too_large = [name for name, size in CONTAINERS.items() if capacity * sharing_workers < size <= HEAVY_NODE]
     text = (
-        f"real workers have enough memory for {', '.join(fitting_scales) or 'no scale'} (about {capacity} containers on one "
-        f"{smallest_type})"
+        f"real workers have enough memory for {', '.join(fitting_scales) or 'no scale'} (about {capacity} "
+        f"containers on one {smallest_type})"
     )
     findings.lines.append(
         ("loads", text + (f"; use hollow or larger workers for {', '.join(too_large)}" if too_large else ""))

@@ -80,9 +80,8 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
                 commit_to_placed, {"scheduler tick": scheduler_period or math.inf, "assignment": math.inf}
             )
         else:
-            bounds |= _split_bounds(
-                (commit_to_placed[0] - placing, commit_to_placed[1] - placing), {"scheduler tick": math.inf}
-            )
+            tick_wait = (commit_to_placed[0] - placing, commit_to_placed[1] - placing)
+            bounds |= _split_bounds(tick_wait, {"scheduler tick": math.inf})
             bounds["assignment"] = (placing, placing)
     total = mean("await.create_to_running")
     if all_placed and await_step.get("settled") and total is not None:

@@ -31,21 +31,15 @@ def find_failure(
 
     A full disk also has the ``nodes`` on its hosts, and the ``roles`` of those hosts.
     """
-    disk_failure, process_failure = (
-        _full_disk(measurements, records, generator or "the generator"),
-        _exited_process(measurements),
-    )
+    disk_failure = _full_disk(measurements, records, generator or "the generator")
+    process_failure = _exited_process(measurements)
     # A start-up crash may fail no objective, so reporting an unrelated failure would hide it behind `invalid`.
-    crashed_nodes = frozenset(text_at(crash, "node") for crash in rows_at(measurements, "start_crashes"))
-    if crashed_nodes and not Causes(measurements).explains(
-        FULL_DISK, Miss("", "crash", nodes=crashed_nodes), disk_failure
-    ):
+    nodes = frozenset(text_at(crash, "node") for crash in rows_at(measurements, "start_crashes"))
+    if nodes and not Causes(measurements).explains(FULL_DISK, Miss("", "crash", nodes=nodes), disk_failure):
         return {}
-    return (
-        disk_failure | {"also": process_failure}
-        if disk_failure and process_failure
-        else disk_failure or process_failure
-    )
+    if disk_failure and process_failure:
+        return disk_failure | {"also": process_failure}
+    return disk_failure or process_failure
 
 
 def _full_disk(measurements: Measurements, records: Iterable[Mapping[str, object]], generator: str) -> Measurements:

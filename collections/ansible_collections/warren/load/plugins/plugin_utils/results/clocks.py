@@ -62,14 +62,14 @@ class Clocks:
     """The offsets of a run's clocks. Each of ``hosts`` has a ``name``, and a ``clock_offset`` from the controller."""
 
     def __init__(self, hosts: Iterable[Row] = (), generator: str = "") -> None:
-        from_controller = {text_at(host, "name"): offset for host in hosts if (offset := read(host, "clock_offset"))}
-        generator_offset = from_controller.get(generator, Value(0.0))
+        raw_offsets = {text_at(host, "name"): offset for host in hosts if (offset := read(host, "clock_offset"))}
+        generator_offset = raw_offsets.get(generator, Value(0.0))
         self.controller = Offset(-generator_offset.value, _half_width(generator_offset))
         self.offsets = {
             name: Offset()
             if name == generator
             else Offset(offset.value - generator_offset.value, _half_width(offset) + _half_width(generator_offset))
-            for name, offset in from_controller.items()
+            for name, offset in raw_offsets.items()
         }
 
     @classmethod
@@ -83,10 +83,11 @@ class Clocks:
         return {name: offset.within for name, offset in self.offsets.items()}
 
     def from_controller(self, moment: float) -> float:
+        """Return the generator's time for a time on the controller's clock."""
         return moment - self.controller.correction
 
     def to_host(self, host: str, moment: float | None) -> float | None:
-        """Return what a host's clock showed at a time of the generator's."""
+        """Return a host's time for a time on the generator's clock."""
         return None if moment is None else moment + self.offsets.get(host, Offset()).correction
 
     def convert(self, result: Row) -> Measurements:
@@ -105,6 +106,8 @@ class Clocks:
 
 
 def _subtract(node: object, path: list[str], seconds: float) -> object:
+    """Return a copy of ``node`` in which the times at ``path`` are ``seconds`` earlier. ``*`` matches every key."""
+
     def child(key: object, value: object) -> object:
         return _subtract(value, path[1:], seconds) if path[0] in ("*", str(key)) else value
 

@@ -128,7 +128,7 @@ def from_converted(
     *,
     mixed: bool,
 ) -> Measurements:
-    """Do the work of container_metrics() except ``unnoticed``, for samples that are on the generator's clock."""
+    """Return container_metrics() without ``unnoticed``, for samples that are already on the generator's clock."""
     watches = {_host(result): t.cast("Watch", result["containerd"]) for result in samplers if result.get("containerd")}
     if not run or (hollow and not mixed and not watches):
         return {}
@@ -184,7 +184,7 @@ def from_converted(
         host for host, watch in watches.items() if any(end is None for _start, end, _why in watch["silent"])
     }
     event_gaps = [f"no events from {truncate_list(sorted(silent_at_end), 1)} at the end"] if silent_at_end else []
-    gaps = [*watch_gaps, *_unreadable_on(garbled_hosts), *event_gaps, *journal_gaps]
+    gaps = [*watch_gaps, *_unreadable_gaps(garbled_hosts), *event_gaps, *journal_gaps]
     partial_hosts |= garbled_hosts | silent_at_end
     # If a container's host was not watched the whole time, take the container's end time from Warren's records.
     certain_ids = {life.id for life in lives if life.end is not None or life.host not in partial_hosts}
@@ -204,7 +204,7 @@ def from_converted(
         "hosts": sorted(watches),
         "running": _annotated_count(running, gaps),
         "died": _annotated_count(len(deaths) + len(recorded_deaths & unseen_ids), gaps),
-        "deaths": _deaths(deaths, _replacement_delays(lives, services), recorded_ends),
+        "deaths": _death_rows(deaths, _replacement_delays(lives, services), recorded_ends),
         "exited": len(deaths) + _count_exits(watches, failing_ids | set(run_containers.get("killed", ()))),
         "started": None if gaps or outages or hollow else _count_starts(lives, value_at(measurements, "await.ended")),
         "never_ended": None if gaps else sum(life.end is None for life in lives),
@@ -228,14 +228,14 @@ def from_converted(
     check_gaps = [f"{truncate_list(sorted(unchecked_hosts), 1)} not checked"] if unchecked_hosts else []
     report["left"] = _annotated_count(
         count_at(report, "left"),
-        check_gaps + _unreadable_on({text_at(row, "host") for row in cleanup_damage}) + journal_gaps,
+        check_gaps + _unreadable_gaps({text_at(row, "host") for row in cleanup_damage}) + journal_gaps,
     )
     report["unreadable"] = unreadable + cleanup_damage + journal_damage
     return report
 
 
 def _end_after_its_cause(life: Life, run: RunContainers, uncertainty: float) -> Life:
-    """If a container ended just before a delete, rollout or fault (within clock uncertainty), use that time instead."""
+    """Return ``life``, with its end moved to a delete, rollout or fault that followed within the clock uncertainty."""
     service, end = run["services"][life.service], life.end
     if end is None:
         return life
@@ -256,7 +256,7 @@ def _count_exits(watches: dict[str, Watch], ids: set[str]) -> int:
     )
 
 
-def _unreadable_on(hosts: set[str]) -> list[str]:
+def _unreadable_gaps(hosts: set[str]) -> list[str]:
     return [f"unreadable records on {truncate_list(sorted(hosts), 1)}"] if hosts else []
 
 
@@ -301,6 +301,7 @@ def _host(result: Told) -> str:
 
 
 def _excused_period(container: str, run: RunContainers) -> tuple[float, float]:
+    """Return the (start, end) of the period in which a container may be missing. Both are inf if there is none."""
     since, until = run.get("excused", {}).get(container, (math.inf, None))
     return since, math.inf if until is None else until
 
@@ -396,6 +397,7 @@ def _min_running(
 
 
 def _excused_steps(service: Service, run: RunContainers) -> list[Step]:
+    """Return count changes that add each excused container of a service for its excused period."""
     periods = (_excused_period(container, run) for container in service["ids"])
     return [step for since, until in periods if since < math.inf for step in ((since, 1), (until, -1))]
 
@@ -423,7 +425,7 @@ def _running_totals(steps: list[Step]) -> list[Step]:
     return list(accumulate(sorted(steps), lambda before, step: (step[0], before[1] + step[1])))
 
 
-def _deaths(
+def _death_rows(
     deaths: list[Life], replacement_delays: t.Mapping[str, float], recorded_ends: t.Mapping[str, float]
 ) -> list[Measurements]:
     """Group the dead containers by host and exit code, and return one row per group, largest first.
@@ -431,8 +433,8 @@ def _deaths(
     Each row has three medians in seconds: the containers' lifetime, the time until Warren noticed their deaths, and the
     time until they were replaced.
 
-    ``recorded_ends`` maps a container id to the Unix time at which Warren recorded its end. ``replacement_delays`` maps a container id
-    to the seconds until its replacement started.
+    ``recorded_ends`` maps a container id to the Unix time at which Warren recorded its end. ``replacement_delays`` maps
+    a container id to the seconds until its replacement started.
     """
     groups: dict[tuple[str, int | None, bool], list[Life]] = defaultdict(list)
     for life in deaths:

@@ -70,30 +70,30 @@ class Waits:
         points = [point.split(":") for point in series.split() if not point.startswith("@")]
         self._times = [float(when) for when, _total in points]
         self._totals = [float(total) / 1e3 for _when, total in points]
-        self._asleep = [float(word[1:]) for word in series.split() if word.startswith("@")]
+        self._idle_times = [float(word[1:]) for word in series.split() if word.startswith("@")]
         self._slack = SLACK + within
 
     def _was_idle(self, span: SlowSpan) -> bool:
         """Return whether the process was idle at some point in the span, which rules out CPU starvation."""
-        first_index = bisect.bisect_left(self._asleep, span["start"] + self._slack)
-        return first_index < bisect.bisect_right(self._asleep, span["end"] - self._slack)
+        first_index = bisect.bisect_left(self._idle_times, span["start"] + self._slack)
+        return first_index < bisect.bisect_right(self._idle_times, span["end"] - self._slack)
 
-    def _samples(self, start: float, end: float) -> range:
+    def _sample_indexes(self, start: float, end: float) -> range:
         """Return the indexes of the samples that overlap a period. Sample i spans timestamps i and i + 1."""
         first = bisect.bisect_right(self._times, start - self._slack) - 1
         return range(max(0, first), min(len(self._times) - 1, bisect.bisect_left(self._times, end + self._slack)))
 
-    def _sum(self, indexes: range) -> tuple[float, float]:
+    def _waited_and_elapsed(self, indexes: range) -> tuple[float, float]:
         """Return (seconds spent waiting for a CPU, seconds elapsed) for a range of samples."""
         first, last = indexes.start, indexes.stop
         return self._totals[last] - self._totals[first], self._times[last] - self._times[first]
 
     def mean(self, window: Span) -> float | None:
         """Return the fraction of a window that the process spent waiting for a CPU, or None if it was not sampled."""
-        samples = self._samples(*window)
+        samples = self._sample_indexes(*window)
         if not samples:
             return None
-        waited, elapsed = self._sum(samples)
+        waited, elapsed = self._waited_and_elapsed(samples)
         return waited / elapsed
 
     def max_wait_fraction(self, until: float, seconds: float) -> float | None:
@@ -106,18 +106,20 @@ class Waits:
 
         ``spans`` are the periods of the slow calls. The rest of ``window`` provides the baseline of normal waiting.
         """
-        span_indexes = [self._samples(span["start"], span["end"]) for span in spans]
+        span_indexes = [self._sample_indexes(span["start"], span["end"]) for span in spans]
         if not spans or not all(span_indexes):
             return None
-        samples, slow_indexes = self._samples(*window), {index for indexes in span_indexes for index in indexes}
-        quiet_samples = [self._sum(range(index, index + 1)) for index in samples if index not in slow_indexes]
+        samples, slow_indexes = self._sample_indexes(*window), {index for indexes in span_indexes for index in indexes}
+        quiet_samples = [
+            self._waited_and_elapsed(range(index, index + 1)) for index in samples if index not in slow_indexes
+        ]
         baseline = None
         if len(quiet_samples) >= max(MIN_QUIET, MIN_QUIET_SHARE * len(samples)):
             # Use the upper quartile as the baseline, so that ordinary noise does not count as extra waiting.
             baseline = statistics.quantiles([waited / elapsed for waited, elapsed in quiet_samples])[2]
         shares = []
         for span, indexes in zip(spans, span_indexes, strict=True):
-            waited, elapsed = self._sum(indexes)
+            waited, elapsed = self._waited_and_elapsed(indexes)
             share = waited / elapsed
             if baseline is not None:
                 # Express the excess wait as a fraction of the call's duration, excluding the baseline wait.

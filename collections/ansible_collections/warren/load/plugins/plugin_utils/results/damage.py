@@ -37,7 +37,7 @@ def _object(required: dict[str, Schema], **optional: Schema) -> Schema:
 
 _TEXT, _INTEGER, _OBJECT = {"type": "string"}, {"type": "integer"}, {"type": "object"}
 _ATTEMPT = _object({"side": _TEXT, "run": _TEXT, "error": _TEXT, "seconds": {"type": "number"}})
-_SERIES = _object(
+_SERIES_FILE = _object(
     {
         "schema": _INTEGER,
         "kind": _TEXT,
@@ -50,7 +50,7 @@ _SERIES = _object(
     min_rounds=_INTEGER,
 )
 _STEP = _object({"key": _TEXT, "id": _TEXT, "phase": _TEXT})
-_BEGUN = _object({"run": _object({"id": _TEXT}), "work_dir": _TEXT}, steps={"type": "array", "items": _STEP})
+_BEGUN_FILE = _object({"run": _object({"id": _TEXT}), "work_dir": _TEXT}, steps={"type": "array", "items": _STEP})
 
 
 @functools.cache
@@ -59,9 +59,9 @@ def _results_schema() -> Schema:
 
 
 def find(path: Path) -> tuple[Path, str] | None:
-    """Return the first damaged file and its defect. ``path`` is a stored file, or a folder with results.json files."""
+    """Return (first damaged file, its defect), or None. ``path`` is a stored file, or a folder of results."""
     for file in sorted(path.rglob("results.json")) if path.is_dir() else [path]:
-        schema = {"series.json": _SERIES, "begun.json": _BEGUN}.get(file.name) or _results_schema()
+        schema = {"series.json": _SERIES_FILE, "begun.json": _BEGUN_FILE}.get(file.name) or _results_schema()
         try:
             document = untrusted.load_json(untrusted.read_file(file))
         except OSError:
@@ -74,6 +74,7 @@ def find(path: Path) -> tuple[Path, str] | None:
 
 
 def _defects(value: object, schema: Schema | bool, location: str) -> Iterator[str]:
+    """Yield a clause for each way in which ``value``, found at ``location``, violates ``schema``."""
     if isinstance(schema, bool):
         yield from () if schema else [f"{location} is unknown"]
         return
@@ -84,7 +85,7 @@ def _defects(value: object, schema: Schema | bool, location: str) -> Iterator[st
         yield f"{location} has an unknown value"
     elif "anyOf" in schema and all(any(_defects(value, option, location)) for option in schema["anyOf"]):
         yield f"{location} has an unknown form"
-    for subschema in _parts(value, schema):
+    for subschema in _subschemas(value, schema):
         yield from _defects(value, subschema, location)
     prefix = f"{location}." if location else ""
     if isinstance(value, dict):
@@ -97,7 +98,7 @@ def _defects(value: object, schema: Schema | bool, location: str) -> Iterator[st
             yield from _defects(item, schema.get("items", True), f"{location}[{index}]")
 
 
-def _parts(value: object, schema: Schema) -> Iterator[Schema]:
+def _subschemas(value: object, schema: Schema) -> Iterator[Schema]:
     """Yield the other schemas that ``schema`` applies to the same value."""
     if "$ref" in schema:
         yield _results_schema()["$defs"][schema["$ref"].rpartition("/")[2]]

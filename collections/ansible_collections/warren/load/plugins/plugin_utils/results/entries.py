@@ -30,7 +30,7 @@ def main_fact(name: str, text: object, detail: str = "") -> Fact:
 
 
 def percentiles(name: str, spread: object, statistic_names: str = "p50 p95 p99") -> Iterator[Entry]:
-    """Yield a report line such as ``p50 1.2ms, p99 3.4ms``, or nothing if no ``statistic_names`` statistic was measured.
+    """Yield a report line such as ``p50 1.2ms, p99 3.4ms``, or nothing if none of the statistics was measured.
 
     If there are too few samples for a percentile, the maximum is shown instead.
     """

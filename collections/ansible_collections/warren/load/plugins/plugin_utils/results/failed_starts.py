@@ -76,7 +76,10 @@ def failed_outright(measurements: Measurements) -> bool:
 
 
 def _logged_reasons(logs: list[Measurements], run: Measurements, *, certain: bool) -> list[Measurements]:
-    """Add up the workers' reasons, except those of other people's containers and of services that are meant to fail."""
+    """Return the most frequent reasons in the workers' logs, as rows of ``{text, count, processes}``.
+
+    Other people's containers and services that are meant to fail are ignored.
+    """
     services = rows_at(run, "services")
     own_ids = {container[:ID_CHARS] for row in services if not row.get("failing") for container in texts_at(row, "ids")}
     by_reason: dict[str, Counter[str]] = {}

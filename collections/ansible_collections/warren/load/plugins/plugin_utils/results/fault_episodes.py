@@ -50,15 +50,12 @@ def measure(
             separate_steps[str(fault["key"])] = (
                 injection | metrics | {"probe_step": probe["key"], "recovery_step": recovery["key"]}
             )
-    return (
-        combined
-        | {"faults": {"count": len(rows), "faults": rows}}
-        | ({"steps": separate_steps} if separate_steps else {})
-    )
+    combined["faults"] = {"count": len(rows), "faults": rows}
+    return combined | ({"steps": separate_steps} if separate_steps else {})
 
 
 def without_aftermath(steps: Sequence[Row], records: Mapping[str, Record]) -> Mapping[str, Record]:
-    """Drop the `probe` and `recovery` observations of a final power loss, where the cluster is meant to stay down."""
+    """Return the records without what `probe` and `recovery` saw after a final power loss, which has no recovery."""
     last_key_by_phase = {step["phase"]: str(step["key"]) for step in steps}
     faults = rows_at(records.get(last_key_by_phase.get("faults", "")), "measurements.rows")
     if not any(lookup(fault, "evidence.final") for fault in faults):
@@ -66,11 +63,8 @@ def without_aftermath(steps: Sequence[Row], records: Mapping[str, Record]) -> Ma
     trimmed = dict(records)
     for key in (last_key_by_phase["probe"], last_key_by_phase["recovery"]):
         if measurements := tree_at(records.get(key), "measurements"):
-            basics = {
-                name: measurements[name]
-                for name in ("started", "ended", "duration", "canaries")
-                if name in measurements
-            }
+            kept_keys = ("started", "ended", "duration", "canaries")
+            basics = {name: measurements[name] for name in kept_keys if name in measurements}
             trimmed[key] = records[key] | {"measurements": basics | {"final": True}}
     return trimmed
 

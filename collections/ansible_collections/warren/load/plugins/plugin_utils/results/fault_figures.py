@@ -155,17 +155,12 @@ def _split_outages(fault: Fault, outages: Sequence[Outage], resolution: float) -
     """
     fault_start, uncertainty = float(fault["start"]), fault.get("uncertainty")
     earliest_end = fault_start - (UNKNOWN_OFFSET_TOLERANCE if uncertainty is None else uncertainty + resolution)
-    latest_start = (
-        fault_start + MAX_OUTAGE_DELAY
-        if fault["kind"] in UNRESPONSIVE_KINDS
-        else float("inf")
-        if fault["end"] is None
-        else fault["end"]
-    )
+    fault_end = float("inf") if fault["end"] is None else fault["end"]
+    latest_start = fault_start + MAX_OUTAGE_DELAY if fault["kind"] in UNRESPONSIVE_KINDS else fault_end
     candidates = [outage for outage in outages if outage["end"] is None or outage["end"] >= earliest_end]
-    return [outage for outage in candidates if outage["start"] <= latest_start], [
-        outage for outage in candidates if outage["start"] > latest_start
-    ]
+    caused_outages = [outage for outage in candidates if outage["start"] <= latest_start]
+    later_outages = [outage for outage in candidates if outage["start"] > latest_start]
+    return caused_outages, later_outages
 
 
 def _leader_at(probe: OutagePolls, moment: float) -> str:
@@ -270,6 +265,7 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
 
 
 def _time_to_return(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str]) -> Number:
+    """Return the longest time from a fault's end until a silenced worker was back; a lower bound if one never was."""
     return_times, delays, open_delays = recovery.get("back", {}), [], []
     for fault in faults:
         end = fault["end"]

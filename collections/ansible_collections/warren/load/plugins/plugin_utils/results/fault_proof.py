@@ -19,13 +19,13 @@ from .measurement import require, rows_at, text_at, texts_at, tree_at
 from .model import Measurements
 
 TOLERANCE = 1.0  # seconds by which a fault may end early, since the controller and the host time it separately
-_AGAIN = "Run again."
+_RUN_AGAIN = "Run again."
 _ENDED_EARLY = {
     "lease": Miss(
         "its watchdog lost contact with the controller",
         "Run again with a steady connection to the hosts, and keep the controller awake.",
     ),
-    "restart": Miss("its host restarted", _AGAIN),
+    "restart": Miss("its host restarted", _RUN_AGAIN),
     "cleanup": Miss("its watchdog died", "Check the host's log for the OOM killer, and run again."),
 }
 
@@ -36,7 +36,7 @@ def failures(measurements: Measurements) -> Iterator[Measurements]:
     for fault in filter(_may_be_in_effect, faults):
         yield {"kind": NOT_UNDONE, "failure": f"{_name(fault)} was not undone", "remedy": text_at(fault, "error")}
     for fault in faults:
-        if not _may_be_in_effect(fault) and (miss := _miss(fault)):
+        if not _may_be_in_effect(fault) and (miss := _why_unproven(fault)):
             yield {"kind": UNPROVEN, "failure": f"{_name(fault)} {miss.reason}", "remedy": miss.remedy}
 
 
@@ -48,10 +48,11 @@ def _may_be_in_effect(fault: Measurements) -> bool:
     return fault["kind"] not in FATAL and fault["end"] is None and "error" in fault
 
 
-def _miss(fault: Measurements) -> Miss | None:
-    early_end = _ENDED_EARLY.get(str(fault["undone_by"]), Miss("it was told to end", _AGAIN))
+def _why_unproven(fault: Measurements) -> Miss | None:
+    """Return why a fault did not happen as planned, or None if it did."""
+    early_end = _ENDED_EARLY.get(str(fault["undone_by"]), Miss("it was told to end", _RUN_AGAIN))
     if not tree_at(fault, "evidence"):
-        cause = early_end if fault["undone_by"] else Miss("its host did not report back", _AGAIN)
+        cause = early_end if fault["undone_by"] else Miss("its host did not report back", _RUN_AGAIN)
         return Miss(f"proves nothing, because {cause.reason}", cause.remedy)
     planned_seconds = 0.0 if fault["kind"] in FATAL else require(fault, "planned")
     held_seconds = require(fault, "evidence.held")

@@ -17,7 +17,7 @@ from .model import Measurements
 
 
 class Restart(t.NamedTuple):
-    """``polls`` is a CatchUp of module_utils/phases/restart_watch.py, or empty."""
+    """One restart of a manager. ``polls`` is a CatchUp of module_utils/phases/restart_watch.py, or empty."""
 
     fault: Mapping[str, object]
     polls: Measurements
@@ -68,12 +68,12 @@ def figures(faults: Sequence[Mapping[str, object]], recovery: object) -> Measure
     all_served = all(restart.served for restart in restarts)
     return {
         "failed": sum(restart.failed for restart in restarts) or (0 if all_served else None),
-        "time": _longest(restarts) if all_served else number(None, "s", 0),
+        "time": _longest_restart_time(restarts) if all_served else number(None, "s", 0),
         "refuses_reads": all(restart.polls.get("result") == "refuses reads" for restart in restarts),
     }
 
 
-def _longest(restarts: Sequence[Restart]) -> Number:
+def _longest_restart_time(restarts: Sequence[Restart]) -> Number:
     slowest = max(restarts, key=lambda restart: restart.seconds)
     uncertainty = value_at(slowest.fault, "uncertainty") or 0.0
     last_behind = (value_at(slowest.polls, "behind_at") or 0.0) - require(slowest.fault, "end")

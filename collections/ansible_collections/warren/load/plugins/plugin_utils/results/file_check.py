@@ -39,7 +39,7 @@ def check(folder: Path, events: Sequence[Mapping[str, t.Any]], probe: str, at_ri
     service_names = {write.id: write.service for write in writes if write.said == ACKNOWLEDGED}
     searchable_ids = {key for key in (*service_names, *(create.id for create in creates)) if len(key) >= MIN_ID_LENGTH}
     expected_ids = {*service_names, *(create.id for create in kept_creates)} - deleted_services(events).keys()
-    live_ids, surviving_ids = (_found(folder / name, searchable_ids) for name in (LIVE, SURVIVED))
+    live_ids, surviving_ids = (_ids_in_file(folder / name, searchable_ids) for name in (LIVE, SURVIVED))
     due_ids = expected_ids & searchable_ids if live_ids | surviving_ids else set()
     lost_ids = due_ids - surviving_ids
     tested = bool(lost_ids) or any(create.id in due_ids and create.time >= at_risk_since for create in kept_creates)
@@ -62,7 +62,7 @@ def _losses(names: Sequence[str]) -> Measurements:
     return {"lost": len(names), "broken": len(names), "examples": {"lost": names[:SHOWN]} if names else {}}
 
 
-def _found(path: Path, ids: Collection[str]) -> set[str]:
+def _ids_in_file(path: Path, ids: Collection[str]) -> set[str]:
     if not path.stat().st_size:
         return set()
     with path.open("rb") as stream, mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as content:

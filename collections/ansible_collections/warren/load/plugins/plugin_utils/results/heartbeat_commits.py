@@ -49,15 +49,14 @@ def while_steady(
             periods = seconds * (value_at(measurements, "hollow.clock_factor") or 1.0) / HEARTBEAT
             containers, nodes = (count_at(await_step, name) or 0 for name in ("running", "nodes_ready"))
             if reports := containers * math.floor(periods + SCRAPE_JITTER / HEARTBEAT):
-                other_commits = _writes(record) + round(nodes * periods)
+                other_commits = _write_count(record) + round(nodes * periods)
+                margin = nodes + COMMITS_PER_CONTAINER * _new_containers(record, measurements)
                 return {
                     "containers": containers,
                     "reports": reports,
                     "commits": commits,
                     "others": other_commits,
-                    "others_most": other_commits
-                    + nodes
-                    + COMMITS_PER_CONTAINER * _new_containers(record, measurements),
+                    "others_most": other_commits + margin,
                 }
     return {}
 
@@ -93,16 +92,15 @@ def _leader_commits(record: Record, resources: Measurements) -> tuple[int, float
     return None
 
 
-def _writes(record: Record) -> int:
-    return sum(_calls(record, name) for name, method in METHODS.items() if method.write)
+def _write_count(record: Record) -> int:
+    return sum(_call_count(record, name) for name, method in METHODS.items() if method.write)
 
 
-def _calls(record: Record, method: str) -> int:
+def _call_count(record: Record, method: str) -> int:
     return sum(sum(counts_at(record, f"rpcs.{method}.{key}").values()) for key in ("answered", "failed"))
 
 
 def _new_containers(record: Record, measurements: Measurements) -> int:
     """Return how many containers may have been created during a step: those of probe services, and replacements."""
-    return _calls(record, "CreateService") + (
-        count_at(measurements, "failing.ended", "invariants.containers_changed") or 0
-    )
+    replacements = count_at(measurements, "failing.ended", "invariants.containers_changed") or 0
+    return _call_count(record, "CreateService") + replacements

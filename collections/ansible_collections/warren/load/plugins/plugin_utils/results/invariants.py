@@ -22,11 +22,8 @@ def invariant_metrics(records: Iterable[Record], measurements: Measurements) -> 
     last_check = tree_at(steps[-1], "invariants") if steps else {}
     if not count_at(last_check, "services"):
         return {}
-    gap = (
-        {"complete": False, "coverage": "unreadable records in the run's journal"}
-        if last_check.get("unreadable")
-        else {}
-    )
+    unreadable = last_check.get("unreadable")
+    gap = {"complete": False, "coverage": "unreadable records in the run's journal"} if unreadable else {}
     # The cleanup may count more lost services, because it includes those whose GetService call got no reply.
     lost_creates = max(count_at(last_check, "creates_lost") or 0, count_at(steps[-1], "services_vanished") or 0)
     lost_writes = lost_creates + (count_at(last_check, "deletes_lost") or 0)
@@ -40,9 +37,8 @@ def invariant_metrics(records: Iterable[Record], measurements: Measurements) -> 
         metrics["containers_changed"] = {"value": max(counts), "unit": "containers", **gap}
     if (running := count_at(measurements, "await.running")) is not None:
         expected = count_at(measurements, "await.expected") or 0
-        metrics["containers_running"] = max(
-            0, min(running, expected - (count_at(last_check, "containers_missing") or 0))
-        )
+        missing = count_at(last_check, "containers_missing") or 0
+        metrics["containers_running"] = max(0, min(running, expected - missing))
     return metrics
 
 

@@ -17,10 +17,10 @@ from .model import Measurements
 
 def kills(measurements: Measurements) -> dict[str, Measurements]:
     """Return the measurements of each `kill_containers` step, by its key."""
-    return _of_kills(tree_at(measurements, "steps")) or _of_kills({PHASE: measurements.get(PHASE)})
+    return _kill_steps_in(tree_at(measurements, "steps")) or _kill_steps_in({PHASE: measurements.get(PHASE)})
 
 
-def _of_kills(steps: Measurements) -> dict[str, Measurements]:
+def _kill_steps_in(steps: Measurements) -> dict[str, Measurements]:
     return {key: tree_at(step) for key, step in steps.items() if {"killed", "unreplaced"} <= tree_at(step).keys()}
 
 

@@ -105,7 +105,7 @@ def leaks(
         return {}
     last_round = rounds[-1]
     undecided = int(value_at(last_round, "fates.undecided") or 0)
-    records = _exact(require(last_round, "orphans") - undecided, churned[-1], "records")
+    records = _exact_per_service(require(last_round, "orphans") - undecided, churned[-1], "records")
     if undecided:
         records |= {
             "complete": False,
@@ -116,7 +116,9 @@ def leaks(
         "rounds": len(rounds),
         "churned": churned[-1],
         # Use the maximum over all rounds, because each round deletes the previous round's leftover services.
-        "service_records": _exact(max(require(settle, "services_left") for settle in rounds), churned[-1], "services"),
+        "service_records": _exact_per_service(
+            max(require(settle, "services_left") for settle in rounds), churned[-1], "services"
+        ),
         "container_records": records,
         "still_running": last_round["running"],
         "points": [
@@ -230,7 +232,7 @@ def _growth_rows(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -
         fitted_points = series[1:] if series[0][0] == 0 and len(series) > MIN_ROUNDS_FOR_WARMUP else series
         services = fitted_points[-1][0] - fitted_points[0][0]
         if resource.name in COUNTED:
-            figure = _exact(series[-1][1] - series[0][1], series[-1][0] - series[0][0], resource.unit)
+            figure = _exact_per_service(series[-1][1] - series[0][1], series[-1][0] - series[0][0], resource.unit)
             trend = "grows" if require(figure) > 0 else ""
         else:
             rise, low, high = _slope(fitted_points)
@@ -260,6 +262,7 @@ def _points(readings: list[tuple[int, Row]], resource: ResourceKind) -> Points:
 
 
 def _slope(points: Points, confidence: float = 0.95, grain: float = 0.0) -> tuple[float, float | None, float | None]:
+    """Return (slope, lower bound, upper bound)."""
     return slope([x for x, _y in points], [y for _x, y in points], confidence, grain)
 
 
@@ -291,12 +294,10 @@ def _levels_off(points: Points) -> bool:
 
     first_x, span = points[0][0], points[-1][0] - points[0][0]
     shares = [(services - first_x) / span for services, _size in points]
-    best_unexplained = min(unexplained([math.exp(-speed * share) for share in shares]) for speed in DECAY_RATES)
-    return (
-        freedom > 0
-        and (unexplained(shares) - best_unexplained) * freedom
-        > quantile(1 - FALSE_ALARM_RATE, freedom) ** 2 * best_unexplained
-    )
+    curve_error = min(unexplained([math.exp(-speed * share) for share in shares]) for speed in DECAY_RATES)
+    if freedom <= 0:
+        return False
+    return (unexplained(shares) - curve_error) * freedom > quantile(1 - FALSE_ALARM_RATE, freedom) ** 2 * curve_error
 
 
 def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
@@ -339,7 +340,7 @@ def _largest_growth(rows: list[Row]) -> Row | None:
     }
 
 
-def _exact(count: float, services: int, unit: str) -> Row:
+def _exact_per_service(count: float, services: int, unit: str) -> Row:
     return dict(number(count / services, unit, services, count / services, count / services))
 
 

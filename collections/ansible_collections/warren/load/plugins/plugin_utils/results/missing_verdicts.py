@@ -39,11 +39,11 @@ class Owed(Terms):
 def enforce(owed: Sequence[Owed], judgements: Sequence[Judgement], measurements: Measurements) -> list[Judgement]:
     """Return the judgements, with each owed verdict that lacks evidence ``not judged`` and ``required``."""
     entries, judged_ids = {entry["id"]: entry for entry in owed}, {row["id"] for row in judgements}
-    checked = [_checked(row, entries[row["id"]], measurements) if row["id"] in entries else row for row in judgements]
-    return checked + [_missing(entry) for entry in owed if entry["id"] not in judged_ids]
+    checked = [_enforced(row, entries[row["id"]], measurements) if row["id"] in entries else row for row in judgements]
+    return checked + [_unmeasured_judgement(entry) for entry in owed if entry["id"] not in judged_ids]
 
 
-def _checked(row: Judgement, entry: Owed, measurements: Measurements) -> Judgement:
+def _enforced(row: Judgement, entry: Owed, measurements: Measurements) -> Judgement:
     if row["verdict"] in ("fail", "invalid") or row.get("failing") or row.get("exempt"):
         return row
     if row["value"] is not None and (gap := _gap(entry, measurements)):
@@ -57,6 +57,7 @@ def _checked(row: Judgement, entry: Owed, measurements: Measurements) -> Judgeme
 
 
 def _gap(entry: Owed, measurements: Measurements) -> str:
+    """Return which of the measurements that ``entry`` needs is lacking, as a clause, or "" if none is."""
     for path in entry.get("needs", ()):
         if lookup(measurements, path) is None:
             return f"{path} was not measured"
@@ -66,7 +67,7 @@ def _gap(entry: Owed, measurements: Measurements) -> str:
     return ""
 
 
-def _missing(entry: Owed) -> Judgement:
+def _unmeasured_judgement(entry: Owed) -> Judgement:
     return {
         "id": entry["id"],
         "family": causes.family({"id": entry["id"]}),

@@ -48,7 +48,7 @@ def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> obj
         return None if value is None else REMOVED
     if isinstance(value, dict):
         return {
-            _field(str(name), secrets): plain(entry, key if key in _CHECKSUMS else str(name), secrets)
+            _masked_key(str(name), secrets): plain(entry, key if key in _CHECKSUMS else str(name), secrets)
             for name, entry in value.items()
         }
     if isinstance(value, (list, tuple, set)):
@@ -66,7 +66,7 @@ def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> obj
     return text if len(text) <= _MAX_TEXT_LENGTH else text[: _MAX_TEXT_LENGTH - 1] + "…"
 
 
-def _field(name: str, secrets: Secrets) -> str:
+def _masked_key(name: str, secrets: Secrets) -> str:
     return name if _NAME.fullmatch(name) else secrets.out_of(name)
 
 
@@ -76,9 +76,8 @@ def mask_file_content(name: str, content: bytes, secrets: Secrets) -> bytes:
     Raises untrusted.TooLarge, zlib.error or EOFError if the content cannot be decompressed.
     """
     is_gzipped = name.endswith(".gz")
-    text = (untrusted.decompress(content, name, MAX_SAMPLES_BYTES) if is_gzipped else content).decode(
-        "utf-8", "replace"
-    )
+    raw = untrusted.decompress(content, name, MAX_SAMPLES_BYTES) if is_gzipped else content
+    text = raw.decode("utf-8", "replace")
     secrets = secrets.restricted_to(text)
     masked_text = secrets.out_of(text)
     if masked_text == text:

@@ -45,7 +45,7 @@ def with_overall_rates(create: Measurements, probes_by_step: list[Measurements])
     # Probe services are created one at a time, so multiply their rate by the load's number of concurrent senders.
     senders = min(count_at(create, "concurrency") or 1, count_at(create, "services") or 1)
     slowest = min(probes_by_step, key=lambda probes: duration_sort_key(probes["create_rate"]))
-    rate, server_rate = (_times(tree_at(slowest, key), senders) for key in ("create_rate", "server_create_rate"))
+    rate, server_rate = (_multiplied(tree_at(slowest, key), senders) for key in ("create_rate", "server_create_rate"))
     rate["coverage"] = "probe services"
     load_rate = read(create, "rate")
     if not load_rate or load_rate.value <= require(rate):
@@ -54,7 +54,7 @@ def with_overall_rates(create: Measurements, probes_by_step: list[Measurements])
     return create | {"overall_rate": rate, "overall_server_rate": server_rate, "probes_failed": failed}
 
 
-def _times(rate: Measurements, factor: int) -> Measurements:
+def _multiplied(rate: Measurements, factor: int) -> Measurements:
     value, low, high = (
         figure.value * factor if (figure := read(rate, key)) else None for key in ("value", "low", "high")
     )

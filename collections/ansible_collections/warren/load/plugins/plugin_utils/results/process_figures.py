@@ -106,7 +106,7 @@ def merge_sampler_results(
         if growth and sampled_share is not None and sampled_share < 1:
             growth.update(coverage)
         if growth and growth["high"] is None:
-            unavailable.append(_unbounded(name, rates))
+            unavailable.append(_unknown_growth_note(name, rates))
     resources["unavailable"] = list(dict.fromkeys(unavailable))
     _mark_gaps(resources, lost_nodes)
     # A late start does not count as an interruption: it means that the run was resumed.
@@ -245,15 +245,15 @@ def _highest_growth_rate(rates: list[tuple[str, Row]]) -> Row | None:
     }
 
 
-def _unbounded(resource: str, rates: list[tuple[str, Row]]) -> str:
+def _unknown_growth_note(resource: str, rates: list[tuple[str, Row]]) -> str:
     unknown_names = [name for name, rate in rates if not rate]
     return (
-        f"Growth of {_words(resource)} of {truncate_list(unknown_names, 1)} is unknown, so the true growth may be higher than "
-        "reported."
+        f"Growth of {_label(resource)} of {truncate_list(unknown_names, 1)} is unknown, so the true growth may be "
+        "higher than reported."
     )
 
 
-def _words(name: str) -> str:
+def _label(name: str) -> str:
     return name.replace("_", " ")
 
 
@@ -291,7 +291,8 @@ def _growth_rates(nodes: list[Row], lost_nodes: list[Row], unavailable: list[str
         rates[name] = [(text_at(row, "name"), tree_at(row, f"{name}_growth")) for row in rows]
         if silent_kinds and _highest_growth_rate(rates[name]):
             unavailable.append(
-                f"Growth of {_words(name)} covers only {min(reporting_kinds)}s: no {min(silent_kinds)} reports this figure."
+                f"Growth of {_label(name)} covers only {min(reporting_kinds)}s: "
+                f"no {min(silent_kinds)} reports this figure."
             )
     return rates
 

@@ -76,10 +76,10 @@ def _collect_texts(value: object, texts: list[str]) -> None:
 
 def collect_secrets(task_vars: t.Mapping[str, object], template: t.Callable[[object], object]) -> Secrets:
     """Return the secrets in a task's variables, in the variables of every host, and in the controller's environment."""
-    return Secrets({*find_secret_values(task_vars, template), *_of_all_hosts(task_vars)}, _names(task_vars))
+    return Secrets({*find_secret_values(task_vars, template), *_secrets_of_all_hosts(task_vars)}, _names(task_vars))
 
 
-def _of_all_hosts(task_vars: t.Mapping[str, object]) -> t.Iterator[str]:
+def _secrets_of_all_hosts(task_vars: t.Mapping[str, object]) -> t.Iterator[str]:
     yield from find_secret_values(os.environ)
     hosts = _hostvars(task_vars)
     for host in hosts:
@@ -112,7 +112,7 @@ class SecretCollector:
     def __init__(self) -> None:
         self._values: set[str] = set()
         self._names: set[str] = set()
-        self._tasks: set[str] = set()
+        self._searched_task_ids: set[str] = set()
         self._secrets = Secrets()
 
     def learn(self, play: Play | None, result: CallbackTaskResult) -> None:
@@ -127,9 +127,9 @@ class SecretCollector:
         values = {*find_secret_values(variables, templar.template)}
         arguments = (result.result.get("invocation") or {}).get("module_args")
         values.update(find_secret_values(arguments if isinstance(arguments, dict) else {}))
-        if ansible_compat.task_id(result.task) not in self._tasks:
-            self._tasks.add(ansible_compat.task_id(result.task))
-            values.update(_of_all_hosts(variables))
+        if ansible_compat.task_id(result.task) not in self._searched_task_ids:
+            self._searched_task_ids.add(ansible_compat.task_id(result.task))
+            values.update(_secrets_of_all_hosts(variables))
             self._names |= _names(variables)
         if not values <= self._values:
             self._values |= values

@@ -30,9 +30,8 @@ def reply_totals(records: Iterable[Record]) -> Measurements:
     answered, checked, wrong_count = (
         sum(count_at(summary, key) or 0 for summary in summaries) for key in ("answered", "checked", "wrong")
     )
-    examples = list(dict.fromkeys(text for summary in summaries for text in texts_at(summary, "examples")))[
-        :MAX_EXAMPLES
-    ]
+    distinct_examples = dict.fromkeys(text for summary in summaries for text in texts_at(summary, "examples"))
+    examples = list(distinct_examples)[:MAX_EXAMPLES]
     coverage = f"{checked} checked" if checked == answered else f"{checked} of {answered} checked"
     wrong_figure = {
         "value": wrong_count,

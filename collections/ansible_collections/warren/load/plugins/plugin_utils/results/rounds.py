@@ -62,7 +62,7 @@ def merge_rounds(results: t.Sequence[Record]) -> Record:
     ]
     return {
         **records[-1],
-        "measurements": _measurements([record["measurements"] for record in records]),
+        "measurements": _merge_measurements([record["measurements"] for record in records]),
         "stopped": "; ".join(early_stops),
         "problems": _prefix_with_round([record.get("problems") or [] for record in records]),
         "retries": dict(sum((Counter(record.get("retries") or {}) for record in records), Counter()).most_common()),
@@ -81,14 +81,14 @@ def _prefix_with_round(sentences: list[list[str]]) -> list[str]:
     return numbered[:MAX_MESSAGES]
 
 
-def _measurements(rounds: list[Row]) -> Row:
+def _merge_measurements(rounds: list[Row]) -> Row:
     merged = dict(rounds[-1])
     if timestamp_keys := [name for name in TIMESTAMP_KEYS if name in merged]:
         merged["round_times"] = [{name: row[name] for name in timestamp_keys} for row in rounds]
     if _subtrees(rounds, "reads"):
         merged["reads"] = _merge_reads([tree_at(row, "reads") for row in rounds])
     if _subtrees(rounds, "delete_time"):
-        merged["delete_time"] = _worst(rounds, "delete_time")
+        merged["delete_time"] = _worst_distribution(rounds, "delete_time")
     if "orphans" in merged:  # a settle step's leftover counts are already cumulative, so do not add them up
         if fates := _subtrees(rounds, "fates"):
             merged["fates"] = fates[-1] | {"removed": _total(fates, "removed")}
@@ -99,12 +99,12 @@ def _measurements(rounds: list[Row]) -> Row:
         if name in ADDED:
             merged[name] = _total(rounds, name) if all(name in row for row in rounds) else None
         elif name in COUNTS:
-            merged[name] = _counted(rounds, name)
+            merged[name] = _summed_counts(rounds, name)
         elif name == "start_by_node":
             times = [(require(seconds), node) for row in _subtrees(rounds, name) for node, seconds in row.items()]
             merged[name] = {node: seconds for seconds, node in sorted(times)}  # keeps the longest time of each node
         elif name in SPREADS and _subtrees(rounds, name):
-            merged[name] = _worst(rounds, name)
+            merged[name] = _worst_distribution(rounds, name)
         elif name == "scheduler":
             merged[name] = _merge_ticks([tree_at(row, name) for row in rounds])
         elif name == "nodes_ready":
@@ -150,8 +150,8 @@ def _merge_reads(rounds: list[Row]) -> Row:
     """Merge the metrics of the reads that ran alongside writes, taking each statistic from its worst round."""
     merged = dict(max(rounds, key=lambda reads: _slowness_key(tree_at(reads, "response_time"))))
     for spread in ("response_time", "server_time"):
-        merged[spread] = _worst(rounds, spread)
-    merged["errors"] = _counted(rounds, "errors")
+        merged[spread] = _worst_distribution(rounds, spread)
+    merged["errors"] = _summed_counts(rounds, "errors")
     return merged | {name: _total(rounds, name) for name in ("calls", "ok", "error_count")}
 
 
@@ -162,7 +162,7 @@ def _merge_ticks(rounds: list[Row]) -> Row:
     return slowest | {name: worst_figure([tree_at(ticks, name) for ticks in rounds]) for name in duration_keys}
 
 
-def _worst(rounds: list[Row], spread: str) -> Row:
+def _worst_distribution(rounds: list[Row], spread: str) -> Row:
     """Return a distribution in which each statistic is that of its worst round."""
     statistics = dict.fromkeys(name for row in rounds for name in tree_at(row, spread))
     return {name: worst_figure([tree_at(row, f"{spread}.{name}") for row in rounds]) for name in statistics}
@@ -221,7 +221,7 @@ def _total(rounds: list[Row], name: str) -> float | None:
     return sum(values) if values else None
 
 
-def _counted(rounds: list[Row], name: str) -> dict[str, int]:
+def _summed_counts(rounds: list[Row], name: str) -> dict[str, int]:
     return dict(sum((Counter(counts_at(row, name)) for row in rounds), Counter()).most_common())
 
 

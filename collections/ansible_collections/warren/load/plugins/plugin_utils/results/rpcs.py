@@ -66,7 +66,8 @@ def _rows(caller: str, tables: list[Measurements], *, strict: bool) -> Iterable[
         if not answered_count + failed.total():
             continue
         if strict:
-            refused |= sum((_from_handler(tree_at(table, method)) for table in tables), Counter[str]())
+            refused |= sum((_handler_errors(tree_at(table, method)) for table in tables), Counter[str]())
+        has_p99 = has_enough_samples(answered_count, PERCENTILES["p99"])
         yield {
             "method": method,
             "caller": caller,
@@ -76,14 +77,12 @@ def _rows(caller: str, tables: list[Measurements], *, strict: bool) -> Iterable[
             "refused": refused.total(),
             "errors": dict([*refused.most_common(), *failed.most_common()]),
             "p50": _quantile(answered, PERCENTILES["p50"]),
-            "p99": _quantile(answered, PERCENTILES["p99"])
-            if has_enough_samples(answered_count, PERCENTILES["p99"])
-            else None,
+            "p99": _quantile(answered, PERCENTILES["p99"]) if has_p99 else None,
             "max": _quantile(answered, 1.0),
         }
 
 
-def _from_handler(counts: Measurements) -> Counter[str]:
+def _handler_errors(counts: Measurements) -> Counter[str]:
     if "from_handler" in counts:
         return Counter(counts_at(counts, "from_handler"))
     # The journals and the hollow workers' statistics of earlier releases have only the messages.

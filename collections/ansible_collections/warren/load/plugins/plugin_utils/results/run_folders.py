@@ -84,9 +84,8 @@ def runs_in(home: Path) -> list[str]:
         return []
     name_by_id: dict[str, str] = {}
     entries = ((*_time_and_id(folder), folder.name) for folder in folders if not folder.name.startswith("."))
-    for _time, identifier, name in sorted(
-        entries, key=lambda entry: (entry[0], entry[1], entry[1] != entry[2], entry[2])
-    ):
+    # Among the copies of a run, prefer the folder that is named after its id.
+    for _time, identifier, name in sorted(entries, key=lambda entry: (*entry[:2], entry[1] != entry[2], entry[2])):
         name_by_id.setdefault(identifier, name)
     return list(name_by_id.values())
 
@@ -106,13 +105,12 @@ def _time_and_id(folder: Path) -> tuple[str, str]:
             identifier, started = run_id(run), parse_timestamp(run.get("started"))
     if started and not RUN_ID.fullmatch(identifier):
         return f"{started.astimezone(datetime.UTC):%Y%m%d-%H%M%S}", identifier
-    return identifier[:15] if RUN_ID.fullmatch(
-        identifier
-    ) else "", identifier  # a run of unknown time never counts as the newest
+    start_time = identifier[:15] if RUN_ID.fullmatch(identifier) else ""  # "" sorts first, so it is never the newest
+    return start_time, identifier
 
 
 def series_folder(home: Path, name: str) -> Path:
-    """Return ``home / name``. For a link such as ``latest-ab``, that must be the newest such series.
+    """Return ``home / name``. If a name such as ``latest-ab`` is not a link, return the newest such series instead.
 
     An artifact store turns the link into a copy, which later series do not replace.
     """

@@ -92,14 +92,17 @@ class Run(t.NamedTuple):
 
 
 def _share(times: int, chances: int, noun: str, predicate: str) -> Sighting | None:
+    """Return a sighting such as "3 of 10 records stayed", or None if there were no chances."""
     return Sighting(times, chances, f"{times} of {pluralize(chances, noun)} {predicate}") if chances else None
 
 
 def _only_seen(times: int, noun: str, predicate: str) -> Sighting | None:
+    """Return a sighting if the defect showed, or else None: this evidence cannot prove that it is absent."""
     return Sighting(times, times, f"{pluralize(times, noun)} {predicate}") if times else None
 
 
 def _placed_by_node(run: Run) -> list[int]:
+    """Return the number of new replicas on each node that got any."""
     if counts := counts_at(run.measurements, "defect_signs.first_replicas"):
         return list(counts.values())
     # A crash or overload can prevent the checks, and a journal of release 0.6 has only their totals.
@@ -126,19 +129,12 @@ def _placement(run: Run) -> Sighting | None:
     chance = chance_of_crowding(counts, workers)
     if chance <= CROWDED:
         crowded_counts = [count for count in counts if count > placed / workers]
-        return _share(
-            sum(crowded_counts),
-            placed,
-            "container",
-            f"on {len(crowded_counts) if crowded_counts[1:] else 'one'} of {workers} nodes",
-        )
+        node_count = len(crowded_counts) if crowded_counts[1:] else "one"
+        return _share(sum(crowded_counts), placed, "container", f"on {node_count} of {workers} nodes")
     # v1.6.0 also fills two nodes evenly, one after the other, if the first goes down.
     services_are_spread = 0 < services <= 3 * spread
-    return (
-        Sighting(0, placed, f"{placed} containers on {len(counts)} nodes")
-        if services_are_spread and chance >= EVEN
-        else None
-    )
+    is_even = services_are_spread and chance >= EVEN
+    return Sighting(0, placed, f"{placed} containers on {len(counts)} nodes") if is_even else None
 
 
 def _heartbeats(run: Run) -> Sighting | None:
@@ -156,9 +152,8 @@ def _heartbeats(run: Run) -> Sighting | None:
     sighting = _share(min(commits - other_commits, reports), reports, "unchanged report", "made a commit")
     if commits - max_other_commits >= reports / 4:
         return sighting
-    if (
-        run.trouble and commits - max_other_commits >= containers / 2
-    ):  # the defect's own overload keeps reports from being committed
+    # The defect's own overload keeps reports from being committed.
+    if run.trouble and commits - max_other_commits >= containers / 2:
         return run.at_usual_pace(sighting)
     reports_in_full = run.real_workers or text_at(run.measurements, "hollow.mode") == "full"
     reports_arrived = run.total("defect_signs.heartbeats.acknowledged") or (reports_in_full and run.undisturbed)
@@ -264,6 +259,7 @@ def _reply_size(run: Run) -> Sighting | None:
 
 
 def _exempt_stops(run: Run, defect: known.Defect) -> tuple[int, int]:
+    """Return (not stopped, observed): the counts of the retired containers that ``defect`` exempts."""
     return run.total(f"retired.exempt.{defect.id}.not_stopped"), run.total(f"retired.exempt.{defect.id}.observed")
 
 
@@ -372,10 +368,8 @@ def _failover(run: Run) -> Sighting | None:
     """Seen if real workers stayed down after a leader change. Absent if all reached the new leader after a kill."""
     total_lost = workers = 0
     for episode, kind, _held in _manager_faults(run) if run.real_workers else ():
-        workers_lost, return_times = (
-            episode.total("loss.workers") - episode.total("loss.ready_end"),
-            tree_at(episode.measurements, "recovery.back"),
-        )
+        workers_lost = episode.total("loss.workers") - episode.total("loss.ready_end")
+        return_times = tree_at(episode.measurements, "recovery.back")
         # A hybrid manager's worker goes down with it. A manager that comes back may forward the workers' calls.
         workers_lost -= text_at(episode.measurements, "failover.was") in return_times and workers_lost > 0
         followed = kind in FATAL and return_times and all(return_times.values())

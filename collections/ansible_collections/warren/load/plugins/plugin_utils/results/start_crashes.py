@@ -46,10 +46,10 @@ def distinct(measurements: object) -> list[Crash]:
     by_stack: dict[tuple[object, ...], list[Crash]] = {}
     for crash in recorded(measurements):
         by_stack.setdefault(tuple(crash["stack"]) or (crash["code"],), []).append(crash)
-    return [{**group[0], "node": _nodes(group)} for group in by_stack.values()]
+    return [{**group[0], "node": _node_names_text(group)} for group in by_stack.values()]
 
 
-def _nodes(crashes: Sequence[Crash]) -> str:
+def _node_names_text(crashes: Sequence[Crash]) -> str:
     names = sorted(crash["node"] for crash in crashes)
     return truncate_list(names, 2) if len(names) > 3 else all_of(names)
 
@@ -63,6 +63,7 @@ def title(crash: Crash) -> str:
 
 
 def frames(stack: Sequence[str]) -> list[str]:
+    """Return the lines "in …" and "called by …" for a stack, whose first entry is the message."""
     return [f"{'called by' if depth else 'in'} {frame}" for depth, frame in enumerate(stack[1:])]
 
 

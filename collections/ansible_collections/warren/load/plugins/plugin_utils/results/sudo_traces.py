@@ -38,7 +38,7 @@ def prevent() -> None:
     atexit.register(_hand_over_traces)  # for an interrupted run, and for programs that ignore the environment
 
 
-def _leave_kept_home() -> None:
+def _protect_callers_home() -> None:
     """`sudo -E`, and sudo on macOS, keep HOME. If root owned ~/.ansible, the caller's Ansible could no longer start."""
     home, root_home = Path(os.path.expanduser("~")), os.path.expanduser("~root")
     with contextlib.suppress(OSError):
@@ -52,7 +52,7 @@ def _leave_kept_home() -> None:
 
 
 def _hand_over_traces() -> None:
-    _leave_kept_home()
+    _protect_callers_home()
     # Ansible imports much before it loads the collection, and earlier releases wrote bytecode all the time.
     trees = [COLLECTION, str(Path(constants.__file__).parents[1]), *constants.DEFAULT_CALLBACK_PLUGIN_PATH]
     trees += map(sysconfig.get_path, ("stdlib", "purelib", "platlib"))

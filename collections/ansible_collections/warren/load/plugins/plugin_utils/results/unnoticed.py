@@ -53,9 +53,8 @@ def notice_metrics(
             margin = HEARTBEAT / container_exit.speed_up
             silences = [(at - margin, at + margin) for at in container_exit.missed_heartbeats]
             silences += [(since, until or math.inf) for since, until in reported["silences"].get(node, ())]
-            if _in_contact(container_exit.at + uncertainty, last_running or 0.0, silences) > max(
-                MIN_TIMEOUT, TIMEOUT / container_exit.speed_up
-            ):
+            timeout = max(MIN_TIMEOUT, TIMEOUT / container_exit.speed_up)
+            if _in_contact(container_exit.at + uncertainty, last_running or 0.0, silences) > timeout:
                 unnoticed += 1
             elif recorded_end is not None and container_exit.at - uncertainty <= recorded_end:
                 noticed += 1

@@ -63,9 +63,8 @@ def costs(resources: Measurements) -> Measurements:
     highest: Measurements = {}
     for kind, (name, path) in itertools.product(("manager", "worker"), paths.items()):
         process_costs = [cost for row in rows_at(resources, f"{kind}s") if (cost := tree_at(row, path))]
-        highest |= (
-            {f"{kind}_{name}": max(process_costs, key=lambda cost: value_at(cost) or 0.0)} if process_costs else {}
-        )
+        if process_costs:
+            highest[f"{kind}_{name}"] = max(process_costs, key=lambda cost: value_at(cost) or 0.0)
     return highest
 
 
@@ -81,7 +80,10 @@ def find_waste(
         cpu, start = _series(row, "cpu"), began or 0.0
         if cpu and not row["restarts"]:
             work = _work(row, measurements, max(0.0, cpu[-1][0] - start), fixed)
-            for cost_name, used, allowed, unit in (*_cpu(row, cpu, start, work), *_disk_and_log(row, start, work)):
+            for cost_name, used, allowed, unit in (
+                *_cpu_costs(row, cpu, start, work),
+                *_disk_and_log_costs(row, start, work),
+            ):
                 if used > allowed:
                     amounts = {"used": number(used, unit), "allowed": number(allowed, unit)}
                     counts = {name: round(amount) for name, amount in work._asdict().items()}
@@ -116,8 +118,8 @@ def _work(row: Measurements, measurements: Measurements, seconds: float, fixed: 
     return _Work(sum(calls.values()), listed_records, commit_count, services + containers)
 
 
-def _cpu(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
-    """Yield the CPU use before the load, and what the load added to it. Both are in percent of a core."""
+def _cpu_costs(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
+    """Yield (name, used, allowed, unit) for the CPU use before and during the load, in percent of a core."""
     split = max(1, bisect.bisect(cpu, (start, 0.0)))
     idle_rate, load_rate = _rate(cpu[:split]), _rate(cpu[split - 1 :])
     if idle_rate is not None:
@@ -147,7 +149,8 @@ def _rate(points: Series) -> float | None:
     return (points[-1][1] - points[0][1]) / seconds if seconds >= MIN_SECONDS else None
 
 
-def _disk_and_log(row: Measurements, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
+def _disk_and_log_costs(row: Measurements, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
+    """Yield (name, used, allowed, unit) for the growth of the data folder, the bytes written and the log."""
     if (growth_mb := value_at(row, "disk.folder_growth")) is not None:
         yield "folder_growth", growth_mb, (FOLDER_SLACK + work.commits * FOLDER_PER_COMMIT) / MB, "MB"
     if (written_mb := value_at(row, "disk.written")) is not None:

@@ -15,8 +15,8 @@ from .measurement import count_at, counts_at, text_at, texts_at, tree_at
 from .model import Measurements
 
 WINDOW = 1.0  # a write counts as at risk if it was acknowledged at most this many seconds before the fault
-_DEFECTS = ("lost", "undeleted", "doubled", "resurrected", "broken")
-_SENT = ("acknowledged", "refused", "ambiguous", "deletes")
+_DEFECT_COUNTS = ("lost", "undeleted", "doubled", "resurrected", "broken")
+_SENT_COUNTS = ("acknowledged", "refused", "ambiguous", "deletes")
 
 
 class AtRisk(t.NamedTuple):
@@ -38,12 +38,12 @@ def combine(load: Measurements | None, faults: Sequence[AtRisk]) -> Measurements
         for fault in faults
         for start in fault.starts
     ]
-    canaries = _totals(fault_canaries, (*_SENT, *_DEFECTS))
+    canaries = _totals(fault_canaries, (*_SENT_COUNTS, *_DEFECT_COUNTS))
     for name in ("lost_by", "undeleted_by"):
         canaries[name] = dict(sum((Counter(counts_at(part, name)) for part in fault_canaries), Counter[str]()))
     combined = {
         **(load or {}),
-        **_totals([load or {}, *fault_canaries], _DEFECTS),
+        **_totals([load or {}, *fault_canaries], _DEFECT_COUNTS),
         "canaries": canaries,
         "last_second": last_second,
     }

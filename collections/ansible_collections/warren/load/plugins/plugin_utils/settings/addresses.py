@@ -87,15 +87,13 @@ def _node_address(surroundings: Surroundings, host: str) -> str:
     if configured := variables.get("warren_load_node_address"):
         return str(configured)
     name = str(variables.get("ansible_host") or host)
+    generator = next(iter(surroundings.groups.get("generators", ())), "localhost")
     # Another generator may know a name that this machine does not, and a forwarded SSH port says nothing about the API.
-    if _is_ip(name) or not is_controller(
-        surroundings, next(iter(surroundings.groups.get("generators", ())), "localhost")
-    ):
+    if _is_ip(name) or not is_controller(surroundings, generator):
         return name
     resolved_name = surroundings.real_name(name, variables)
-    return (
-        name if LOOPBACK.match(f"[{resolved_name}]" if ":" in resolved_name else f"{resolved_name}:") else resolved_name
-    )
+    is_loopback = LOOPBACK.match(f"[{resolved_name}]" if ":" in resolved_name else f"{resolved_name}:")
+    return name if is_loopback else resolved_name
 
 
 def _is_address(text: str) -> bool:

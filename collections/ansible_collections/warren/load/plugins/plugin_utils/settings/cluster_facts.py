@@ -223,10 +223,8 @@ def _connection(cluster: Cluster) -> ApiSettings:
     # Make TLS paths on the controller absolute, because modules run in the playbook's folder and not in the user's.
     path_context = cluster.around if inventory.is_controller(cluster.around, cluster.generator) else None
     ca_file = path_setting(public, path_context, "ca_file")
-    cert_file, key_file = (
-        path_setting(public, path_context, "client_cert_file"),
-        path_setting(public, path_context, "client_key_file"),
-    )
+    cert_file = path_setting(public, path_context, "client_cert_file")
+    key_file = path_setting(public, path_context, "client_key_file")
     if cluster.tls != "plaintext" and cluster.hosts:
         folder = cluster.dir_on(cluster.generator)
         # Keep the files in the controller's folder, so that hollow workers in other namespaces can read them.
@@ -339,12 +337,8 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
 def node_flags(facts: Settings) -> dict[str, list[str]]:
     """Return the command-line flags that the settings add for a simulated manager and for hollow workers."""
     shared_flags = ["--dialect", facts["dialect"], "--clock-factor", f"{facts['clock_factor']}"]
-    manager_flags = [
-        *(["--manager-only"] if facts["dialect"] == "containers" else []),
-        *shared_flags,
-        "--costs",
-        facts["costs"],
-    ]
+    manager_flags = ["--manager-only"] if facts["dialect"] == "containers" else []
+    manager_flags += [*shared_flags, "--costs", facts["costs"]]
     manager_flags += [word for name in facts["defects"] for word in ("--defect", name)]
     manager_flags += [word for name in facts["repairs"] if name not in OF_HOLLOW_WORKERS for word in ("--repair", name)]
     hollow_flags = [*shared_flags, "--heartbeats", facts["heartbeats"], "--server-name", facts["tls_name"]]

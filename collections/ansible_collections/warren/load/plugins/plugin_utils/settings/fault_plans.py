@@ -78,13 +78,10 @@ def fault_plan(
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
     clock_factor = public.get("clock_factor")
     if kind in UNRESPONSIVE_KINDS and kind not in (*FATAL, *RESTARTING) and public.given("fault_seconds") is None:
-        seconds = (
-            DEFAULT_OUTAGE / clock_factor
-            if role == "worker"
-            else NODE_DOWN_WITHIN / clock_factor
-            if is_only_manager
-            else seconds
-        )
+        if role == "worker":
+            seconds = DEFAULT_OUTAGE / clock_factor
+        elif is_only_manager:
+            seconds = NODE_DOWN_WITHIN / clock_factor
     delay = public.get("fault_after", DEFAULT_DELAYS[role])
     anyway = public.get("fault_anyway")
     # Repeated faults start `seconds` apart. Each lasts that long, except for a kill, which is instantaneous.
@@ -136,7 +133,7 @@ def fault_plan(
 
 
 def _fitting_rate(services: int, fault_end: float) -> float:
-    """Return a rate at which the creates outlast a fault that ends after ``fault_end`` seconds. The first is sent at 0."""
+    """Return a rate at which the creates outlast a fault that ends ``fault_end`` seconds after the first create."""
     return min(services / (fault_end + MARGIN), max(1, services - 1) / (fault_end + MIN_MARGIN))
 
 
@@ -330,6 +327,7 @@ def generator_host_errors(fault: FaultPlan, generator: str) -> t.Iterator[str]:
 
 
 def _refusals(role: str, kind: str, node_count: int, count: int, why_one_manager: str) -> t.Iterator[str]:
+    """Yield an error if the fault would leave too few workers or managers for the cluster to recover."""
     if role == "worker":
         if node_count <= count:
             yield (

@@ -62,19 +62,19 @@ def cluster_dir(public: Public, surroundings: Surroundings, cluster: str) -> str
 
 
 def state_dir(public: Public, surroundings: Surroundings) -> str:
+    """Return the path of the state folder on the current host."""
     configured_path = public.get("state_dir")
     host_vars = surroundings.variables_of(surroundings.host)
-    if not surroundings.local and host_vars.get(
-        SANDBOX_RANGE
-    ):  # this folder goes with the host, so that nothing is left
-        return state_folder.NAMESPACE_STATE_DIR
+    if not surroundings.local and host_vars.get(SANDBOX_RANGE):
+        return state_folder.NAMESPACE_STATE_DIR  # this folder goes with the host, so that nothing is left
     if configured_path and not surroundings.local:
         if configured_path.partition("/")[0] == "~" and host_vars.get("ansible_connection") != NETNS_CONNECTION:
             # Fall back to /root, because the `login` module reports no home directory when the login user is root.
             configured_path = str(login_of(host_vars).get("home") or "/root") + configured_path[1:]
         # Use one subfolder per machine, because network namespaces and NFS hosts share the folder.
         # The subfolder's name must have no colons, because colons separate the entries of PYTHONPATH.
-        return f"{absolute_path(surroundings, configured_path)}/{machine_id(host_vars, surroundings.host).replace(':', '-')}"
+        subfolder = machine_id(host_vars, surroundings.host).replace(":", "-")
+        return f"{absolute_path(surroundings, configured_path)}/{subfolder}"
     if configured_path:
         return absolute_path(surroundings, configured_path)
     if not surroundings.local and host_vars.get("ansible_connection") == NETNS_CONNECTION:
@@ -96,10 +96,8 @@ def home_state_dir(environment: t.Mapping[str, str]) -> str:
 
 def _has_own_state_home(surroundings: Surroundings) -> bool:
     """Return whether root has an XDG_STATE_HOME of its own. Using the `sudo -E` caller's would lock them out."""
-    state_home, caller_uid = (
-        surroundings.environment.get("XDG_STATE_HOME"),
-        surroundings.environment.get("SUDO_UID", "0"),
-    )
+    state_home = surroundings.environment.get("XDG_STATE_HOME")
+    caller_uid = surroundings.environment.get("SUDO_UID", "0")
     if not state_home or caller_uid == "0":
         return bool(state_home)
     return str(nearest_owner(absolute_path(surroundings, state_home))[1]) != caller_uid
@@ -116,8 +114,8 @@ def nearest_owner(path: str) -> tuple[str, int]:
 def path_setting(public: Public, surroundings: Surroundings | None, name: TextName) -> str:
     """Return a path setting as an absolute path.
 
-    ``surroundings`` provides the controller's home and working folders. For a path on a remote host, pass None, and the path
-    is returned unchanged.
+    ``surroundings`` provides the controller's home and working folders. For a path on a remote host, pass None, and
+    the path is returned unchanged.
     """
     configured_path = public.get(name)
     return absolute_path(surroundings, configured_path) if configured_path and surroundings else configured_path

@@ -26,13 +26,13 @@ from .declarations import PER_HOST, PREFIX, SHORT_NAMES
 from .public_variables import host_settings
 from .unused import USED
 
-_OFF = {"resume": "", "confirm": "false", "wipe": "false", "orphans": ""}
-RISKY = frozenset(_OFF)  # another command never inherits these
+_OFF_VALUES = {"resume": "", "confirm": "false", "wipe": "false", "orphans": ""}
+RISKY = frozenset(_OFF_VALUES)  # another command never inherits these
 _TEMPLATE = re.compile(r"\{[{%].*?[%}]\}")
 _SHORT_NUMBER = re.compile(r"v?\d{1,3}(\.\d{1,3}){0,2}")
 _SELECTORS = tuple(PREFIX + name for name in ("cluster", "state_dir", "endpoint"))
 # settings.yml sets `sandbox` by itself, and -e would give one host's value to all hosts.
-_OF_A_NEW_CLUSTER = sorted(set(USED["cluster-up"]) - RISKY - PER_HOST - {"sandbox"})
+_NEW_CLUSTER_SETTINGS = sorted(set(USED["cluster-up"]) - RISKY - PER_HOST - {"sandbox"})
 _selected_by_play: dict[str, object] = {}  # for the current task, which Ansible runs in a process of its own
 
 
@@ -45,7 +45,9 @@ def remember_cluster(variables: Variables, templar: Templar, loader: DataLoader)
 def set_by_play(variables: Variables, templar: Templar, loader: DataLoader) -> dict[str, object]:
     """Return the variables with which a task's play describes its cluster, unless -e overrides them."""
     magic, typed_settings = magic_variables(variables), set(map(setting_of, load_extra_vars(loader)))
-    names = [PREFIX + name for name in _OF_A_NEW_CLUSTER if PREFIX + name in variables and name not in typed_settings]
+    names = [
+        PREFIX + name for name in _NEW_CLUSTER_SETTINGS if PREFIX + name in variables and name not in typed_settings
+    ]
     if not (names and "hostvars" in magic):
         return {}
     inventory_vars = inventory_variables(magic["hostvars"], magic.get("inventory_hostname", "localhost"))
@@ -89,7 +91,7 @@ def with_only(command: shell.Command, settings: Collection[str]) -> shell.Comman
         for name, value in command.variables.items()
         if setting_of(name) in settings or name.startswith(("ansible_", "@"))
     }
-    already_off = (name for name, value in command.variables.items() if value in _OFF.values())
+    already_off = (name for name, value in command.variables.items() if value in _OFF_VALUES.values())
     off_switches = switched_off([*names_in_files(kept_vars), *already_off])
     kept_vars = {name: value for name, value in kept_vars.items() if name not in off_switches} | off_switches
     return dataclasses.replace(command, variables=referenced(kept_vars, command.variables) | kept_vars)
@@ -97,7 +99,7 @@ def with_only(command: shell.Command, settings: Collection[str]) -> shell.Comman
 
 def switched_off(names: Iterable[str]) -> dict[str, object]:
     """Return the variables that override the risky settings among these names."""
-    return {name: _OFF[setting_of(name)] for name in sorted(names) if setting_of(name) in RISKY}
+    return {name: _OFF_VALUES[setting_of(name)] for name in sorted(names) if setting_of(name) in RISKY}
 
 
 def referenced(kept_vars: Mapping[str, object], all_vars: Mapping[str, object]) -> dict[str, object]:

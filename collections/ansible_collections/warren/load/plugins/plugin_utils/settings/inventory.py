@@ -130,10 +130,8 @@ def login_errors(surroundings: Surroundings, hosts: t.Iterable[str]) -> t.Iterat
         host_vars = surroundings.variables_of(host)
         reason = str(login_of(host_vars).get("refused") or "")
         if reason:
-            user, become_user = (
-                host_vars.get("ansible_user") or "the user who logs in",
-                host_vars.get("ansible_become_user") or "root",
-            )
+            user = host_vars.get("ansible_user") or "the user who logs in"
+            become_user = host_vars.get("ansible_become_user") or "root"
             hosts_by_refusal.setdefault((str(user), str(become_user), reason), []).append(host)
     for (user, become_user, reason), names in hosts_by_refusal.items():
         yield f"On {abbreviate_names(names)}, {user} cannot become {become_user} ({reason}): {remedy_for(reason)}."

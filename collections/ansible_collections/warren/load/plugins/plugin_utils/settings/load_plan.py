@@ -96,10 +96,8 @@ def _kinds(cluster: Cluster) -> list[Kind]:
     image = public.get("image", ARCHIVE_IMAGE if public.get("image_archive") or cluster.wants_real else None)
     if cluster.workers and (name_error := image_name_error(image)):
         public.errors.append(name_error)
-    replicas, path = (
-        public.get("replicas", cluster.scale["replicas"]),
-        path_setting(public, surroundings, "services_file"),
-    )
+    replicas = public.get("replicas", cluster.scale["replicas"])
+    path = path_setting(public, surroundings, "services_file")
     if not path:
         return [Kind(image, replicas)]
     try:

@@ -43,10 +43,8 @@ def wrong_prefixes(variables: Iterable[str], used_settings: Collection[str]) -> 
         for prefix_length in (1, 2):
             close_prefix = closest("".join(words[:prefix_length]), ["warrenload"], 0.88)
             if close_prefix and (name := closest("_".join(words[prefix_length:]), SETTINGS, 0.8)):
-                yield Problem(
-                    f"There is no variable {variable}: {name_hint('_'.join(words[prefix_length:]))}",
-                    name in used_settings,
-                )
+                hint = name_hint("_".join(words[prefix_length:]))
+                yield Problem(f"There is no variable {variable}: {hint}", name in used_settings)
                 break
 
 
@@ -101,7 +99,8 @@ def ineffective_settings(typed: Mapping[str, object]) -> Iterator[Problem]:
             yield Problem(f"{variable} is empty, which counts as not given.")
         elif typed.get(full_name) not in EMPTY and str(typed[full_name]) != str(typed[variable]):
             yield Problem(
-                f"{variable} has no effect: {full_name} is also given with -e, and takes precedence. Give only one of them."
+                f"{variable} has no effect: {full_name} is also given with -e, and takes precedence. "
+                "Give only one of them."
             )
 
 

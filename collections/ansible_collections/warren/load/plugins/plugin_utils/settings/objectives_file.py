@@ -69,7 +69,8 @@ def unused_change_warnings(changes: list[Row], merged: list[Row], scale: str, sc
         if row.get("disabled"):
             problem = "is disabled, so its other keys have no effect"
         elif isinstance(scenarios := row.get("scenarios"), list) and scenarios and scenario not in scenarios:
-            problem = f"has no effect: it is judged only in {', '.join(map(str, scenarios))}, and this run is judged as {scenario}"
+            scenario_names = ", ".join(map(str, scenarios))
+            problem = f"has no effect: it is judged only in {scenario_names}, and this run is judged as {scenario}"
         elif isinstance(scales, dict) and (other_scales := [name for name in scales if name != scale]):
             problem = (
                 f"has limits for scale {', '.join(other_scales)}, which have no effect: this run has scale {scale}"

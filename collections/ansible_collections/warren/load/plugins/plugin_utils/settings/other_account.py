@@ -45,88 +45,89 @@ def host_problems(public: Public) -> Iterator[Problem]:
     """Report namespace hosts, which an ordinary user cannot even list."""
     netns = public.get("provider") == "netns" and not public.get("endpoint")
     if netns and _is_private_to_root(public.get("netns_directory")):
-        yield Problem(f"The namespace hosts belong to root, so use sudo: {_for(0, command_line.repeated())}", True)
+        yield Problem(
+            f"The namespace hosts belong to root, so use sudo: {_command_as(0, command_line.repeated())}", True
+        )
 
 
 def journal_warnings(work_dir: str) -> list[str]:
     """Return a warning if only root can read the folder that a killed run left on this machine."""
     if not _is_private_to_root(folders.nearest_owner(os.path.abspath(work_dir))[0]):
         return []
-    return [f"The run's journal belongs to root, so use sudo for a full report: {_for(0, command_line.repeated())}"]
+    return [
+        f"The run's journal belongs to root, so use sudo for a full report: {_command_as(0, command_line.repeated())}"
+    ]
 
 
-def cluster_problems(playbook: str, public: Public, cluster: Settings, account_uid: int) -> Iterator[Problem]:
+def cluster_problems(playbook: str, public: Public, cluster: Settings, their_uid: int) -> Iterator[Problem]:
     """Report a cluster that the other account runs, or else a folder that it owns at the path that we need."""
     our_folder = cluster["controller_dir"]
     # Any account can test a cluster that is not a sandbox, but only the owner of its nodes can stop them.
-    if (cluster["_embedded"] or playbook in STOPPING) and (their_folder := _their_folder(public, cluster, account_uid)):
+    if (cluster["_embedded"] or playbook in STOPPING) and (their_folder := _their_folder(public, cluster, their_uid)):
         # If both accounts run one, each must still be able to use and stop its own.
         both_run = cluster["_network"]["running"] or our_folder in _running_folders(cluster, os.geteuid())
         # A start under sudo may need root, and ab and qualify need new clusters: the other account could not run these.
-        must_stop = both_run or playbook in ("ab", "qualify") or (playbook in STARTING and account_uid != 0)
+        must_stop = both_run or playbook in ("ab", "qualify") or (playbook in STARTING and their_uid != 0)
         command = follow_up("cluster-down") if must_stop else command_line.repeated()
-        if cluster["_embedded"] and os.path.dirname(their_folder) != _state_dirs(public, account_uid)[0]:
+        if cluster["_embedded"] and os.path.dirname(their_folder) != _state_dirs(public, their_uid)[0]:
             command = command.setting(warren_load_state_dir=os.path.dirname(their_folder))
-        noun, owner = "sandbox" if cluster["_embedded"] else "cluster", state_folder.user_name(account_uid)
+        noun, owner = "sandbox" if cluster["_embedded"] else "cluster", state_folder.user_name(their_uid)
         if both_run:
             text = f"This playbook leaves alone a second {noun}, which runs as {owner}; to stop it"
         else:
-            text = f"The {noun} runs as {owner}, so {'stop it first' if must_stop else _switch(account_uid)}"
-        yield Problem(f"{text}: {_for(account_uid, command)}", not both_run)
+            text = f"The {noun} runs as {owner}, so {'stop it first' if must_stop else _switch_advice(their_uid)}"
+        yield Problem(f"{text}: {_command_as(their_uid, command)}", not both_run)
         return
     nearest_path, owner_uid = folders.nearest_owner(our_folder)
     is_taken = (
         nearest_path == our_folder and state_folder.created_by_us(nearest_path)
-        if account_uid
+        if their_uid
         else _is_private_to_root(nearest_path)
     )
-    if is_taken and owner_uid == account_uid and nearest_path in (our_folder, os.path.dirname(our_folder)):
-        remedy = _folder_remedy(playbook, public, cluster, account_uid)
-        yield Problem(f"{nearest_path} belongs to {state_folder.user_name(account_uid)}, so {remedy}", True)
+    if is_taken and owner_uid == their_uid and nearest_path in (our_folder, os.path.dirname(our_folder)):
+        remedy = _folder_remedy(playbook, public, cluster, their_uid)
+        yield Problem(f"{nearest_path} belongs to {state_folder.user_name(their_uid)}, so {remedy}", True)
 
 
-def _folder_remedy(playbook: str, public: Public, cluster: Settings, account_uid: int) -> str:
-    if not (public.get("state_dir") or account_uid):
+def _folder_remedy(playbook: str, public: Public, cluster: Settings, their_uid: int) -> str:
+    if not (public.get("state_dir") or their_uid):
         state_dir = os.path.dirname(cluster["controller_dir"])
         return f"take it back: {shell.program('chown', '-R', str(os.geteuid()), state_dir, sudo=True)}"
     if cluster["_embedded"] and playbook in STARTING:
         default_dir = folders.controller_state_dir(Public({}), os.environ)
         return f"use this account's state folder: {command_line.with_settings(warren_load_state_dir=default_dir)}"
-    return f"{_switch(account_uid)}: {_for(account_uid, command_line.repeated())}"
+    return f"{_switch_advice(their_uid)}: {_command_as(their_uid, command_line.repeated())}"
 
 
-def _their_folder(public: Public, cluster: Settings, account_uid: int) -> str:
+def _their_folder(public: Public, cluster: Settings, their_uid: int) -> str:
     """Return the folder in which the other account runs this cluster, or ""."""
-    running_folders, name = _running_folders(cluster, account_uid), cluster["name"]
-    candidates = [f"{state_dir}/{name}" for state_dir in _state_dirs(public, account_uid)]
-    if account_uid and not public.get("state_dir"):  # sudo hides the caller's HOME and XDG_STATE_HOME
+    running_folders, name = _running_folders(cluster, their_uid), cluster["name"]
+    candidates = [f"{state_dir}/{name}" for state_dir in _state_dirs(public, their_uid)]
+    if their_uid and not public.get("state_dir"):  # sudo hides the caller's HOME and XDG_STATE_HOME
         candidates += sorted(
             folder for folder in running_folders if folder.endswith(f"/warren-load/{name}") and folder.isprintable()
         )
     for folder in candidates:
-        has_nodes = folder in running_folders or (account_uid == 0 and has_network(folder))
+        has_nodes = folder in running_folders or (their_uid == 0 and has_network(folder))
         # Root's nodes in a folder of ours were started with `become`, which also stops them.
         if has_nodes and folders.nearest_owner(folder) != (folder, os.geteuid()):
             return folder
     return ""
 
 
-def _state_dirs(public: Public, account_uid: int) -> list[str]:
+def _state_dirs(public: Public, their_uid: int) -> list[str]:
     """Return the state folders that this command could have under the other account, the usual one first.
 
     sudo may or may not keep HOME and XDG_STATE_HOME, and earlier releases used both for root too.
     """
     homes = [os.path.expanduser("~")]
     with contextlib.suppress(KeyError, OverflowError):
-        homes.insert(0, pwd.getpwuid(account_uid).pw_dir)
+        homes.insert(0, pwd.getpwuid(their_uid).pw_dir)
     defaults = [former_state.ROOT_STATE_DIR]
-    if account_uid == 0:
+    if their_uid == 0:
         defaults.insert(0, state_folder.ROOT_STATE_DIR)
-    paths = (
-        [configured_dir]
-        if (configured_dir := public.get("state_dir"))
-        else [*defaults, folders.home_state_dir(os.environ)]
-    )
+    configured_dir = public.get("state_dir")
+    paths = [configured_dir] if configured_dir else [*defaults, folders.home_state_dir(os.environ)]
     expanded = (home + path[1:] if path.partition("/")[0] == "~" else path for path in paths for home in homes)
     return [os.path.abspath(os.path.expanduser(path)) for path in expanded]
 
@@ -152,6 +153,7 @@ def _belongs_to(pid: int, uid: int) -> bool:
 
 
 def _login(pid: int) -> int:
+    """Return the uid of the user who logged in to a process's session, or NO_LOGIN."""
     return int(process_table.read_text(f"{process_table.PROC}/{pid}/loginuid") or NO_LOGIN)
 
 
@@ -167,13 +169,13 @@ def _is_private_to_root(folder: str) -> bool:
     return os.path.isdir(folder) and folders.nearest_owner(folder)[1] == 0 and not os.access(folder, os.X_OK)
 
 
-def _switch(account_uid: int) -> str:
-    if account_uid == 0:
+def _switch_advice(their_uid: int) -> str:
+    if their_uid == 0:
         return "use sudo"
     return "run the playbook as that user" if shell.shell().root else "leave out sudo"
 
 
-def _for(uid: int, command: shell.Command) -> str:
+def _command_as(uid: int, command: shell.Command) -> str:
     """Return the line that runs a command as an account. After `sudo -i`, leaving out sudo would not do."""
     user = os.environ.get("SUDO_USER", f"#{uid}") if uid and shell.shell().root else ""
     return command.text(sudo=uid == 0, user=user)

@@ -28,13 +28,11 @@ def samplers(cluster: Cluster) -> list[Sampler]:
     folders: dict[str, str] = {}  # the cluster's folder on each machine
 
     def variables(host: str) -> Variables:
-        return (
-            surroundings.host_vars.get(host, {})
-            if host in surroundings.groups.get("all", surroundings.host_vars)
-            else {}
-        )
+        in_inventory = host in surroundings.groups.get("all", surroundings.host_vars)
+        return surroundings.host_vars.get(host, {}) if in_inventory else {}
 
     def machine(host: str) -> tuple[Sampler, str]:
+        """Return (sampler, cluster folder) of a host's machine. The first call for a machine adds its sampler."""
         key = "local" if is_controller(surroundings, host) else machine_id(variables(host), host)
         if key not in machines:
             folders[key] = cluster.dir_on(host)
@@ -109,13 +107,8 @@ def read_only_samplers(cluster: Cluster) -> list[Sampler]:
         *(f"{ip}:{port}" for ip in (ANY_HOST, "127.0.0.1") for port in ports),
     ]
     for host in cluster.read_workers:
-        add(
-            host,
-            f"{host}-worker" if host in by_host else host,
-            "worker",
-            possible_addresses,
-            {"pprof_url": WORKER_PPROF},
-        )
+        name = f"{host}-worker" if host in by_host else host
+        add(host, name, "worker", possible_addresses, {"pprof_url": WORKER_PPROF})
     return list(by_host.values())
 
 
@@ -219,10 +212,9 @@ def _worker_match(cluster: Cluster, host: str) -> Locators:
         for address in addresses
         if LOOPBACK.match(address) and address not in colocated_addresses
     ]
+    address_pattern = rf"({option_pattern}|(?!.* --manager[= ]))" if has_default_port else option_pattern
     return {
-        "match": generated(
-            rf"^\S*warren\S* worker start\b{rf'({option_pattern}|(?!.* --manager[= ]))' if has_default_port else option_pattern}"
-        ),
+        "match": generated(rf"^\S*warren\S* worker start\b{address_pattern}"),
         # A worker can reach a manager on its own machine at any of that machine's addresses.
         "api_addresses": [
             *addresses,

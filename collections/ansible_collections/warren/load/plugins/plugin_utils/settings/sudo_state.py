@@ -27,7 +27,7 @@ from .other_account import has_network, other_uid
 CREATED = f"{state_folder.MARKER}-created"  # unlike MARKER, it says nothing about the folder's contents
 _CACHES = ("libraries", "packed", "programs")
 # What a later playbook needs of a sandbox: the lock of a killed run, nodes that were not stopped, data and faults.
-_NEEDED = ("locks/*.json", "*/pid.json", "*/data", "faults/*/fault.json")
+_IN_USE_PATTERNS = ("locks/*.json", "*/pid.json", "*/data", "faults/*/fault.json")
 
 
 @functools.cache
@@ -42,7 +42,7 @@ def remove_at_exit(cluster_dir: str, sandbox: bool) -> None:
 
 
 def _hold(state_dir: Path, caller_uid: int) -> int | None:
-    """Create and lock the state folder. Return None if it is outside the caller's folders."""
+    """Create and lock the state folder. Return its descriptor, or None if it is outside the caller's folders."""
     if not any(parent.exists() and parent.stat().st_uid == caller_uid for parent in state_dir.parents):
         return None
     while True:
@@ -60,9 +60,8 @@ def _hold(state_dir: Path, caller_uid: int) -> int | None:
 def _release(handle: int, state_dir: Path, sandbox_dir: Path | None) -> None:
     with contextlib.suppress(OSError, state_folder.StateFolderError):
         fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        if state_folder.has_file(str(state_dir / CREATED)) and all(
-            _is_idle(path, sandbox_dir) for path in _contents(state_dir)
-        ):
+        created_by_root = state_folder.has_file(str(state_dir / CREATED))
+        if created_by_root and all(_is_idle(path, sandbox_dir) for path in _contents(state_dir)):
             for path in _contents(state_dir):
                 state_folder.remove(str(path))
             for folder in itertools.takewhile(_is_ours_and_empty, (state_dir, *state_dir.parents)):
@@ -83,7 +82,7 @@ def _is_ours_and_empty(folder: Path) -> bool:
 def _is_idle(folder: Path, sandbox_dir: Path | None) -> bool:
     """Return whether a folder is a cache or an ended sandbox. Those of other clusters hold keys and pins."""
     if folder == sandbox_dir:
-        unused = not (has_network(str(folder)) or any(any(folder.glob(pattern)) for pattern in _NEEDED))
+        unused = not (has_network(str(folder)) or any(any(folder.glob(pattern)) for pattern in _IN_USE_PATTERNS))
     else:
         unused = folder.name in _CACHES
     running = any(f"{folder}/" in line for line in process_table.command_lines().values())

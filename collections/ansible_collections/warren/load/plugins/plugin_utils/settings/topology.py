@@ -210,6 +210,7 @@ class Cluster:
         return kind == "real" or (kind is None and bool(self.network and self.network["labels"]))
 
     def _other_shape(self) -> t.Iterator[str]:
+        """Yield a clause, "X instead of Y", for each way in which the running workers are not the requested ones."""
         if self.wants_real and self.running:
             yield "hollow workers instead of real ones"
         elif self._wants_workers_apart() and self._found_workers_apart() is False:
@@ -258,7 +259,8 @@ class Cluster:
                 "1" if self.single_manager or available < 3 else "1 or 3" if available < 5 else "1, 3 or 5"
             )
             self.public.errors.append(
-                f"warren_load_managers is {count}, but the inventory has {available} managers: ask for {possible_counts}."
+                f"warren_load_managers is {count}, but the inventory has {available} managers: "
+                f"ask for {possible_counts}."
             )
         return count
 

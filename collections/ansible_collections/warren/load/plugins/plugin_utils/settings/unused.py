@@ -185,7 +185,8 @@ def misplaced_warnings(
     for name in sorted(used_settings):
         hosts_with_it = [host for host, settings in hosts.items() if name in settings]
         if name in MANAGER_ADDRESS_SETTINGS and hosts_with_it and not set(hosts_with_it) & set(managers):
-            yield f"{PREFIX}{name} has no effect on {abbreviate_names(hosts_with_it)}: set it for hosts of the group managers."
+            host_names = abbreviate_names(hosts_with_it)
+            yield f"{PREFIX}{name} has no effect on {host_names}: set it for hosts of the group managers."
         # Per-node settings may differ between hosts. So may the Warren binary, because hosts may need different builds.
         elif name in PER_NODE_SETTINGS or (name == "binary" and reader in hosts_with_it):
             continue
@@ -193,6 +194,6 @@ def misplaced_warnings(
             host for host in hosts_with_it if str(hosts[host][name]) != str(hosts[reader].get(name))
         ]:
             yield (
-                f"{PREFIX}{name} is set for {abbreviate_names(differing_hosts)}, but only the value of {reader} is used: "
-                "set it for the group all, or with -e."
+                f"{PREFIX}{name} is set for {abbreviate_names(differing_hosts)}, but only the value of {reader} is "
+                "used: set it for the group all, or with -e."
             )

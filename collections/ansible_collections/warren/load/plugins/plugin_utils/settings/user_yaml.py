@@ -147,16 +147,16 @@ def _undecryptable(error: Exception) -> str:
 
 class _Builder:
     def __init__(self, content: bytes, name: str, typed: bool) -> None:
-        self._next = getattr(yaml, "CSafeLoader", yaml.SafeLoader)(content).get_event
+        self._next_event = getattr(yaml, "CSafeLoader", yaml.SafeLoader)(content).get_event
         self._name, self._typed = name, typed
         self._size = 0  # the number of characters parsed so far, with aliases expanded
         self._anchors: dict[str, tuple[object, int]] = {}  # (value, expanded size) by YAML anchor name
 
     def documents(self) -> list[object]:
         documents = []
-        while event := self._next():
+        while event := self._next_event():
             if isinstance(event, yaml.DocumentStartEvent):
-                documents.append(self._value(self._next(), 0))
+                documents.append(self._value(self._next_event(), 0))
         return [document for document in documents if document not in (None, "")]
 
     def _error(self, event: yaml.Event, problem: str) -> YamlError:
@@ -214,7 +214,7 @@ class _Builder:
 
     def _list(self, start: yaml.CollectionStartEvent, depth: int) -> _List:
         items = _List(self._name, _start_line(start))
-        while not isinstance(event := self._next(), yaml.SequenceEndEvent):
+        while not isinstance(event := self._next_event(), yaml.SequenceEndEvent):
             items.lines[len(items)] = _start_line(event)
             items.append(self._value(event, depth))
         return items
@@ -222,7 +222,7 @@ class _Builder:
     def _mapping(self, start: yaml.CollectionStartEvent, depth: int) -> _Mapping:
         mapping = _Mapping(self._name, _start_line(start))
         inherited: list[_Mapping] = []
-        while not isinstance(event := self._next(), yaml.MappingEndEvent):
+        while not isinstance(event := self._next_event(), yaml.MappingEndEvent):
             key, line = self._value(event, depth, is_key=True), _start_line(event)
             if not isinstance(key, str):
                 raise self._error(
@@ -230,7 +230,7 @@ class _Builder:
                 )
             if key in mapping:
                 raise _duplicate(self._name, key, mapping.lines[key], line)
-            value = self._value(self._next(), depth)
+            value = self._value(self._next_event(), depth)
             if key == "<<":
                 sources = value if isinstance(value, list) else [value]
                 mappings = [source for source in sources if isinstance(source, _Mapping)]
@@ -241,9 +241,8 @@ class _Builder:
                 inherited += mappings
             else:
                 mapping[key], mapping.lines[key] = value, line
-        for (
-            merged_mapping
-        ) in inherited:  # in a `<<` merge, explicit keys override merged ones, and the first merge wins
+        # In a `<<` merge, explicit keys override merged ones, and the first merge wins.
+        for merged_mapping in inherited:
             for key in merged_mapping:
                 if key not in mapping:
                     mapping[key], mapping.lines[key] = merged_mapping[key], merged_mapping.lines[key]
