@@ -90,7 +90,7 @@ class UnsupportedAnsibleError(AnsibleError):
     """This ansible-core has changed a private API for which there is no fallback."""
 
 
-def _tested_release() -> str:
+def _install_advice() -> str:
     major, minor = NEWEST_TESTED
     return f"install ansible-core {major}.{minor} or a newer warren.load"
 
@@ -99,16 +99,17 @@ def version_warnings() -> list[str]:
     """Return a warning if ansible-core is newer than any release that we have tested."""
     if tuple(map(int, re.findall(r"\d+", ansible_version)[:2])) <= NEWEST_TESTED:
         return []
-    return [f"warren.load is not tested with ansible-core {ansible_version}: if a playbook fails, {_tested_release()}."]
+    return [f"warren.load is not tested with ansible-core {ansible_version}: if a playbook fails, {_install_advice()}."]
 
 
 @contextlib.contextmanager
 def _needed_to(purpose: str) -> Iterator[None]:
+    """Turn an error from a changed private API into UnsupportedAnsibleError, which names ``purpose``."""
     try:
         yield
     except CHANGED as error:
         raise UnsupportedAnsibleError(
-            f"warren.load cannot {purpose} with ansible-core {ansible_version} ({error}): {_tested_release()}."
+            f"warren.load cannot {purpose} with ansible-core {ansible_version} ({error}): {_install_advice()}."
         ) from None
 
 
@@ -180,6 +181,7 @@ class UnpackedLocalModules(ActionBase):
     def _unpacked_module(
         self, module_name: str, module_args: dict[str, object], task_vars: dict[str, t.Any]
     ) -> tuple[object, str] | None:
+        """Return ``(built module, its path)`` to run it from its installed files, or None if it must be packed."""
         from ansible.executor.module_common import _BuiltModule
 
         return_type = ActionBase._configure_module.__annotations__["return"]
@@ -444,9 +446,9 @@ def modules_in(path: str, task: Task, loader: DataLoader) -> list[str]:
 
         try:
             play = AnsiblePlay.load(source, variable_manager=task.get_variable_manager(), loader=loader)
-            return [_module_of(loaded_task) for loaded_task in _tasks(play.tasks)]
+            return [_module_of(loaded_task) for loaded_task in _flatten(play.tasks)]
         except AnsibleError as error:
-            raise ValueError(f"{_place(error) or path}: {' '.join(error.message.split()).rstrip('.')}.") from error
+            raise ValueError(f"{_location(error) or path}: {' '.join(error.message.split()).rstrip('.')}.") from error
 
 
 def _module_of(task: Task) -> str:
@@ -458,7 +460,7 @@ def _module_of(task: Task) -> str:
     return str(module)
 
 
-def _place(error: AnsibleError) -> str:
+def _location(error: AnsibleError) -> str:
     """Return the file and line of an error, or "" if they are unknown."""
     with contextlib.suppress(*CHANGED):
         from ansible._internal._datatag._tags import Origin
@@ -469,6 +471,6 @@ def _place(error: AnsibleError) -> str:
     return ""
 
 
-def _tasks(entries: Iterable[Block | Task]) -> Iterator[Task]:
+def _flatten(entries: Iterable[Block | Task]) -> Iterator[Task]:
     for entry in entries:
-        yield from _tasks((*entry.block, *entry.rescue, *entry.always)) if hasattr(entry, "block") else [entry]
+        yield from _flatten((*entry.block, *entry.rescue, *entry.always)) if hasattr(entry, "block") else [entry]

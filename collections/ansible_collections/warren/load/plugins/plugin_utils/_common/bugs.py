@@ -24,13 +24,13 @@ def bug_message(error: BaseException) -> str:
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.startswith(COLLECTION)]
     location = f" in {os.path.relpath(frames[-1].filename, COLLECTION)}, line {frames[-1].lineno}" if frames else ""
     error_text = masked(untrusted.sanitise_line(f"{type(error).__name__}: {error}"))
-    path = _keep("".join(traceback.format_exception(error)))
+    path = _save_to_file("".join(traceback.format_exception(error)))
     remedy = f"report it with the traceback in {path}" if path else "report it with this message"
     return f"warren.load has a bug{location} ({error_text}): {remedy}."
 
 
 @functools.cache
-def _keep(text: str) -> str:
+def _save_to_file(text: str) -> str:
     """Return the path of a new private file with this text, or "" if none can be written."""
     try:
         with tempfile.NamedTemporaryFile(

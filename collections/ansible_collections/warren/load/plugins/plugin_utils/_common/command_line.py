@@ -97,12 +97,13 @@ def with_home(variables: Mapping[str, object]) -> dict[str, object]:
     expanded = {}
     for name, value in variables.items():
         per_host = name == "warren_load_state_dir" or (name.startswith("ansible_") and not name.endswith("_file"))
-        key = f"@{_expanded(name[1:])}" if name.startswith("@") else name
-        expanded[key] = _expanded(value) if isinstance(value, str) and not per_host else value
+        key = f"@{_expand_home(name[1:])}" if name.startswith("@") else name
+        expanded[key] = _expand_home(value) if isinstance(value, str) and not per_host else value
     return expanded
 
 
-def _expanded(path: str) -> str:
+def _expand_home(path: str) -> str:
+    """Return the path with ~ spelled out if it exists, or else unchanged. With a {placeholder}, its folder counts."""
     if not path.startswith("~/"):
         return path
     full_path = os.path.expanduser(path)

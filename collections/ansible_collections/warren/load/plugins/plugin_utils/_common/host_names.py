@@ -20,7 +20,7 @@ def folded(hosts: Iterable[str], max_items: int = MAX_ITEMS) -> str:
     """Return the names in order, with ranges as in an inventory: ``manager-1, worker-[1:99]``."""
     items: list[str] = []
     host_counts: list[int] = []
-    for _key, group in itertools.groupby(enumerate(sorted(map(_split, set(hosts)))), lambda pair: _run_key(*pair)):
+    for _key, group in itertools.groupby(enumerate(sorted(map(_split, set(hosts)))), lambda pair: _range_key(*pair)):
         run = [host for _index, host in group]
         if len(run) >= MIN_RANGE:
             items.append(f"{run[0][0]}[{run[0][2]}:{run[-1][2]}]")
@@ -32,10 +32,11 @@ def folded(hosts: Iterable[str], max_items: int = MAX_ITEMS) -> str:
 
 
 def _split(name: str) -> tuple[str, int, str]:
+    """Return ``(prefix, number, digits)``. A name that does not end in a number gives ``(name, -1, "")``."""
     match = NUMBERED.fullmatch(name)
     return (match[1], int(match[2]), match[2]) if match else (name, -1, "")
 
 
-def _run_key(index: int, host: tuple[str, int, str]) -> tuple[str, int]:
+def _range_key(index: int, host: tuple[str, int, str]) -> tuple[str, int]:
     """Return a key that is equal for hosts with consecutive numbers."""
     return host[0], (host[1] - index if host[2] else -index - 2**32)

@@ -121,7 +121,7 @@ def ansible(tool: str, *words: str, sudo: bool | None = None, user: str = "", st
     With ``sudo=True`` it runs as root, with ``sudo=False`` as the owner of the shell, and with ``user`` as that user.
     """
     caller, name = shell(), f"ansible-{tool}"
-    prefix, environment = _sudo(caller, sudo, user), dict(caller.environment)
+    prefix, environment = _sudo_prefix(caller, sudo, user), dict(caller.environment)
     if caller.programs and (prefix or not caller.on_path):  # sudo has a PATH of its own
         name = executable(os.path.join(caller.programs, name))
     if (state_home := state_home or caller.state_home) and (prefix or caller.root) and not user:
@@ -134,7 +134,7 @@ def ansible(tool: str, *words: str, sudo: bool | None = None, user: str = "", st
 
 def program(*words: str, sudo: bool | None = None) -> str:
     """Return a call of another program on this machine. For ``sudo``, see `ansible`."""
-    return " ".join([*_sudo(shell(), sudo), join(*words)])
+    return " ".join([*_sudo_prefix(shell(), sudo), join(*words)])
 
 
 def pip_install(*packages: str) -> str:
@@ -191,6 +191,7 @@ def quote(word: str) -> str:
 
 
 def shell() -> Shell:
+    """Return the user's shell: as a parent playbook described it, or else as the environment shows it."""
     if inherited := os.environ.get(INHERITED):
         return Shell(**json.loads(inherited))
     is_root = os.geteuid() == 0
@@ -207,7 +208,7 @@ def shell() -> Shell:
     return Shell(is_root and not sudo, sudo, programs_dir, on_path, _environment(), state_home)
 
 
-def _sudo(caller: Shell, sudo: bool | None, user: str = "") -> list[str]:
+def _sudo_prefix(caller: Shell, sudo: bool | None, user: str = "") -> list[str]:
     if user:
         return ["sudo", "-H", "-u", quote(user)]
     return ["sudo"] if (caller.sudo if sudo is None else sudo) and not caller.root else []

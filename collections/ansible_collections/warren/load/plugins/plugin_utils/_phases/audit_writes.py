@@ -34,19 +34,17 @@ class WriteCheck(Phase):
         if not (faults := list(_at_risk(run))):
             return {}
         last_step = next((step for step in reversed(run.steps) if step["phase"] == self.name), None)
-        check = write_check.combine(
-            tree_at(run.records.get(last_step["key"]), "measurements") if last_step else None, faults
-        )
+        measured = tree_at(run.records.get(last_step["key"]), "measurements") if last_step else None
+        check = write_check.combine(measured, faults)
         if last_step and last_step["separate"]:
             return {self.name: check, "steps": tree_at(run.measurements, "steps") | {last_step["key"]: check}}
         return {self.name: check}
 
 
 def _at_risk(run: FoldInput) -> Iterator[write_check.AtRisk]:
-    """Yield each step that injected a fault into a manager."""
-    fault_keys, probe_keys = (
-        [step["key"] for step in run.steps if step["phase"] == name] for name in ("faults", "probe")
-    )
+    """Yield the writes that were at risk in each step that injected a fault into a manager."""
+    fault_keys = [step["key"] for step in run.steps if step["phase"] == "faults"]
+    probe_keys = [step["key"] for step in run.steps if step["phase"] == "probe"]
     for fault_key, probe_key in zip(fault_keys, probe_keys, strict=False):
         injection, polls = tree_at(run.records.get(fault_key), "measurements"), tree_at(run.records.get(probe_key))
         if rows_at(injection, "rows") and (text_at(injection, "role") or run.seen.fault_target) != "worker":

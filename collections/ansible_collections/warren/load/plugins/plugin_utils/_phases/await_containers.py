@@ -140,8 +140,9 @@ class Await(Phase):
         return f"Warren lost {pluralize(lost, 'acknowledged service')}" if lost else ""
 
     def estimate(self, options: Options) -> Span:
-        earlier = timing.estimate_from_history(options, self.name, timing.MAX_START_SECONDS / timing.speed_up(options))
-        low, high = timing.estimate_startup(options, options["containers"], earlier)
+        fixed_seconds = timing.MAX_START_SECONDS / timing.speed_up(options)
+        past_estimate = timing.estimate_from_history(options, self.name, fixed_seconds)
+        low, high = timing.estimate_startup(options, options["containers"], past_estimate)
         # The first probe service waits for the next scheduler tick, and the second for a whole one.
         tick = probe_services.count(options, spread=False) * SCHEDULER_TICK / timing.speed_up(options)
         return low + tick, high + 2 * tick

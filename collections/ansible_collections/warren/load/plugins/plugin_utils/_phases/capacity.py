@@ -95,14 +95,14 @@ def _section(document: Results) -> Iterator[Entry]:
         yield fact("Also at that size", text)
     if end_reason := text_at(search, "ended"):
         yield Fact("Search ended early", end_reason, "warning", brief=end_reason)
-    if commits := _commits(search):
+    if commits := _commits_text(search):
         yield main_fact("Raft commits", commits)
     growth = tree_at(search, "growth")
     make_fact = main_fact if any(lookup(fit, "superlinear") for fit in growth.values()) else fact
-    yield make_fact("Faster than linear", _growth(growth))
+    yield make_fact("Faster than linear", _growth_text(growth))
     if predicted := tree_at(search, "prediction"):
         kind = "extrapolated" if predicted["extrapolated"] else "interpolated"
-        estimates = "; ".join(_estimate(name, predicted[name]) for name in PREDICTED if predicted[name])
+        estimates = "; ".join(_estimate_text(name, predicted[name]) for name in PREDICTED if predicted[name])
         estimates = (
             estimates
             or f"unknown, because these figures were measured at fewer than {MIN_SIZES} of the sizes that held"
@@ -159,14 +159,8 @@ class Capacity(Phase):
     )
 
     def arguments(self, options: Options) -> Arguments:
-        hollow_command = [
-            options["python"],
-            options["simulator"],
-            "hollow-workers",
-            "start",
-            *options["_flags"]["hollow"],
-        ]
-        hollow_command += options["_flags"].get("client", [])
+        hollow_command = [options["python"], options["simulator"], "hollow-workers", "start"]
+        hollow_command += [*options["_flags"]["hollow"], *options["_flags"].get("client", [])]
         generator_sampler = next(sampler for sampler in options["samplers"] if sampler["host"] == options["generator"])
         return {
             "dimension": options["capacity_dimension"],
@@ -174,7 +168,7 @@ class Capacity(Phase):
             "start": options["capacity_start"] or None,
             "max_size": options["capacity_max"] or None,
             "predict": options["capacity_predict"] or None,
-            "max_containers": _most_containers(options),
+            "max_containers": _container_limit(options),
             "services": options["services"],
             "replicas": options["replicas"],
             "kinds": options["kinds"],
@@ -226,12 +220,12 @@ class Capacity(Phase):
         dimension = options["capacity_dimension"]
         asked_max = options["capacity_max"] or MAX_SIZES[dimension]
         fitting_size = size_that_fits(
-            _most_containers(options), dimension, options["kinds"], options["services"], options["replicas"]
+            _container_limit(options), dimension, options["kinds"], options["services"], options["replicas"]
         )
         max_size = min(asked_max, fitting_size or asked_max)
         default_start = FIRST_SIZES.get(dimension) or options["replicas" if dimension == "replicas" else "services"]
         first_size = min(max_size, options["capacity_start"] or default_start)
-        sizes_text = f"from {first_size} up to {format_load_size(max_size, dimension)}{_fixed_load(options)}"
+        sizes_text = f"from {first_size} up to {format_load_size(max_size, dimension)}{_fixed_load_text(options)}"
         yield "Creates", f"{sizes_text}, until an objective fails"
         yield (
             "Measures",
@@ -258,7 +252,7 @@ class Capacity(Phase):
         return add_sampler_readings(run.measurements, run.seen.resources, run.seen.uncertainties)
 
 
-def _most_containers(options: Options) -> int | None:
+def _container_limit(options: Options) -> int | None:
     """Return how many containers the search may put on real workers, or None if their memory is unknown.
 
     A global service counts once, although it has a container on every worker.
@@ -269,7 +263,7 @@ def _most_containers(options: Options) -> int | None:
     return int(MEMORY_SHARE * memory["available"] / options["container_memory"] / share) or 1
 
 
-def _fixed_load(options: Options) -> str:
+def _fixed_load_text(options: Options) -> str:
     """Return the words that follow the range of sizes in the plan. They describe what the search does not vary."""
     dimension, services = options["capacity_dimension"], options["services"]
     service_mix = workload(options["kinds"], "", options["replicas"])
@@ -352,7 +346,7 @@ def _failed_heartbeats(resources: Measurements, window: tuple[float, float]) -> 
 
 
 def _commits_within(resources: Measurements, window: tuple[float, float]) -> dict[str, float]:
-    """Return the number of Raft commits per second in ``window``, and their mean duration in ms, if they were seen."""
+    """Return the Raft ``commit_rate`` per second and mean ``commit_time`` in ms in ``window``, or {} if unseen."""
     rate, time_share = (
         sum(
             (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0])
@@ -401,8 +395,8 @@ def exponent_text(exponent: object) -> str:
     return f"size^{read(exponent)} ({read(exponent, 'low')} to {read(exponent, 'high')})"
 
 
-def _commits(search: Measurements) -> str:
-    """Compare the Raft commits at both ends of the bracket. Every heartbeat and placement waits for such commits."""
+def _commits_text(search: Measurements) -> str:
+    """Format the Raft commits at the two sizes that bracket the capacity. Heartbeats and placements wait for them."""
     return "; ".join(
         f"{read(row, 'commit_rate')}/s, {read(row, 'commit_time')} ms each, at "
         + format_load_size(row["size"], text_at(search, "dimension"))
@@ -411,7 +405,7 @@ def _commits(search: Measurements) -> str:
     )
 
 
-def _growth(growth: Measurements) -> str:
+def _growth_text(growth: Measurements) -> str:
     if not growth:
         return f"unknown, because fewer than {MIN_SIZES} sizes held"
     clauses = [
@@ -422,6 +416,6 @@ def _growth(growth: Measurements) -> str:
     return "; ".join(clauses) or "nothing that the data shows"
 
 
-def _estimate(name: str, estimate: object) -> str:
+def _estimate_text(name: str, estimate: object) -> str:
     interval = f"{read(estimate, 'low')} to {read(estimate, 'high')}"
     return f"{NAMES[name]} {quantity(require(estimate), FITTED[name])} ({interval})"

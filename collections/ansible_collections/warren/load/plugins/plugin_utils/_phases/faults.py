@@ -54,10 +54,10 @@ def _section(document: Results) -> Iterator[Entry]:
             start_text = f"{start - load_start:.1f}s after the first create" if load_start is not None else "under load"
             if end is not None:
                 duration_text = f"for {end - start:.1f}s"
+            elif fault["kind"] in FATAL or lookup(fault, "evidence.final"):
+                duration_text = "for good"
             else:
-                duration_text = (
-                    "for good" if fault["kind"] in FATAL or lookup(fault, "evidence.final") else "duration unknown"
-                )
+                duration_text = "duration unknown"
             name = f"Fault {fault_number}" if len(episodes) > 1 else "Fault"
             yield main_fact(
                 name,
@@ -85,7 +85,8 @@ def _latency_entries(episode: Measurements) -> Iterator[Entry]:
     tail = "max" if any(tail_of(period["response_time"]) == "max" for period in periods.values()) else "p99"
     for statistic, make_fact in (("p50", main_fact), (tail, fact)):
         yield make_fact(
-            f"Latency {statistic}", ", ".join(f"{_time(period, statistic)} {name}" for name, period in periods.items())
+            f"Latency {statistic}",
+            ", ".join(f"{_response_time_text(period, statistic)} {name}" for name, period in periods.items()),
         )
     counts = (
         f"{period['calls']} {name}" + (f" ({period['failed']} failed)" if period["failed"] else "")
@@ -94,7 +95,7 @@ def _latency_entries(episode: Measurements) -> Iterator[Entry]:
     yield fact(f"Calls of {latency['method']}", ", ".join(counts))
 
 
-def _time(calls: Measurements, statistic: str) -> str:
+def _response_time_text(calls: Measurements, statistic: str) -> str:
     """Format a statistic of some calls' response times. Failed calls count as the slowest."""
     time, tail_share = read(calls, f"response_time.{statistic}"), {"p50": 0.5, "p99": 0.01}.get(statistic, 0.0)
     return f"{time}ms" if time and require(calls, "failed") <= tail_share * require(calls, "calls") else "no reply"
@@ -106,10 +107,8 @@ def _failover_entries(measured: Measurements) -> Iterator[Entry]:
     if not failover:
         return
     if election := read(failover, "election"):
-        text, first_write = (
-            f"{failover['leader']}, {election:.2f}s after the fault began",
-            read(failover, "first_write"),
-        )
+        text = f"{failover['leader']}, {election:.2f}s after the fault began"
+        first_write = read(failover, "first_write")
         yield main_fact("New Leader", text, f"; its first write after {first_write:.2f}s" if first_write else "")
     since = "Start-up" if lookup(measured, "loss.restart") else "the Fault"
     name = f"Write Outage After {since}" if failover.get("imposed") else "Write Outage"
@@ -144,9 +143,10 @@ def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
     yield main_fact("Workers", f"{text}; {loss['ready_end']} ready in the end{return_text}")
     replacement, restore_time = value_at(loss, "replacement"), value_at(loss, "restored")
     text = f"{loss['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
-    text += (
-        f", all running again after {restore_time:.1f}s" if restore_time is not None else f", {loss['missing']} missing"
-    )
+    if restore_time is None:
+        text += f", {loss['missing']} missing"
+    else:
+        text += f", all running again after {restore_time:.1f}s"
     if replacement or restore_time:
         text += " (counted from the fault's start)"
     yield main_fact("Containers", text)

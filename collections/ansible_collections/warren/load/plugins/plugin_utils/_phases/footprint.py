@@ -58,7 +58,7 @@ def _section(document: Results) -> Iterator[Entry]:
     yield fact("Container Records", text + (f"; {still_running} of them are still running" if still_running else ""))
     width = max((len(clean(text_at(row, "process"))) for row in rows_at(leaked, "held")), default=0)
 
-    def process(row: Measurements) -> str:
+    def padded_name(row: Measurements) -> str:
         return pad(clean(text_at(row, "process")), width)
 
     resource_rows = rows_at(leaked, "held")
@@ -70,16 +70,16 @@ def _section(document: Results) -> Iterator[Entry]:
         yield fact("Not Shown", f"{len(hidden_processes)} of {len(growing_first)} processes, see results.json")
     for row in (row for row in resource_rows if text_at(row, "process") in shown_processes):
         text = f"{read(row, 'per_service')} {row['unit']}{_format_interval(row)}"
-        label = f"{process(row)}  {_HELD_NAMES[text_at(row, 'what')]:<24}"
+        label = f"{padded_name(row)}  {_HELD_NAMES[text_at(row, 'what')]:<24}"
         change = f"{read(row, 'before')} → {read(row, 'after')}"
         yield Fact(label, f"{text}; {change}", "warning" if row["grew"] else "", aligned=True)
     for row in rows_at(document["measurements"], "profiles.growth"):
         text = f"{read(row, 'per_service')} KB ({read(row, 'per_service.low')} to {read(row, 'per_service.high')})"
-        yield Fact(process(row), f"heap of {clean(text_at(row, 'function'))}  {text}", "warning", aligned=True)
+        yield Fact(padded_name(row), f"heap of {clean(text_at(row, 'function'))}  {text}", "warning", aligned=True)
     for row in rows_at(leaked, "goroutine_stacks"):
         if row["grew"]:
             text = f"goroutines in {clean(text_at(row, 'function'))} {read(row, 'per_service')}{_format_interval(row)}"
-            yield Fact(process(row), text, "warning", aligned=True)
+            yield Fact(padded_name(row), text, "warning", aligned=True)
 
 
 def _format_interval(row: Measurements) -> str:

@@ -121,7 +121,7 @@ class Hold(Phase):
         demand.hold += options["hold"]
         demand.profile_interval = max(demand.profile_interval, options["hold_profile_interval"])
         if not options["churn_purge"]:
-            demand.created += options["replicas"] * _replaced(options)
+            demand.created += options["replicas"] * _replacement_count(options)
 
     def estimate(self, options: Options) -> Span:
         return options["hold"], options["hold"] + (timing.FINISH_SECONDS if options["churn"] else 0.0)
@@ -130,7 +130,7 @@ class Hold(Phase):
         text = f"the load for {timing.time_text(options['hold'])}"
         if options["churn"]:
             per_cycle = max(1, round(options["churn"] * options["services"] / 100))
-            total, interval = _replaced(options), timing.time_text(options["churn_interval"])
+            total, interval = _replacement_count(options), timing.time_text(options["churn_interval"])
             text += f", replacing {pluralize(per_cycle, 'service')} every {interval}, {total} in all"
         yield "Holds", text
         if options["hold"] < MIN_STEADY_SECONDS:
@@ -153,5 +153,5 @@ class Hold(Phase):
         }
 
 
-def _replaced(options: Options) -> int:
+def _replacement_count(options: Options) -> int:
     return count_replacements(options["services"], options["churn"], options["hold"], options["churn_interval"])

@@ -65,10 +65,10 @@ def _generators_section(document: Results) -> Iterator[Entry]:
         return
     yield "Generators"
     headings = ("Generator", "Sent", _tail_statistic(rows), "Send lag p99", "Clock ahead", "Audit")
-    yield Table(headings, tuple(_generator(row, _tail_statistic(rows)) for row in rows), (16, 16, 9, 13, 17, 0))
+    yield Table(headings, tuple(_generator_cells(row, _tail_statistic(rows)) for row in rows), (16, 16, 9, 13, 17, 0))
 
 
-def _generator(row: Measurements, tail: str) -> tuple[str, ...]:
+def _generator_cells(row: Measurements, tail: str) -> tuple[str, ...]:
     times = (value_at(row, f"response_time.{tail}"), value_at(row, "audit.send_lag_p99_ms"))
     clock = "–"
     if (offset := read(row, "clock_offset")) and offset.low is not None and offset.high is not None:
@@ -156,15 +156,11 @@ class Latency(timed_calls.Calls):
         return options["latency_calls"] if is_judged else 0
 
     def describe(self, options: Options) -> Lines:
-        concurrency, calls_text = (
-            options["latency_concurrency"],
-            f"{options['latency_calls']} calls of {timed_calls.methods_text(options)}",
-        )
-        pace = (
-            f", {concurrency} at a time"
-            if concurrency
-            else f" {rate_text(options['latency_arrivals'], options['latency_rate'])}"
-        )
+        calls_text = f"{options['latency_calls']} calls of {timed_calls.methods_text(options)}"
+        if concurrency := options["latency_concurrency"]:
+            pace = f", {concurrency} at a time"
+        else:
+            pace = f" {rate_text(options['latency_arrivals'], options['latency_rate'])}"
         yield from self.describe_calls(options, calls_text + pace)
         if concurrency:
             yield (

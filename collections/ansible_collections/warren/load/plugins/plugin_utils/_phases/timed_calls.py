@@ -134,10 +134,12 @@ def sending_seconds(options: Options) -> float:
 
 
 def warm_up(options: Options) -> float:
+    """Return the seconds of calibration and warm-up that precede the measured calls."""
     return options["latency_calibration"] + options["latency_warm_up"]
 
 
 def methods_text(options: Options) -> str:
+    """Format the mix of RPCs, such as ``ListServices x 3, GetService x 1``. A single RPC is only named."""
     mix = [word.partition(":")[::2] for word in options["latency_methods"]]
     return str(mix[0][0]) if len(mix) == 1 else ", ".join(f"{name} x {parts or 1}" for name, parts in mix)
 

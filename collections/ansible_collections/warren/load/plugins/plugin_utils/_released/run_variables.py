@@ -49,22 +49,22 @@ def _deadline(phase: str) -> Callable[[Run], float]:
     )
 
 
-def _loop(results: list[Result]) -> Result:
+def _as_loop_result(results: list[Result]) -> Result:
     """Wrap ``results`` in the dictionary that Ansible registers for a looped task."""
     return {"results": results} if results else {}
 
 
-def _started(run: Run, key: t.Literal["pulls", "samplers", "profilers"]) -> Result:
-    return _loop(
+def _start_results(run: Run, key: t.Literal["pulls", "samplers", "profilers"]) -> Result:
+    return _as_loop_result(
         [result for watched in run.state.watched.values() if watched["by"] == run.host for result in watched[key]]
     )
 
 
-def _collected(run: Run, key: t.Literal["removals", "samplers", "profilers"]) -> Result:
+def _collection_results(run: Run, key: t.Literal["removals", "samplers", "profilers"]) -> Result:
     collections = [
         collected for name, collected in run.state.collected.items() if run.state.watched[name]["by"] == run.host
     ]
-    return _loop([result for collected in collections for result in collected[key]])
+    return _as_loop_result([result for collected in collections for result in collected[key]])
 
 
 def _last_record(run: Run, phase: str) -> Result:
@@ -72,7 +72,7 @@ def _last_record(run: Run, phase: str) -> Result:
     return next((run.state.records[key] for key in reversed(keys) if key in run.state.records), {})
 
 
-def _planned(run: Run) -> Result:
+def _plan_result(run: Run) -> Result:
     return (
         {"plan": run.state.plan, "lines": run.state.plan_lines, **(run.state.identity or {})} if run.state.plan else {}
     )
@@ -86,7 +86,7 @@ DERIVED: dict[str, Callable[[Run], object]] = {
     "checked": lambda run: run.state.checked or {},
     "resumed": lambda run: {"phases": run.state.resumed},
     "preflight": lambda run: run.state.preflight,
-    "planned": _planned,
+    "planned": _plan_result,
     "cleanup": lambda run: run.state.cleanup,
     "released": lambda run: run.state.release,
     "profiles": lambda run: run.state.profiles,
@@ -96,17 +96,17 @@ DERIVED: dict[str, Callable[[Run], object]] = {
     "step_result": lambda run: next(reversed(Outcome(run).step_records.values()), {}),
     "companions": lambda run: bool(run.schedule.companions and run.variables.group(COMPANIONS)),
     "generator": lambda run: {"run_id": run.id, "error": run.state.generators.get(run.host, "")},
-    "fault_asked": lambda run: _loop(
+    "fault_asked": lambda run: _as_loop_result(
         [answer | {"item": {"name": name}} for name, answer in run.state.fault_support.get(run.host, {}).items()]
     ),
     "sharers": lambda run: run.generators[1:],
     "host": lambda run: run.state.inspected.get(run.host, {}),
-    "pulled": lambda run: _started(run, "pulls"),
-    "watched": lambda run: _started(run, "samplers"),
-    "profiling": lambda run: _started(run, "profilers"),
-    "removed_containers": lambda run: _collected(run, "removals"),
-    "seen": lambda run: _collected(run, "samplers"),
-    "profiled": lambda run: _collected(run, "profilers"),
+    "pulled": lambda run: _start_results(run, "pulls"),
+    "watched": lambda run: _start_results(run, "samplers"),
+    "profiling": lambda run: _start_results(run, "profilers"),
+    "removed_containers": lambda run: _collection_results(run, "removals"),
+    "seen": lambda run: _collection_results(run, "samplers"),
+    "profiled": lambda run: _collection_results(run, "profilers"),
     "fault": lambda run: run.fault or {},
     "fault_rows": faults.injected_faults,
     "fault_done": faults.was_attempted,

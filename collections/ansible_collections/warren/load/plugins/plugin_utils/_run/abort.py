@@ -100,10 +100,12 @@ def touch_marker(run: Run, host: Host, path: str) -> None:
 
 
 def reason(run: Run) -> str:
+    """Return why the run was aborted, as a clause."""
     return _cause(run)["failure"]
 
 
 def message(run: Run) -> str:
+    """Return why the run was aborted and what to do about it, as sentences."""
     return f"The run was ended, because {reason(run)}. {_cause(run)['remedy']}"
 
 

@@ -25,7 +25,7 @@ SIMULATOR = Wanted("", script=True)
 
 
 def wanted(files: Mapping[str, Mapping[str, str]], machine: str) -> Wanted | None:
-    """Return the program for a host's architecture among the results of program_sources.find()."""
+    """Return the build for the architecture ``machine``, or None. ``files`` is from program_sources.find()."""
     architecture = programs.NAMES.get(machine.lower(), machine)
     key = architecture if architecture in files else programs.ANY
     return Wanted(files[key]["sha256"], script=key == programs.ANY) if key in files else None

@@ -81,6 +81,7 @@ def profiling_thresholds(run: Run) -> dict[str, float]:
 
 
 def memory_limits(run: Run) -> dict[str, float]:
+    """Return the memory in MB above which a process is profiled, by its kind: `manager` or `worker`."""
     return {
         name.removesuffix("-memory"): limit
         for name, limit in profiling_thresholds(run).items()
@@ -89,6 +90,7 @@ def memory_limits(run: Run) -> dict[str, float]:
 
 
 def ask(stage: str, hosts: list[str], then: str = "run/start_step.yml") -> Request:
+    """Return a request to run ``stage`` on ``hosts``, and to include the task file ``then`` afterwards."""
     return {"next": "run/ask_hosts.yml", "stage": stage, "hosts": hosts, "then": then}
 
 
@@ -126,6 +128,7 @@ def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result
 
 
 def request_capture(run: Run, host: Host, name: str) -> None:
+    """Pass the current profiling request to the samplers on host ``name``, and record any that it did not reach."""
     request = run.variables.get("load_step_started")
     for sampler in (sampler for sampler in run.settings["samplers"] if sampler["host"] == name):
         if reason := _deliver(host, f"{sampler['dir']}/{REQUESTS_FILE}", request["line"], float(request["since"])):
@@ -151,9 +154,8 @@ def steady_load_request(run: Run, step: Step) -> Result | None:
         return None
     steps = [main_step for main_step in run.schedule.steps if not main_step["beside"]]
     changing_indexes = [index for index, main_step in enumerate(steps) if phase_of(main_step).changes_load]
-    if not changing_indexes or [following["key"] for following in steps[changing_indexes[-1] + 1 :][:1]] != [
-        step["key"]
-    ]:
+    later_steps = steps[changing_indexes[-1] + 1 :] if changing_indexes else []
+    if not later_steps or later_steps[0]["key"] != step["key"]:
         return None
     run.state.steady = True
     return dict(ask("signal_steady_load", _manager_hosts(run)))

@@ -17,7 +17,7 @@ RELEASE_DEADLINE = 30.0  # the time limit in seconds for releasing the run's cla
 
 
 def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
-    """Remove what the run created.
+    """Remove what the run created, and return the result of the `cleanup` module, or {} if there is none.
 
     If ``may_capture`` is true, this function may return before the cleanup ends, to request a profile of Warren. The
     playbook must then capture the profile and call this function again.

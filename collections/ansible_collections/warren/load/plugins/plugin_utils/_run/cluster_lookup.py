@@ -220,7 +220,10 @@ def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> scen
 def _scenario_settings(
     variables: Variables, templar: Templar, loader: DataLoader
 ) -> tuple[dict[str, tuple[object, str]], list[str], bool]:
-    """Return the scenario's default settings with their file and line, its errors, and whether it cuts the power."""
+    """Return ``(defaults, errors, cuts_power)`` for the scenario.
+
+    ``defaults`` maps each setting that the scenario sets to ``(value, its file and line)``.
+    """
     if "load_scenario" not in variables:
         return {}, [], False
     try:

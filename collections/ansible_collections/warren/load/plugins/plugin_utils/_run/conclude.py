@@ -64,9 +64,8 @@ def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = Outcome(run), run.state
     measured = [(phase, outcome.of_phase(name)) for name, phase in PHASES.items()]
     # If the run keeps its services, report 0 as removed, which disables the leak check on the profiles.
-    removed_services = (
-        0 if run.settings["keep"] else sum(phase.services_created(measurements) for phase, measurements in measured)
-    )
+    created_counts = (phase.services_created(measurements) for phase, measurements in measured)
+    removed_services = 0 if run.settings["keep"] else sum(created_counts)
     failed_starts = [
         result for watched in state.watched.values() for result in watched["profilers"] if "pid" not in result
     ]
@@ -85,6 +84,7 @@ def _profile_arguments(run: Run) -> dict[str, object]:
 
 
 def _report(run: Run, host: Host, outcome: Outcome) -> None:
+    """Write the results with the `report` module, and store its summary for printing. Raises StageError."""
     state, settings, preflight = run.state, run.settings, run.state.preflight
     checked, earlier_write = state.checked, state.written
     file_notes = earlier_write["file_notes"] if earlier_write else []

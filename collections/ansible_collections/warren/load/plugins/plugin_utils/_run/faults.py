@@ -58,6 +58,7 @@ def query_targets(run: Run, host: Host) -> None:
 
 
 def refusals(run: Run) -> list[str]:
+    """Return the reasons that the possible targets gave for refusing their fault."""
     answers = (run.state.fault_support.get(target["host"], {}).get(key, {}) for key, target in _candidates(run).items())
     return [answer["reason"] for answer in answers if answer.get("reason")]
 
@@ -83,6 +84,7 @@ def current_host(run: Run) -> str:
 
 
 def _current(run: Run) -> tuple[str, Fault]:
+    """Return ``(key in state.faults, fault)`` for the fault whose target was chosen last."""
     return list(run.state.faults.items())[-1]
 
 
@@ -95,7 +97,7 @@ def _seconds_left(run: Run, plan: FaultPlan) -> float:
     return plan["seconds"] - (time.monotonic() - _current(run)[1]["since"])
 
 
-def _markers(run: Run, step: Step) -> str:
+def _marker_dir(run: Run, step: Step) -> str:
     """Return the folder in which the other steps look for the markers of this step's fault."""
     return f"{run.work_dir}/{step['fault']['keys'][Recovery.name]}" if step["fault"]["steady"] else run.work_dir
 
@@ -110,9 +112,9 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
         "kind": plan["kind"],
         # The first request asks for one target per planned fault, so that the run fails early if there are too few.
         "count": plan["count"] if is_first else 1,
-        "hit": _spared(run, step, plan),
+        "hit": _spared_nodes(run, step, plan),
         "anyway": plan["anyway"],
-        "beside": _markers(run, step) if is_first else None,
+        "beside": _marker_dir(run, step) if is_first else None,
         "after": plan["after"],
         "_fixed": run.settings["fixed"],
     }
@@ -130,7 +132,7 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
             step=step["key"], target=name, host=target_host, notes=choice["notes"], since=0.0, rows=[], announced=False
         )
     )
-    abort.write_marker(run, host, f"{_markers(run, step)}/{HITTING}{name}")
+    abort.write_marker(run, host, f"{_marker_dir(run, step)}/{HITTING}{name}")
 
 
 def _require_first_leader(run: Run, leader: str) -> None:
@@ -143,7 +145,7 @@ def _require_first_leader(run: Run, leader: str) -> None:
         )
 
 
-def _spared(run: Run, step: Step, plan: FaultPlan) -> list[str]:
+def _spared_nodes(run: Run, step: Step, plan: FaultPlan) -> list[str]:
     """Return the nodes that this step must not hit. Earlier steps' targets are spared while others are left."""
     names = [target["name"] for target in plan["candidates"]]
     earlier_targets = list(dict.fromkeys(row["target"] for row in injected_faults(run) if row["target"] in names))
@@ -159,7 +161,7 @@ def inject(run: Run, host: Host, step: Step) -> None:
     support = run.state.fault_support.get(target["host"], {}).get(_support_key(run, step, target), {})
     was_restarted = any(row["kind"] in RESTARTING and row["target"] == target["name"] for row in injected_faults(run))
     pid = 0 if was_restarted else support.get("pid") or 0
-    arguments = {**target["ask"], **_which(run, target), "pid": pid, "seconds": plan["seconds"]}
+    arguments = {**target["ask"], **_fault_identity(run, target), "pid": pid, "seconds": plan["seconds"]}
     result = host.call("fault", arguments)
     if result.get("failed"):  # the fault may have taken effect anyway
         undo_result = _undo(run, host, target)
@@ -167,7 +169,7 @@ def inject(run: Run, host: Host, step: Step) -> None:
             result = result | {"msg": f"{result.get('msg')} {undo_result.get('msg')}"}
     require_success(result)
     key, fault = _current(run)
-    fault["since"], fault["rows"] = time.monotonic(), _located(result["faults"], target)
+    fault["since"], fault["rows"] = time.monotonic(), _with_host(result["faults"], target)
     run.state.faults[key] = fault
 
 
@@ -177,7 +179,7 @@ def announce(run: Run, host: Host, step: Step) -> None:
     The phase is notified through a marker file, and uses the file's timestamp as the time of the fault.
     """
     key, fault = _current(run)
-    abort.write_marker(run, host, f"{_markers(run, step)}/{HIT}{fault['target']}")
+    abort.write_marker(run, host, f"{_marker_dir(run, step)}/{HIT}{fault['target']}")
     host.say(" ".join([f"Injected fault {run.fault_of(step)['kind']} on {fault['target']}.", *fault["notes"]]))
     run.state.faults[key] = fault | {"announced": True}
 
@@ -204,13 +206,13 @@ def _undo(run: Run, host: Host, target: FaultTarget) -> Result:
 
     Return the result of the undo call if that failed. Otherwise return the result of the follow-up status query.
     """
-    identity = _which(run, target)
+    identity = _fault_identity(run, target)
     undo_result = host.call("fault", {"state": "undone", **identity})
     query_result = host.call("fault", {"state": "queried", "dir": target["dir"]})
     own_rows = [row for row in query_result.get("faults", []) if (row["run_id"], row["id"]) == (run.id, identity["id"])]
     key, fault = _current(run)
     if begun_rows := [row for row in own_rows if row["began"]]:
-        fault["rows"] = _located(begun_rows, target)
+        fault["rows"] = _with_host(begun_rows, target)
     if undo_result.get("failed"):
         fault["rows"] = [row | {"error": undo_result.get("msg")} for row in fault["rows"]]
     run.state.faults[key] = fault
@@ -222,13 +224,15 @@ def still_active(run: Run) -> list[Result]:
     return [row for row in injected_faults(run) if "error" in row and row["kind"] not in FATAL and not row["ended"]]
 
 
-def _which(run: Run, target: FaultTarget) -> dict[str, str]:
+def _fault_identity(run: Run, target: FaultTarget) -> dict[str, str]:
+    """Return the arguments that identify the current fault to the `fault` module."""
     hit_count = sum(fault["target"] == target["name"] for fault in run.state.faults.values())
     fault_id = f"{target['ask']['kind']}-{target['name']}" + (f"-{hit_count}" if hit_count > 1 else "")
     return {"dir": target["dir"], "id": fault_id, "run_id": run.id}
 
 
-def _located(rows: list[Result], target: FaultTarget) -> list[Result]:
+def _with_host(rows: list[Result], target: FaultTarget) -> list[Result]:
+    """Return the rows of a fault with the target's host, and whether that host has a clock of its own."""
     return [row | {"host": target["host"], "own_clock": not target["ask"]["shares_kernel"]} for row in rows]
 
 
@@ -241,11 +245,12 @@ def finish(run: Run, host: Host, step: Step) -> None:
     if still_active(run):
         abort.touch_marker(run, host, f"{run.work_dir}/{FAULT_STAYS}")
     if step["fault"]["steady"]:  # the folder is missing if the recovery step did not start
-        host.append(f"{_markers(run, step)}/{FAULT_OVER}", "")
-    abort.write_marker(run, host, f"{_markers(run, step)}/{FAULT_OVER}", json.dumps(summary))
+        host.append(f"{_marker_dir(run, step)}/{FAULT_OVER}", "")
+    abort.write_marker(run, host, f"{_marker_dir(run, step)}/{FAULT_OVER}", json.dumps(summary))
 
 
 def killed(run: Run) -> list[str]:
+    """Return the nodes that stay down after their fault."""
     return [row["target"] for row in injected_faults(run) if stays_down(row)]
 
 

@@ -155,7 +155,7 @@ def fold(
     problems = [text for result in results.values() for text in result.get("problems") or []]
     reported_problems = {
         text
-        for phase_records in _reported(steps, records).values()
+        for phase_records in _records_by_phase(steps, records).values()
         for record in phase_records
         for text in texts_at(record, "problems")
     }
@@ -192,12 +192,12 @@ def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dic
     """
     return {
         name: merge_rounds(phase_records) or phase_records[-1]
-        for name, phase_records in _reported(steps, records).items()
+        for name, phase_records in _records_by_phase(steps, records).items()
     }
 
 
-def _reported(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dict[str, list[Record]]:
-    """Return the module results from which by_phase() makes that of each phase."""
+def _records_by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dict[str, list[Record]]:
+    """Return, for each phase, the module results that by_phase() combines into one."""
     results = {"preflight": [records.get("preflight", {})]}
     for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):
         merge = PHASES[name].merged

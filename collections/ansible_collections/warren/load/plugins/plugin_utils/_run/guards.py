@@ -30,9 +30,9 @@ def warnings(run: Run) -> list[str]:
     return [
         *_unchecked_workers(run, on_real_workers),
         *_unchecked_managers(run),
-        *_unwatched(run),
-        *_inotify(run, forecast),
-        *_postponed(run),
+        *_unwatched_containers(run),
+        *_inotify_shortage(run, forecast),
+        *_postponed_checks(run),
     ]
 
 
@@ -71,7 +71,7 @@ def _unchecked_managers(run: Run) -> Iterator[str]:
         yield f"The run cannot check the {checks_text} of {truncate_list(names, 3)}: that needs {needs}."
 
 
-def _unwatched(run: Run) -> Iterator[str]:
+def _unwatched_containers(run: Run) -> Iterator[str]:
     if run.listed and (hosts := run.settings["container_hosts"]):
         yield (
             f"With warren_load_endpoint, hosts are only read: Warren pulls the images on {truncate_list(hosts, 3)}, "
@@ -84,7 +84,7 @@ def _unwatched(run: Run) -> Iterator[str]:
         )
 
 
-def _inotify(run: Run, forecast: Forecast) -> Iterator[str]:
+def _inotify_shortage(run: Run, forecast: Forecast) -> Iterator[str]:
     """Warn if the shims would leave root no inotify instance. containerd only logs that, but other programs fail."""
     hosts, shortages = memory_fit.hosts_of_workers(run), {}
     for nodes in forecast.by_machine(hosts):
@@ -95,10 +95,8 @@ def _inotify(run: Run, forecast: Forecast) -> Iterator[str]:
                 shortages["this machine" if run.settings["_embedded"] else facts["name"]] = containers, inotify["limit"]
     if shortages:
         containers, limit = max(shortages.values())
-        sysctl_call = "sysctl", "-w", f"fs.inotify.max_user_instances={max(MIN_INOTIFY_ADVICE, 2 * containers)}"
-        command = (
-            shell.program(*sysctl_call, sudo=True) if run.settings["_embedded"] else shell.join("sudo", *sysctl_call)
-        )
+        sysctl = "sysctl", "-w", f"fs.inotify.max_user_instances={max(MIN_INOTIFY_ADVICE, 2 * containers)}"
+        command = shell.program(*sysctl, sudo=True) if run.settings["_embedded"] else shell.join("sudo", *sysctl)
         yield (
             f"On {truncate_list(list(shortages), 3)}, {pluralize(containers, 'container')} would each take one of "
             f"root's {limit} inotify instances, and other programs could then fail with 'too many open files'. First "
@@ -106,7 +104,7 @@ def _inotify(run: Run, forecast: Forecast) -> Iterator[str]:
         )
 
 
-def _postponed(run: Run) -> Iterator[str]:
+def _postponed_checks(run: Run) -> Iterator[str]:
     """Name the checks that --check cannot make, because it starts and installs nothing."""
     settings = run.settings
     postponed = {

@@ -49,7 +49,7 @@ def places(run: Run) -> dict[str, Place]:
 
 
 def choose(run: Run, host: Host, step: Step) -> Result:
-    """Choose the containers, and return the hosts that have them.
+    """Choose the containers to kill, and return the hosts that have them under the key `hosts`.
 
     A step that ended early, such as a stuck update, may have left none to kill. That step is then the only failure.
     """
@@ -86,14 +86,14 @@ def kill(run: Run, host: Host, name: str) -> None:
             result = host.call("_kill_containers", arguments | {"gracefully": signal == SIGTERM})
             if result.get("failed"):
                 state["errors"].append(f"{name}: {str(result.get('msg')).rstrip('.')}")
-            for container, killed_at in tree_at(
-                run.clocks.convert(result | {"item": {"host": name}}), "_killed"
-            ).items():
+            kill_times = tree_at(run.clocks.convert(result | {"item": {"host": name}}), "_killed")
+            for container, killed_at in kill_times.items():
                 by_id[container] |= {"at": killed_at, "signal": signal}
     run.state.kills[key] = state
 
 
 def await_replacements(run: Run, host: Host, step: Step) -> Result:
+    """Wait until the killed containers are replaced, and return the step's record. Raises StageError."""
     state = run.state.kills[step["key"]]
     with run.phase(step["id"]):
         if survivors := [f"{victim['id']} on {victim['node']}" for victim in state["victims"] if "at" not in victim]:

@@ -46,11 +46,12 @@ class Lanes:
         self._folder, self._lane, self._pause, self._is_aborted = folder, lane, pause, is_aborted
 
     def busy_for(self, seconds: float) -> None:
-        self._set_limit(time.monotonic() + seconds + GRACE)
+        """Tell the other hosts to wait for this one for ``seconds`` more, plus GRACE."""
+        self._publish_deadline(time.monotonic() + seconds + GRACE)
 
     def close(self) -> None:
         """Tell the other hosts that this host will run no more steps."""
-        self._set_limit(0.0)
+        self._publish_deadline(0.0)
 
     def signal(self, event: str) -> None:
         (self._folder / event).touch()
@@ -81,7 +82,7 @@ class Lanes:
             self.busy_for(0.0)
             self._pause(POLL)
 
-    def _set_limit(self, moment: float) -> None:
+    def _publish_deadline(self, moment: float) -> None:
         file = self._folder / f"{self._lane}.lane"
         file.touch()
         os.utime(file, (moment, moment))

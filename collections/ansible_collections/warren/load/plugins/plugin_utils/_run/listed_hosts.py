@@ -157,9 +157,8 @@ class ListedHosts:
             for process in report["processes"]
             if process["kind"] == "other" or (process["name"] == self._endpoint and not self._replaces_endpoint)
         ]
-        return reports | {
-            generator: {**report, "processes": generator_processes + reports.get(generator, {}).get("processes", [])}
-        }
+        member_processes = reports.get(generator, {}).get("processes", [])
+        return reports | {generator: {**report, "processes": generator_processes + member_processes}}
 
     @property
     def samplers(self) -> list[Sampler]:
@@ -170,9 +169,8 @@ class ListedHosts:
         for host, report in self.member_reports.items():
             names = {process["name"] for process in report["processes"]}
             listed_sampler = self._listed[host]
-            samplers.append(
-                {**listed_sampler, "processes": [row for row in listed_sampler["processes"] if row["name"] in names]}
-            )
+            members = [row for row in listed_sampler["processes"] if row["name"] in names]
+            samplers.append({**listed_sampler, "processes": members})
         return samplers
 
     @property

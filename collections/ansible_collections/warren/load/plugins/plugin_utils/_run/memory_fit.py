@@ -60,9 +60,8 @@ def spread(run: Run) -> Spread | None:
     # Only the nodes that these playbooks started have labels.
     nodes = (process for report in run.state.surveyed.values() for process in report.get("processes", ()))
     is_trusted = run.settings["_embedded"] or (run.settings["ours"] and all(process.get("labels") for process in nodes))
-    is_trusted = (
-        is_trusted and "_load_is_base" not in run.variables
-    )  # both sides of a comparison get a load that fits the base
+    # Both sides of a comparison get a load that fits the base.
+    is_trusted = is_trusted and "_load_is_base" not in run.variables
     return Spread(trusted=is_trusted, lost=run.fault["count"] if run.fault and run.fault["role"] == "worker" else 0)
 
 

@@ -52,7 +52,7 @@ class NodeMap:
 def build(
     listed: Sequence[Sampler], reports: Mapping[str, HostReport], generator: str, registered: Collection[str] | None
 ) -> NodeMap:
-    """Correct the inventory's samplers with the results of module host_info, by host.
+    """Return the map of the inventory's samplers (``listed``), corrected with each host's result of host_info.
 
     ``registered`` has the ids of the cluster's nodes, if they are known.
     """
@@ -66,7 +66,7 @@ def build(
 
 
 def _each_process_once(listed_samplers: Sequence[Sampler], reports: Mapping[str, HostReport]) -> dict[str, HostReport]:
-    """Assign each process to one host that sees it: one that expects it, or else one that can use containerd."""
+    """Return the reports with each process on one host only: one that expects it, or else can use containerd."""
     expected_names = {process["name"] for sampler in listed_samplers for process in sampler["processes"]}
     deduplicated: dict[str, HostReport] = {
         host: {**report, "processes": []} for host, report in reports.items() if "host" in report
@@ -98,9 +98,8 @@ def _move_managers(machines: list[tuple[Sampler, list[HostReport]]]) -> None:
         if process["kind"] == "manager"
     ]
     for sampler, reports in machines:
-        for found_manager in (
-            process for report in reports for process in report["processes"] if process["kind"] == "manager"
-        ):
+        processes = (process for report in reports for process in report["processes"])
+        for found_manager in (process for process in processes if process["kind"] == "manager"):
             for listed_sampler, manager in listed_managers:
                 if manager.get("api_addresses") == [found_manager["name"]] and manager in listed_sampler["processes"]:
                     listed_sampler["processes"].remove(manager)
@@ -108,7 +107,7 @@ def _move_managers(machines: list[tuple[Sampler, list[HostReport]]]) -> None:
                     found_manager["name"] = manager["name"]
 
 
-def _strangers(nodes: list[ProcessFacts], registered: Collection[str] | None) -> list[ProcessFacts]:
+def _foreign_workers(nodes: list[ProcessFacts], registered: Collection[str] | None) -> list[ProcessFacts]:
     """Return the workers of one machine that use the port of this cluster, but belong to another."""
     doubtful = [node for node in nodes if node.get("only_port_fits")]
     if registered is None:
@@ -123,21 +122,21 @@ def _machines(
     machines: dict[str, tuple[Sampler, list[HostReport]]] = {}
     key_by_process: dict[str, str] = {}
     for sampler in listed_samplers:
-        key = _space(sampler["host"], reports)
+        key = _machine_key(sampler["host"], reports)
         merged, _reports = machines.setdefault(key, ({**sampler, "processes": []}, []))
         merged["processes"] += sampler["processes"]
         if sampler["host"] == generator:  # its sampler also watches the load engine
             merged["host"] = generator
         key_by_process |= {process["name"]: key for process in sampler["processes"]}
     for host, report in reports.items():
-        key = key_by_process.get(host) or _space(host, reports)
+        key = key_by_process.get(host) or _machine_key(host, reports)
         if key in machines or report["processes"]:
             folder = f"{report['host'].get('disk_path')}/runs/sampler"
             machines.setdefault(key, ({"host": host, "dir": folder, "processes": []}, []))[1].append(report)
     return list(machines.values())
 
 
-def _space(host: str, reports: Mapping[str, HostReport]) -> str:
+def _machine_key(host: str, reports: Mapping[str, HostReport]) -> str:
     """Return a key that the hosts of one machine share. Logins with different folders keep their own samplers."""
     facts = reports.get(host, {}).get("host", {})
     return f"{facts['process_space']} {facts['disk_path']}" if "process_space" in facts else host
@@ -146,18 +145,19 @@ def _space(host: str, reports: Mapping[str, HostReport]) -> str:
 def _add_machine(
     node_map: NodeMap, sampler: Sampler, reports: list[HostReport], registered: Collection[str] | None
 ) -> None:
+    """Add a machine's sampler, nodes and containerd to the map. The sampler gets the workers that were found."""
     host, expected_names = sampler["host"], {process["name"] for process in sampler["processes"]}
     listed_workers = [process["name"] for process in sampler["processes"] if process["kind"] == "worker"]
     found_processes = [process for report in reports for process in report["processes"]]
     nodes = list(filter(runs_containers, found_processes))
-    strangers = _strangers(nodes, registered)
+    strangers = _foreign_workers(nodes, registered)
     nodes = [node for node in nodes if node not in strangers]
     # A hybrid manager, or a worker that was not expected, stands for a listed worker that was not found.
     absent_workers = [name for name in listed_workers if all(node["name"] != name for node in nodes)]
     replaced_workers = absent_workers[: sum(node["name"] not in listed_workers for node in nodes)]
     dropped_names = [*replaced_workers, *(node["name"] for node in strangers)]
     sampler["processes"] = [process for process in sampler["processes"] if process["name"] not in dropped_names]
-    sampler["processes"] += [_to_watch(node) for node in nodes if node["name"] not in expected_names]
+    sampler["processes"] += [_process_to_watch(node) for node in nodes if node["name"] not in expected_names]
     # The listed worker of a manager's host is HOST-worker, and these playbooks would give it the node id HOST.
     node_ids = {f"{name}-worker": name for name in expected_names}
     unseen_ids = [node_ids.get(name, name) for name in absent_workers if name not in replaced_workers]
@@ -173,6 +173,7 @@ def _add_machine(
 def _add_runtime(
     node_map: NodeMap, host: str, reports: list[HostReport], nodes: list[ProcessFacts], *, listed: bool
 ) -> None:
+    """Record how to reach a machine's containers. ``listed`` is whether the inventory has a worker there."""
     found_processes = [process for report in reports for process in report["processes"]]
     surveys = [report["_runtimes"] for report in reports if "_runtimes" in report]
     sockets = {node["name"]: node["containerd"] for node in nodes if node.get("containerd")}
@@ -195,7 +196,7 @@ def _add_runtime(
         node_map.abandoned[host] = Runtime(sockets=sockets, exclusive=False)
 
 
-def _to_watch(worker: ProcessFacts) -> Process:
+def _process_to_watch(worker: ProcessFacts) -> Process:
     return Process(
         name=worker["name"], kind="worker", pprof_url=WORKER_PPROF, api_addresses=worker["api_addresses"] or []
     )

@@ -59,7 +59,7 @@ def find_unwatched_crashes(run: Run, host: Host, name: str) -> None:
     unseen_nodes = {
         row["name"] for sampler in run.state.collected[name]["samplers"] for row in rows_at(sampler, "not_found")
     }
-    for crash in _exited(run, host, name, unseen_nodes if run.state.plan else None):
+    for crash in _exited_nodes(run, host, name, unseen_nodes if run.state.plan else None):
         run.state.start_crashes[crash["node"]] = crash
     if all_crashes := [] if run.errors else crashes(run):
         run.fail("bring-up", f"{start_crashes.title(all_crashes[0])}.")
@@ -89,7 +89,7 @@ def _has_verdict(run: Run) -> bool:
 
 
 def _fail_if_exited(run: Run, host: Host) -> None:
-    if crash := next(_exited(run, host, run.host), None):
+    if crash := next(_exited_nodes(run, host, run.host), None):
         run.state.start_crashes[crash["node"]] = crash
         raise StageError(start_crashes.text(crash))
 
@@ -105,7 +105,7 @@ def _record(run: Run, host: Host, crash: Crash) -> None:
             host.say(f"  {line}")
 
 
-def _exited(run: Run, host: Host, name: str, only_nodes: Collection[object] | None = None) -> Iterator[Crash]:
+def _exited_nodes(run: Run, host: Host, name: str, only_nodes: Collection[object] | None = None) -> Iterator[Crash]:
     """Yield a crash for each node that this playbook started on the machine of host ``name``, and that is gone."""
     for sampler in run.settings["samplers"]:
         for process in sampler["processes"]:

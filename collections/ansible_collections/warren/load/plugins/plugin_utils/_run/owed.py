@@ -24,7 +24,7 @@ from .state import Result
 
 def verdicts(run: Run) -> list[Owed]:
     """Return the verdicts that the run owes. Raises ObjectiveError."""
-    rows = _applicable(run)
+    rows = _applicable_objectives(run)
     # A built-in objective's rule no longer applies if the user has changed its `path` or its `promised`.
     built_in = {(row["id"], row["path"], row.get("promised", "")): row for row in run.built_in_objectives}
     originals = (built_in.get((row.id, row.path, row.promised)) for row in rows)
@@ -40,13 +40,13 @@ def verdicts(run: Run) -> list[Owed]:
 def warnings(run: Run) -> Iterator[str]:
     """Yield a warning for each of the user's own objectives that no step measures."""
     built_in_ids = {row["id"] for row in run.built_in_objectives}
-    for row in _applicable(run):
+    for row in _applicable_objectives(run):
         absent_key = next(filter(row.reads, run.schedule.absent_measurements), None)
         if absent_key and not (row.id in built_in_ids or row.disabled or "capacity" in run.schedule.phases):
             yield f"Objective '{row.id}' is not judged: it reads {absent_key}, which no step of this scenario measures."
 
 
-def _applicable(run: Run) -> list[Row]:
+def _applicable_objectives(run: Run) -> list[Row]:
     base_rows = t.cast(list[Result], run.judge_arguments["objectives"])
     rows = parse_rows(merge_objectives(base_rows, run.objective_changes))
     added_ids = {row.id for row in rows} - {row["id"] for row in base_rows}
@@ -54,6 +54,7 @@ def _applicable(run: Run) -> list[Row]:
 
 
 def _readable(run: Run) -> Readable:
+    """Return how much of the cluster the preflight check and the samplers could read."""
     samplers = [result for watched in run.state.watched.values() for result in watched["samplers"]]
     process_results = [(process, result) for result in samplers for process in result["item"]["processes"]]
 

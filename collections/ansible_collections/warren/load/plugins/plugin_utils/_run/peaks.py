@@ -45,6 +45,7 @@ def _without_series(row: Row) -> Row:
 
 
 def _peaks(row: Row, measurements: Measurements) -> dict[str, Row]:
+    """Return the phase of each of a process's peaks, by metric. See _phase_at()."""
     return {
         name: peak_phase for name in PEAKS if (peak_phase := _phase_at(value_at(row, f"{name}_peak_at"), measurements))
     }

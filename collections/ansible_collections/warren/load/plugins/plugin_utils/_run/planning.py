@@ -100,9 +100,8 @@ def store(
         **{key: recorded[key] for key in ("settings", "digests") if recorded.get(key) is not None},
     }
     raw, templar, _loader = variables.context
-    begun_file = plain(
-        {"run": run, "marks": options["marks"], "plan": data}, secrets=collect_secrets(raw, templar.template)
-    )
+    secrets = collect_secrets(raw, templar.template)
+    begun_file = plain({"run": run, "marks": options["marks"], "plan": data}, secrets=secrets)
     # Add work_dir and steps only after secrets are masked, because masking could corrupt the path or the step keys.
     begun_file |= {"work_dir": options["run_dir"], "steps": unfinished.outline(plan.schedule.steps)}
     unfinished.begin(Path(identity["results_path"]), begun_file)

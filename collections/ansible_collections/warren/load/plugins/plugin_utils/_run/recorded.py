@@ -52,14 +52,12 @@ def settings_and_digests(
     paths = {name: str(cluster[name]) for name in PATHS if cluster[name]}
     from_file = not templar.template(variables.get("load_scenario", scenario_files.DEFAULT))
     used_paths = paths | ({"scenario_file": scenario.path} if from_file else {})
-    is_built_in = (
-        public.get("scenario_file") in scenario_files.built_in_names()
-    )  # record a built-in scenario by name, not by path
+    # Record a built-in scenario by name, not by path.
+    is_built_in = public.get("scenario_file") in scenario_files.built_in_names()
     settings = changed_settings(public, _vaulted(variables), paths if is_built_in else used_paths)
     digests = digests_of({name: used_paths[name] for name in DIGESTED if name in used_paths})
-    if "scenario_file" in digests and (
-        task_digests := digests_of({step.tasks: step.tasks for step in scenario.each_step()})
-    ):
+    task_files = {step.tasks: step.tasks for step in scenario.each_step()}
+    if "scenario_file" in digests and (task_digests := digests_of(task_files)):
         joined = " ".join([digests["scenario_file"], *task_digests.values()])
         digests["scenario_file"] = hashlib.sha256(joined.encode()).hexdigest()
 
@@ -137,6 +135,7 @@ def _default(name: str) -> object:
 
 
 def _vaulted(raw: Variables) -> set[str]:
+    """Return the names of the settings that were written with !vault, without their prefix."""
     names = (SHORT_NAMES.get(name, name) for name in raw if ansible_compat.is_vaulted(raw[name]))
     return {name.removeprefix(PREFIX) for name in names if name.startswith(PREFIX)}
 

@@ -89,14 +89,10 @@ def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = t
         if host_time is None:
             return Clock(0.0, 0.0)
         latest = Clock(host_time - answered_at, host_time - asked_at, answered_at - asked_at)
-        overlap = (
-            Clock(max(latest.low, clock.low), min(latest.high, clock.high), max(latest.trip, clock.trip))
-            if clock
-            else latest
-        )
-        clock = (
-            overlap if overlap.low <= overlap.high else latest
-        )  # if the bounds conflict, a clock was reset: use the new ones
+        clock = clock or latest
+        overlap = Clock(max(latest.low, clock.low), min(latest.high, clock.high), max(latest.trip, clock.trip))
+        # If the bounds conflict, a clock was reset: use the new ones.
+        clock = overlap if overlap.low <= overlap.high else latest
     return t.cast("Clock", clock)
 
 
@@ -110,14 +106,14 @@ class _Relay:
         self._host, self._lanes, self._step = host, lanes, step
         self._work_dir, self._samples_dir = work_dir, samples_dir
         self._clock: Clock | None = None
-        self._answered: set[str] = set()
+        self._answered_stages: set[str] = set()
 
     def _event(self, name: str, place: int | None = None) -> str:
         return f"{self._step}.{name}" if place is None else f"{self._step}.{name}-{place}"
 
-    def _start(self, start: float, clock: Clock) -> None:
+    def _send_start_time(self, start: float, clock: Clock) -> None:
         self._host.write(f"{self._work_dir}/{shares.START}", json.dumps({"start": start + clock.ahead}))
-        self._answered.add(shares.READY)
+        self._answered_stages.add(shares.READY)
 
     def _keep_samples(self, place: int) -> None:
         """Copy this generator's sample file to the results folder. It is not gzipped if the engine was killed."""
@@ -138,16 +134,16 @@ class FirstGeneratorRelay(_Relay):
     def __init__(self, host: Host, lanes: Lanes, arguments: Data, samples_dir: Path) -> None:
         super().__init__(host, lanes, arguments["step"], arguments["work_dir"], samples_dir)
         self._arguments = arguments
-        self._others = dict(list(enumerate(arguments["generators"]))[1:])
-        self._since: dict[str, float] = {}
-        self._started: dict[int, Clock] = {}
+        self._other_hosts = dict(list(enumerate(arguments["generators"]))[1:])
+        self._first_asked_at: dict[str, float] = {}
+        self._started_clocks: dict[int, Clock] = {}
 
     def polled(self, asks: Mapping[str, t.Any]) -> None:
         """Answer the load engine's requests once the other generators are ready. On error, the next poll retries."""
         stage = str(asks.get("stage"))
-        if stage in self._answered:
+        if stage in self._answered_stages:
             return
-        overdue = time.monotonic() - self._since.setdefault(stage, time.monotonic()) > GENERATOR_TIMEOUT
+        overdue = time.monotonic() - self._first_asked_at.setdefault(stage, time.monotonic()) > GENERATOR_TIMEOUT
         if stage == shares.READY:
             self._begin(asks.get("plan") or {}, overdue=overdue)
         elif stage == shares.SENT:
@@ -160,6 +156,7 @@ class FirstGeneratorRelay(_Relay):
                 self._lanes.post(event, {})
 
     def _begin(self, plan: Mapping[str, t.Any], *, overdue: bool) -> None:
+        """Post the step's plan. Once the other generators are ready or ``overdue``, set the common start time."""
         if self._lanes.read(self._event("plan")) is None:
             for name in filter(self._arguments.get, TRUST):
                 with contextlib.suppress(AnsibleError):  # without TLS there is no such file
@@ -172,30 +169,31 @@ class FirstGeneratorRelay(_Relay):
             self._lanes.post(self._event("plan"), common | planned)
         self._clock = self._clock or measure_clock(self._host.clock)
         if (start := self._lanes.read(self._event("start"))) is None:
-            ready_clocks = {place: self._lanes.read(self._event("ready", place)) for place in self._others}
-            if not overdue and not all(ready_clocks[place] or self._ended(place) for place in self._others):
+            ready_clocks = {place: self._lanes.read(self._event("ready", place)) for place in self._other_hosts}
+            if not overdue and not all(ready_clocks[place] or self._end_report(place) for place in self._other_hosts):
                 return
-            self._started = {place: Clock(**clock) for place, clock in ready_clocks.items() if clock}
-            trip = max(clock.trip for clock in (self._clock, *self._started.values()))
+            self._started_clocks = {place: Clock(**clock) for place, clock in ready_clocks.items() if clock}
+            trip = max(clock.trip for clock in (self._clock, *self._started_clocks.values()))
             delay = START_LEAD_TIME + ROUND_TRIPS * trip + float(self._arguments.get("warm_up") or 0)
-            start = {"time": time.time() + delay, "places": list(self._started)}
+            start = {"time": time.time() + delay, "places": list(self._started_clocks)}
             self._lanes.post(self._event("start"), start)
-        self._start(start["time"], self._clock)
+        self._send_start_time(start["time"], self._clock)
 
-    def _ended(self, place: int) -> Data | None:
+    def _end_report(self, place: int) -> Data | None:
+        """Return what the generator with the index ``place`` posted when it ended, or None if it has not ended."""
         return self._lanes.read(self._event("ended", place))
 
     def _collect(self, *, overdue: bool) -> None:
-        if not overdue and not all(map(self._ended, self._started)):
+        """Once the other generators have ended or are ``overdue``, give the engine their results."""
+        if not overdue and not all(map(self._end_report, self._started_clocks)):
             return
         outcome: Data = {}
-        for place, name in self._others.items():
-            timeout_reason = (
-                f"it {'had no result' if place in self._started else 'was not ready'} within {GENERATOR_TIMEOUT:.0f} s"
-            )
-            outcome[name] = self._ended(place) or {"lost": timeout_reason}
-            if place in self._started and self._clock:
-                outcome[name]["clock_offset"] = self._started[place].offset_from(self._clock)
+        for place, name in self._other_hosts.items():
+            problem = "had no result" if place in self._started_clocks else "was not ready"
+            timeout_reason = f"it {problem} within {GENERATOR_TIMEOUT:.0f} s"
+            outcome[name] = self._end_report(place) or {"lost": timeout_reason}
+            if place in self._started_clocks and self._clock:
+                outcome[name]["clock_offset"] = self._started_clocks[place].offset_from(self._clock)
             if not outcome[name]["lost"]:
                 results_file = self._lanes.file(self._event("part", place))
                 try:
@@ -206,7 +204,7 @@ class FirstGeneratorRelay(_Relay):
                     )
         self._keep_samples(0)
         self._host.write(f"{self._work_dir}/{shares.OUTCOME}", json.dumps(outcome))
-        self._answered.add(shares.SENT)
+        self._answered_stages.add(shares.SENT)
 
 
 class OtherGeneratorRelay(_Relay):
@@ -239,7 +237,7 @@ class OtherGeneratorRelay(_Relay):
 
     def polled(self, asks: Mapping[str, t.Any]) -> bool:
         """Give the engine the start time once it is known. Return False if the step goes on without this generator."""
-        if asks.get("stage") != shares.READY or shares.READY in self._answered:
+        if asks.get("stage") != shares.READY or shares.READY in self._answered_stages:
             return True
         if self._clock is None:
             self._clock = measure_clock(self._host.clock)
@@ -248,7 +246,7 @@ class OtherGeneratorRelay(_Relay):
         if start is not None and self._place not in start.get("places", ()):
             return False
         if start is not None:
-            self._start(start["time"], self._clock)
+            self._send_start_time(start["time"], self._clock)
         return True
 
     def end(self, lost: str) -> str:
@@ -257,7 +255,7 @@ class OtherGeneratorRelay(_Relay):
         Return the reason why this generator dropped out of the step, or "" if it did not.
         If the caller already knows such a reason, it passes it as ``lost``.
         """
-        if not lost and shares.READY not in self._answered:
+        if not lost and shares.READY not in self._answered_stages:
             lost = "it missed the start"
         if not lost:
             results_file = f"{self._work_dir}/{shares.results_file_name(self._place)}"

@@ -23,7 +23,7 @@ class Reserve:
     files: int = 256
 
     def take(self) -> None:
-        """Raises OSError, and then holds nothing."""
+        """Fill the folder with blocks and files. If that raises OSError, nothing is held."""
         held_dir = self.folder / "held"
         try:
             held_dir.mkdir(parents=True, exist_ok=True)
@@ -37,7 +37,7 @@ class Reserve:
             raise
 
     def release(self) -> None:
-        """Several processes may do this at the same time."""
+        """Free the blocks and files. Several processes may do this at the same time."""
         shutil.rmtree(self.folder / "held", ignore_errors=True)
 
     @property

@@ -103,7 +103,7 @@ class Run:
 
     @cached
     def listed(self) -> ListedHosts | None:
-        """What was found on those hosts, or None if there are none."""
+        """What was found on the hosts that are listed beside an endpoint, or None if there are none."""
         if not self.read_only_hosts:
             return None
         inspected = t.cast(dict[str, HostReport], dict(self.state.inspected))
@@ -253,7 +253,7 @@ class Run:
 
     @cached
     def built_in_objectives(self) -> list[Result]:
-        """The rows are read-only: `unsafe` skips Ansible's deep copy, which costs more than parsing the file."""
+        """The built-in rows, read-only: `unsafe` skips Ansible's deep copy, which costs more than parsing the file."""
         return list(self.variables.loader.load_from_file(self.variables.get("load_built_in_objectives"), unsafe=True))
 
     @overridable("load_objectives")
@@ -397,6 +397,7 @@ class Run:
 
     @overridable("load_lock_expiry")
     def lock_expiry(self) -> float:
+        """The seconds that the run can last at most, including its image pulls and its cleanup."""
         cleanup_seconds = float(self.cleanup_deadline) + self.sizes["records"] / 5
         return self.schedule.max_seconds + cleanup_seconds + self.pull_seconds + MARGIN
 
@@ -552,7 +553,7 @@ def merge_objectives(rows: list[Result], changes: object) -> list[Result]:
     return t.cast(list[Result], merge(rows, changes))
 
 
-_of_worker: dict[str, Run] = {}
+_runs_by_host: dict[str, Run] = {}
 
 
 def for_lookup(variables: Variables) -> Run:
@@ -561,4 +562,4 @@ def for_lookup(variables: Variables) -> Run:
     In an Ansible worker process the Run is cached. That is safe, because each worker serves one task on one host.
     """
     run = Run(variables)
-    return run if multiprocessing.parent_process() is None else _of_worker.setdefault(variables.host, run)
+    return run if multiprocessing.parent_process() is None else _runs_by_host.setdefault(variables.host, run)

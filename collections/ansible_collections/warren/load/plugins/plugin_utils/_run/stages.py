@@ -75,10 +75,9 @@ def _leftover_process_search(run: Run, step: Step, result: Result, task: Result)
     # A looped task records only its last delegate_to host, so also try the loop items, which are often host names.
     candidates = (run.host, task["delegate_to"], *(item.get(item.get("ansible_loop_var")) for item in items))
     known_hosts = {run.host, "localhost", *run.variables.group("all")}
+    hosts = (host for host in candidates if isinstance(host, str) and host in known_hosts)
     return {
-        "timed_out_on": list(
-            dict.fromkeys(host for host in candidates if isinstance(host, str) and host in known_hosts)
-        ),
+        "timed_out_on": list(dict.fromkeys(hosts)),
         # In a looped task, the `timeout` keyword may still be an unresolved template.
         "seconds": len(items) * (task["timeout"] if isinstance(task["timeout"], int) else step["timeout"])
         + PROCESS_AGE_MARGIN,

@@ -120,7 +120,7 @@ def start(run: Run, host: Host, step: Step) -> Result:
         if step["phase"] == WriteCheck.name and (cut := after_power_cut.fatal_cut(run)):
             result = after_power_cut.check_files(run, step, cut)
         else:
-            result = _follow(run, host, step, {**arguments(run, step), **(job or {})})
+            result = _run_module(run, host, step, {**arguments(run, step), **(job or {})})
         if "job" in result:
             run.state.jobs[step["key"]] = capture_requests.job_of(result, job)
             if "capture" in result:
@@ -175,7 +175,8 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
     return True
 
 
-def _follow(run: Run, host: Host, step: Step, module_arguments: dict[str, object]) -> Result:
+def _run_module(run: Run, host: Host, step: Step, module_arguments: dict[str, object]) -> Result:
+    """Run or keep polling a step's module, and return its result. A shared step also relays between generators."""
     # A "job" argument means that this call resumes polling a running module, so no coordination is needed.
     if not run.is_shared(step) or "job" in module_arguments:
         return host.run_phase(phase_of(step).module, module_arguments, step["id"], lambda _status: None)
@@ -227,9 +228,8 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
         return
     try:
         duration = round(time.monotonic() - run.state.began[step["key"]], 3)
-        record = run.state.records[step["key"]] = {
-            "measurements": {"duration": duration, **_parse_measurements(raw_measurements)}
-        }
+        measurements = {"duration": duration, **_parse_measurements(raw_measurements)}
+        record = run.state.records[step["key"]] = {"measurements": measurements}
     except ValueError as error:
         raise StageError(f"{step['tasks']}: load_step_measurements {error}") from error
     _look_for_edits(run, host, step, ended=True)

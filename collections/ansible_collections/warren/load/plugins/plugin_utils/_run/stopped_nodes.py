@@ -45,6 +45,7 @@ def _records(run: Run) -> list[Result]:
 
 
 def _has_stopped(run: Run, host: str, stop_variable: str) -> bool:
+    """Return whether the stop task whose result is in ``stop_variable`` changed anything on the host."""
     return bool(lookup(run.variables.of_host(host, stop_variable), "changed"))
 
 
@@ -71,6 +72,7 @@ def _stopped_workers(run: Run, *, started_by_run: bool = False) -> Iterator[str]
 
 
 def _stopped_fleets(run: Run) -> Iterator[str]:
+    """Yield the node ids of the hollow workers that were started for a run, and have been stopped."""
     settings = run.settings
     nodes_by_host = {
         host: [f"{settings['hollow_prefix']}{fleet['first'] + index}" for index in range(fleet["count"])]

@@ -60,14 +60,12 @@ def survey(run: Run, host: Host) -> None:
         # Another sandbox may have the ports of a node that is missing here. A hollow worker is simply restarted.
         if (run.settings["sandbox"] and not labels) or labels.get("role") == "hollow-worker":
             continue
-        wanted_settings = dict(run.settings["_at_start"])
-        if manager_count := _other_size(run, labels):
-            wanted_settings["managers"] = str(manager_count)
-        elif not run.settings["_embedded"] and float(wanted_settings.get("managers", 0)) > float(
-            labels.get("managers", 0)
-        ):
-            del wanted_settings["managers"]  # more managers can join a cluster on hosts
-        clauses = list(start_settings.differences(wanted_settings, labels))
+        expected = dict(run.settings["_at_start"])
+        if manager_count := _differing_manager_count(run, labels):
+            expected["managers"] = str(manager_count)
+        elif not run.settings["_embedded"] and float(expected.get("managers", 0)) > float(labels.get("managers", 0)):
+            del expected["managers"]  # more managers can join a cluster on hosts
+        clauses = list(start_settings.differences(expected, labels))
         if labels.get("loop_disk"):
             clauses.append("its data on the loop device of a run with the fault `power_loss`")
         if process["kind"] != "other":
@@ -81,8 +79,8 @@ def survey(run: Run, host: Host) -> None:
     run.state.differences[run.host] = differences
 
 
-def _other_size(run: Run, labels: dict[str, str]) -> int:
-    """Return how many managers the run would use, if this node's cluster has TLS and another number, or else 0.
+def _differing_manager_count(run: Run, labels: dict[str, str]) -> int:
+    """Return how many managers the run would use if the node's TLS cluster has another number, or else 0.
 
     If warren_load_fixed is wrong, a join breaks such a cluster.
     """
@@ -185,7 +183,7 @@ def _cluster_refusal(run: Run, resume_id: str = "") -> str:
             f"{problem} These playbooks did not start it, so restart it with that build yourself, or leave out "
             "warren_load_binary to test it as it is."
         )
-    problem += _way_to_keep(run, differences)
+    problem += _advice_to_keep(run, differences)
     if resume_id:
         problem += (
             f" To resume run {resume_id}, give the build and settings that it began with. "
@@ -206,7 +204,7 @@ def replacement_advice(run: Run) -> str:
     return f"{_REPLACE}:\n{follow_up('cluster-up', command).setting(wipe='true').text()}"
 
 
-def _way_to_keep(run: Run, differences: list[Difference]) -> str:
+def _advice_to_keep(run: Run, differences: list[Difference]) -> str:
     """Return a sentence with the settings that fit the running cluster, if only its number of managers differs."""
     if not (count := min(difference.get("managers", 0) for difference in differences)):
         return ""

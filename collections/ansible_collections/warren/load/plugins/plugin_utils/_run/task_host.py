@@ -37,15 +37,15 @@ class TaskHost:
         self._action, self._python = action, python
         # Try `date` first: it starts faster than Python, which gives tighter bounds on the clock offset.
         # Python is the fallback, because not every `date` prints fractions of a second.
-        self._clocks = ["date +clock=%s.%N", shlex.join([python, "-S", "-c", READ_CLOCK])]
+        self._clock_commands = ["date +clock=%s.%N", shlex.join([python, "-S", "-c", READ_CLOCK])]
 
     def clock(self) -> float | None:
         if self._action._connection.transport == "local":
             return None
-        while not (match := re.search(r"clock=(\d{1,12}\.\d{6})", self._run(self._clocks[0]))):
-            if len(self._clocks) == 1:
+        while not (match := re.search(r"clock=(\d{1,12}\.\d{6})", self._run(self._clock_commands[0]))):
+            if len(self._clock_commands) == 1:
                 raise AnsibleError("neither date nor Python printed the time")
-            del self._clocks[0]
+            del self._clock_commands[0]
         return float(match[1])
 
     def write(self, path: str, text: str) -> None:

@@ -42,14 +42,14 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
             row = {"start": of_phase[start], "end": of_phase.get(end)}
             intervals.append(_interval(zero, "phase", phase, None, row))
     for episode in fault_episodes.each(dict(measured)):
-        intervals += _effects(zero, rows_at(episode, "faults.faults") or faults, episode)
+        intervals += _effect_intervals(zero, rows_at(episode, "faults.faults") or faults, episode)
     return {
         "zero": round(zero, 4),
         "intervals": sorted(intervals, key=lambda interval: (interval["start"], interval["kind"])),
     }
 
 
-def _effects(run_start: float, faults: Sequence[Row], measured: Row) -> list[Interval]:
+def _effect_intervals(run_start: float, faults: Sequence[Row], measured: Row) -> list[Interval]:
     """Return the outages, leaders and lost nodes that the steps of one fault saw."""
     intervals = []
     if "writes" in (polls := t.cast(OutagePolls, tree_at(measured, "probe"))):

@@ -145,9 +145,8 @@ def options(folder: Path) -> ReportOptions:
         if salvaged := phase.salvage(InterruptedStep(key, events[start_indexes[key] :], folder / "samples")):
             records[key] = {"measurements": salvaged}
     status = _read_and_delete(folder / "samples" / STATUS_FILE)
-    last_activity_at = max(
-        filter(None, [value_at(status, "updated"), *(value_at(event, "t") for event in events)]), default=None
-    )
+    activity_times = [value_at(status, "updated"), *(value_at(event, "t") for event in events)]
+    last_activity_at = max(filter(None, activity_times), default=None)
     kill_message = f"the run was killed in phase {step['id']}"
     if status.get("phase") == step["phase"] and step["key"] in start_indexes:
         kill_message += f"; last progress: {status.get('text')}"
@@ -169,9 +168,9 @@ def options(folder: Path) -> ReportOptions:
 def _replay(
     begun_file: BegunFile, events: t.Sequence[Document]
 ) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
-    """Replay the journal, and return (steps, results, start positions).
+    """Replay the journal, and return ``(steps, records, start_indexes)``.
 
-    The last two map each step's key to its latest result, and to the index in ``events`` of its latest start.
+    By step key, ``records`` has the latest result, and ``start_indexes`` the index in ``events`` of the latest start.
     """
     step_events = [(index, event) for index, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
     # Journals from older releases name only phases, not steps, so assume that each create phase begins a new round.

@@ -26,11 +26,11 @@ MAX_SIGNALLED_HOSTS = 10  # if more hosts are profiled, only managers are notifi
 
 def inspect(run: Run, host: Host) -> None:
     """Record the host's system information, free resources and Warren binary, for the preflight checks."""
-    if run.host in run.hosts_to_inspect and run.host not in run.state.kept_workers and _has_nodes(run):
+    if run.host in run.hosts_to_inspect and run.host not in run.state.kept_workers and _nodes_should_run(run):
         run.state.inspected[run.host] = host_info(run, host, everything=run.looks_for_nodes)
 
 
-def _has_nodes(run: Run) -> bool:
+def _nodes_should_run(run: Run) -> bool:
     """Return whether the nodes should run by now. Check mode starts none."""
     return not (run.check_mode and run.settings["ours"])
 
@@ -81,18 +81,17 @@ def hosts_to_inspect(run: Run) -> list[str]:
 
 
 def host_info(run: Run, host: Host, others: Sequence[Process] = (), *, everything: bool = False) -> Result:
-    """Inspect the expected processes and ``others``. With ``everything``, also the cluster's unexpected workers."""
+    """Return this host's result of module host_info, for the expected processes and ``others``.
+
+    With ``everything``, it also has the cluster's unexpected workers.
+    """
     api_addresses = [manager["api_address"] for manager in run.settings["managers"]] if everything else None
     arguments = {"_cluster": api_addresses, "name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
     for sampler in (sampler for sampler in run.settings["_read_only"] if sampler["host"] == run.host):
         rows = [{key: row.get(key) for key in ("name", "kind", "api_addresses")} for row in sampler["processes"]]
         own_processes = run.settings["node_processes"] if run.host == run.settings["generator"] else []
-        listed_managers = (
-            row
-            for listed_sampler in run.settings["_read_only"]
-            for row in listed_sampler["processes"]
-            if row["kind"] == "manager"
-        )
+        listed_processes = (row for other in run.settings["_read_only"] for row in other["processes"])
+        listed_managers = (row for row in listed_processes if row["kind"] == "manager")
         api_addresses = [run.settings["endpoint"], *(row["api_addresses"][0] for row in listed_managers)]
         return host.call(
             "host_info",
@@ -244,11 +243,9 @@ def _strays(run: Run, name: str) -> dict[str, list[str]] | None:
     snapshots = [reply["_containers"] for reply in run.state.watched[name]["samplers"] if "_containers" in reply]
     foreign_images = run.state.preflight.get("_foreign_images", ())
     images = [image for image in run.settings["images"] if image not in foreign_images]
-    return (
-        {"images": images, "before": snapshots[0]}
-        if snapshots and images and run.nodes.runtimes[name]["exclusive"]
-        else None
-    )
+    if not (snapshots and images and run.nodes.runtimes[name]["exclusive"]):
+        return None
+    return {"images": images, "before": snapshots[0]}
 
 
 def steady_load_start(run: Run) -> float | None:
@@ -256,6 +253,5 @@ def steady_load_start(run: Run) -> float | None:
     changing_steps = [step for step in run.schedule.steps if phase_of(step).changes_load or "fault" in step]
     if not changing_steps:
         return None
-    return phase_of(changing_steps[-1]).steady_since(
-        run.state.records.get(changing_steps[-1]["key"], {}).get("measurements", {})
-    )
+    last_step = changing_steps[-1]
+    return phase_of(last_step).steady_since(run.state.records.get(last_step["key"], {}).get("measurements", {}))

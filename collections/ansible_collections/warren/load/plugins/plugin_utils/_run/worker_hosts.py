@@ -80,13 +80,14 @@ def note_running_worker(run: Run, report: Result) -> None:
         )
     else:
         wanted_labels = {"role": "hollow-worker"}
-        fits = _behavior(str(worker_labels.get("flags"))) == _behavior(" ".join(settings["_flags"]["hollow"]))
+        wanted_flags = " ".join(settings["_flags"]["hollow"])
+        fits = _comparable_flags(str(worker_labels.get("flags"))) == _comparable_flags(wanted_flags)
     # A worker that a killed run left behind is started, so that this run takes it over and stops it.
     if fits and _has_labels(worker_labels, wanted_labels | {"run": ""}):
         run.state.running_workers[run.host] = worker_labels
 
 
-def _behavior(flags: str) -> str:
+def _comparable_flags(flags: str) -> str:
     """Return a hollow worker's flags without the protocol, which is detected later and proven by its heartbeats."""
     return re.sub(r"--dialect \S+| --plaintext", "", flags)
 
@@ -124,6 +125,7 @@ def choose(run: Run, host: Host) -> None:
 
 
 def to_start(run: Run) -> list[str]:
+    """Return the hosts whose worker must be started."""
     left_alone = {*run.state.kept_workers, *run.state.missing_workers}
     return [name for name in run.variables.group("workers") if name not in left_alone]
 
@@ -156,19 +158,22 @@ def count(run: Run, host: Host) -> None:
     unexcused = unexcused or [name for name in missing if name in run.state.start_crashes]  # crashes never are
     if unexcused or len(missing) == total > 0:
         names = unexcused or list(missing)
-        raise StageError(f"{folded(names)} did not start. {missing[names[0]]['reason']}{_logs(run, missing)}")
+        raise StageError(f"{folded(names)} did not start. {missing[names[0]]['reason']}{_logs_note(run, missing)}")
     if len(missing) > limit:
         raise StageError(
             f"{folded(missing)}: more workers are missing than the {limit} that warren_load_missing_workers allows: "
-            f"repair them or raise it.{_logs(run, missing)}"
+            f"repair them or raise it.{_logs_note(run, missing)}"
         )
     if join_summary or missing:
         host.say(f"{total - len(missing)} of {pluralize(total, 'worker')} ready. {join_summary}".strip())
     if missing:
-        host.say(f"Continuing without {folded(missing)}, as warren_load_missing_workers allows.{_logs(run, missing)}")
+        host.say(
+            f"Continuing without {folded(missing)}, as warren_load_missing_workers allows.{_logs_note(run, missing)}"
+        )
 
 
-def _logs(run: Run, missing: Mapping[str, MissingWorker]) -> str:
+def _logs_note(run: Run, missing: Mapping[str, MissingWorker]) -> str:
+    """Return where the fetched logs of the missing workers are, as text to append to a message, or ""."""
     folder = Path(run.settings["controller_dir"], "logs")
     fetched = [
         name for name, worker in missing.items() if not worker["unreachable"] and (folder / f"{name}.tar.gz").exists()

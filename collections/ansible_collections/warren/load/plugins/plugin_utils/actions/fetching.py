@@ -51,11 +51,8 @@ class Fetcher:
         """Copy a file to ``dest``. Raises AnsibleError or OSError."""
         first_chunk = self._first_chunks.get(source)
         is_complete = first_chunk is not None and len(first_chunk) < CHUNK_BYTES
-        dest.write_bytes(
-            first_chunk or b""
-            if is_complete
-            else _read_rest(self._action, source, first_chunk or b"", DEFAULT_MAX_BYTES)
-        )
+        content = first_chunk or b""
+        dest.write_bytes(content if is_complete else _read_rest(self._action, source, content, DEFAULT_MAX_BYTES))
 
     @functools.cached_property
     def _first_chunks(self) -> dict[str, bytes]:
@@ -72,6 +69,7 @@ class Fetcher:
 
 
 def _read_rest(action: ActionBase, source: str, first_chunk: bytes, limit: int) -> bytes:
+    """Return the whole file, of which ``first_chunk`` has been read. Raises AnsibleError above ``limit`` bytes."""
     content = bytearray(first_chunk)
     while True:
         chunk_size = min(CHUNK_BYTES, limit + 1 - len(content))

@@ -63,9 +63,9 @@ class Frame:
         stdout = str(reply.get("stdout") or "")
         self.had_noise = not (stdout.startswith(self._id) and stdout.rstrip().endswith(f"{self._id}-end"))
         stderr = str(reply.get("stderr") or "")
-        stdout, is_whole = self._inside(stdout)
+        stdout, is_whole = self._unframe(stdout)
         # On a terminal, the command's stderr is part of stdout, and stderr holds only the messages of ssh.
-        stderr = "" if is_whole and self._id not in stderr else self._inside(stderr)[0]
+        stderr = "" if is_whole and self._id not in stderr else self._unframe(stderr)[0]
         return reply | {
             "rc": reply.get("rc") or int(not is_whole),
             "stdout": stdout,
@@ -74,7 +74,7 @@ class Frame:
             "stderr_lines": stderr.splitlines(),
         }
 
-    def _inside(self, text: str) -> tuple[str, bool]:
+    def _unframe(self, text: str) -> tuple[str, bool]:
         """Return the text in the innermost frame, and whether that frame is whole. A terminal shows each mark twice."""
         head, end, _rest = text.partition(f"{self._id}-end")
         _noise, begin, content = head.rpartition(f"{self._id}-begin")

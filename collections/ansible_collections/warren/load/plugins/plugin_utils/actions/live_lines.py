@@ -79,7 +79,7 @@ class Board:
         self._pid = os.getpid()
         self._rows: dict[str, Row] = {}
         self._lock = threading.RLock()  # reentrant, because a signal handler may also write output
-        self._writers = 0
+        self._writer_count = 0
         self._drawn = self._mid_line = False
 
     @classmethod
@@ -111,12 +111,12 @@ class Board:
             yield
             return
         with self._lock:
-            self._writers += 1
+            self._writer_count += 1
             try:
                 self._erase()
                 yield
             finally:
-                self._writers -= 1
+                self._writer_count -= 1
                 self._mid_line = not text.endswith("\n") if text else self._mid_line
                 self._draw()
 
@@ -135,7 +135,7 @@ class Board:
     def _draw(self) -> None:
         if not self._rows:
             self._erase()
-        if not self._rows or self._writers or self._mid_line:  # do not draw over a prompt
+        if not self._rows or self._writer_count or self._mid_line:  # do not draw over a prompt
             return
         try:
             columns, height = os.get_terminal_size(self._descriptor)

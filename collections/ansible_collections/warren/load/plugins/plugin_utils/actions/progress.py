@@ -142,6 +142,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         return StepProgress(self.phase, self._arguments.get("_shown"))
 
     def _follow(self, work_dir: str, task_vars: dict[str, object]) -> dict[str, object]:
+        """Start the module in the background, unless its `job` runs already, and return its result."""
         limit = _deadline_seconds(self._arguments.get("deadline")) + GRACE
         if job := self._arguments.get("job"):
             return self._wait_for_result(work_dir, str(job), limit, playbook_pid())
@@ -188,7 +189,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             result = self._wait(work_dir, results_file, limit, parent_pid, progress)
         if "job" in result:
             return result | {"_shown": progress.shown}
-        self._discard(results_file)
+        self._remove_results_file(results_file)
         for internal in ("ansible_job_id", "started", "finished", "results_file"):
             result.pop(internal, None)
         return result
@@ -212,7 +213,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             if os.getppid() != parent_pid:
                 raise Ended
             pause = min(longest_pause(time.monotonic() - started_at, here=is_local), pause * 1.5)
-            poll = self._look(poll_command(shell.quote, work_dir, results_file, pid))
+            poll = self._poll_once(poll_command(shell.quote, work_dir, results_file, pid))
             now = time.monotonic()
             if poll is None:
                 if now - answered_at > UNRESPONSIVE_TIMEOUT:
@@ -273,13 +274,14 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         except AnsibleConnectionFailure:
             pass
 
-    def _discard(self, results_file: str) -> None:
+    def _remove_results_file(self, results_file: str) -> None:
         try:
             self._low_level_execute_command(f"rm -f {self._connection._shell.quote(results_file)}")
         except AnsibleConnectionFailure:
             pass
 
-    def _look(self, command: str) -> Poll | None:
+    def _poll_once(self, command: str) -> Poll | None:
+        """Run the poll command and parse its output. Return None if the host gave no complete answer."""
         try:
             reply = self._low_level_execute_command(command)
         except AnsibleConnectionFailure:

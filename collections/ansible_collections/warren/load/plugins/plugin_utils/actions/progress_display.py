@@ -67,9 +67,8 @@ class Lines:
         else:
             stalled_seconds = now - shown["changed_at"]
             line = f"{'no change' if text else 'starting'} for {_format_duration(int(stalled_seconds))}"
-            is_due = not last and stalled_seconds >= next_sign_of_life(
-                shown["printed_at"] + LOG_INTERVAL - shown["changed_at"]
-            )
+            next_report = next_sign_of_life(shown["printed_at"] + LOG_INTERVAL - shown["changed_at"])
+            is_due = not last and stalled_seconds >= next_report
         if is_due:
             shown["printed"], shown["printed_at"] = text, now
             self._show(f"{self._phase:<{NAME_WIDTH}} {line}{f', {left}' if left and not last else ''}")
@@ -84,9 +83,9 @@ class StepProgress:
         self._live = Board.active is not None
         self._lines = Lines(step, self._print, time.monotonic)
         self.shown = self._lines.shown = (shown or self._lines.shown).copy()
-        self._begun = self.shown["begun"]
+        self._begun_at = self.shown["begun"]
         self._counted_work: tuple[object, int] | None = None
-        self._start = (self._begun, 0)  # the time and count from which the rate is estimated
+        self._rate_origin = (self._begun_at, 0)  # the time and count from which the rate is estimated
 
     def update(self, text: str, status: dict[str, object]) -> None:
         done, total = (value if isinstance(value := status.get(key), int) else 0 for key in ("done", "total"))
@@ -95,7 +94,7 @@ class StepProgress:
         self._lines.update(text, left=time_left)
         if self._live:
             percent = max(0, 100 * done // total) if total > 0 else None
-            elapsed = f"{_format_duration(time.monotonic() - self._begun)} so far"
+            elapsed = f"{_format_duration(time.monotonic() - self._begun_at)} so far"
             brief = untrusted.sanitise_line(str(status.get("brief") or ""))
             row = Row(self._step, text or "starting", percent, time_left or elapsed, brief)
             self._display.display(row.encode(), screen_only=True)
@@ -118,9 +117,9 @@ class StepProgress:
 
     def _seconds_left(self, done: int, total: int, unit: object) -> float | None:
         now = time.monotonic()
-        if (unit, total) != self._counted_work or not done or done < self._start[1]:
-            self._counted_work, self._start = (unit, total), (now, done)
-        started_at, done_at_start = self._start
+        if (unit, total) != self._counted_work or not done or done < self._rate_origin[1]:
+            self._counted_work, self._rate_origin = (unit, total), (now, done)
+        started_at, done_at_start = self._rate_origin
         if done >= total or unit not in STEADY_UNITS:
             return None
         if unit == "s":

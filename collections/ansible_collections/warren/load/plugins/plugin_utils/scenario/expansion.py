@@ -129,6 +129,7 @@ def _phase(entry: Entry) -> Phase:
 
 
 def _unrolled(scenario: Scenario, entries: list[Entry], rounds: int) -> Iterator[Entry]:
+    """Yield the main steps in the order in which they run, once for each repeat."""
     for entry in (entry for entry in entries if not all(step.beside for step in scenario.each_step([entry]))):
         repeat = entry.source.get("repeat", 1)
         for _round in range(min(rounds if repeat == ROUNDS else repeat, MOST_STEPS + 1)):
@@ -170,6 +171,7 @@ def _step(scenario: Scenario, entry: Entry, number: int, rounds: int) -> Step:
 
 
 def _attach(step: Step, anchor: Step) -> None:
+    """Make ``step`` run beside the main step ``anchor``, on a companion host."""
     phase = phase_of(step)
     step["beside"], step["host"] = anchor["key"], phase.host or f"step-{step['id']}"
     anchor["companions"].append(step["key"])
@@ -194,9 +196,8 @@ def _set_cross_step_fields(steps: list[Step]) -> None:
         step["separate"] = phase.reported and (has_own_figures or step["phase"] not in PHASES)
         if phase.until:
             awaited_phase, file = phase.until
-            next(peer for peer in steps if peer["key"] == step["fault"]["keys"][awaited_phase])["touches"].append(
-                f"{step['key']}/{file}"
-            )
+            awaited_step = next(peer for peer in steps if peer["key"] == step["fault"]["keys"][awaited_phase])
+            awaited_step["touches"].append(f"{step['key']}/{file}")
 
 
 def _steps_with_probes(steps: list[Step]) -> list[Step]:
@@ -239,7 +240,7 @@ class _StepSettings:
         self._scenario, self._settings, self._derive = scenario, settings, derive
         self._load = Load()
         self._cache: dict[str, Settings] = {}
-        self._killed = Counter[str]()  # the nodes that the faults so far kill, by role
+        self._kill_counts = Counter[str]()  # the nodes that the faults so far kill, by role
 
     def fault_plan(self, fault: Entry) -> FaultPlan:
         """Return the plan of a single fault of a `faults` entry."""
@@ -262,8 +263,8 @@ class _StepSettings:
         for error in public.errors:
             raise self._scenario.error(fault.given, "fault_count", error.replace(PREFIX, ""))
         # A node is back before the next fault, unless it was killed.
-        max_nodes_down = self._killed[plan["role"]] + (count if plan["kind"] in FATAL else 1)
-        self._killed[plan["role"]] += count if plan["kind"] in FATAL else 0
+        max_nodes_down = self._kill_counts[plan["role"]] + (count if plan["kind"] in FATAL else 1)
+        self._kill_counts[plan["role"]] += count if plan["kind"] in FATAL else 0
         self._derived(fault, {**fault.given, "fault_count": max_nodes_down})
         return int(count)
 
@@ -277,7 +278,7 @@ class _StepSettings:
         try:
             self._check_place(entry, step)
             if fault:
-                settings = self._derived(fault, self._paced_services(fault) | step["fault"]["settings"])
+                settings = self._derived(fault, self._paced_create_settings(fault) | step["fault"]["settings"])
             else:
                 settings = self._settings if entry.tasks else self._step_settings(entry)
             step["settings"] = {name: value for name, value in settings.items() if value != self._settings.get(name)}
@@ -327,7 +328,7 @@ class _StepSettings:
             settings["per_node"] = sum(batch_settings["per_node"] for batch_settings in covered_settings)
         return settings
 
-    def _paced_services(self, fault: Entry) -> dict[str, object]:
+    def _paced_create_settings(self, fault: Entry) -> dict[str, object]:
         """Return the settings of the create step beside which a fault runs, since they decide how long it lasts."""
         create_steps = (
             entry for entry in self._scenario.each_step() if entry.id == fault.beside and _phase(entry).creates_services

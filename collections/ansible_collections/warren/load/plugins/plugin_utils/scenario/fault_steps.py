@@ -85,12 +85,13 @@ def check(scenario: Scenario) -> None:
             )
             raise scenario.error(fault.source, "beside", problem)
     for entry in (entry for entry in entries.values() if entry.phase in WATCHERS):
-        if not any(_explicit(scenario, fault, entry.phase) is entry for fault in faults):
+        if not any(_explicit_watcher(scenario, fault, entry.phase) is entry for fault in faults):
             problem = f"phase {entry.phase} has no `faults` step of its own: remove it, since each fault brings one."
             raise scenario.error(entry.source, None, problem)
 
 
-def _explicit(scenario: Scenario, fault: Entry, phase: str) -> Entry | None:
+def _explicit_watcher(scenario: Scenario, fault: Entry, phase: str) -> Entry | None:
+    """Return the step of ``phase`` that the scenario itself lists for a fault, or None."""
     main_id = fault.beside or fault.id
     return next((entry for entry in scenario.each_step() if entry.phase == phase and entry.beside == main_id), None)
 
@@ -98,7 +99,7 @@ def _explicit(scenario: Scenario, fault: Entry, phase: str) -> Entry | None:
 def planned(scenario: Scenario, fault: Entry, anchor: Entry | None, count: int) -> Iterator[Planned]:
     """Yield the steps of a `faults` entry. They run ``count`` times."""
     prefix = "" if fault.id == fault.phase else f"{fault.id}-"
-    probe, recovery = (_explicit(scenario, fault, name) or Entry({}, prefix + name, name) for name in WATCHERS)
+    probe, recovery = (_explicit_watcher(scenario, fault, name) or Entry({}, prefix + name, name) for name in WATCHERS)
     for _turn in range(count):
         order = (probe, fault, recovery) if anchor else (fault, probe, recovery)
         yield from (Planned(entry, anchor or (None if entry is fault else fault), fault) for entry in order)

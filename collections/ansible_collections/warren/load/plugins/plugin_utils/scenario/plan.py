@@ -262,7 +262,7 @@ class Plan:
             *self._step_lines,
             Fact("Canaries", _describe_canaries(self.schedule)),
             Fact("Needs", needs_template.format(holder(run["memory"]), **run["memory"]) if run["memory"] else ""),
-            Fact("Profiles", _profiles(self.profiling)),
+            Fact("Profiles", _describe_profiling(self.profiling)),
             Fact("Duration", f"about {span_text(seconds['total'])}", details=parts),
             Fact("Assumes", _describe_assumptions(run)),
             Fact("Assumed timers", ", ".join(periods)),
@@ -312,14 +312,13 @@ def _describe_assumptions(options: RunOptions) -> str:
         runs = pluralize(len(options["earlier"]), "earlier run")
         return f"that containers start and stop as fast as in {runs} of this cluster"
     low, high = timing.estimate_container_start(options)
-    pull_state = {True: "already pulled", False: "not yet pulled", None: "possibly not yet pulled"}[
-        options["image_at_hand"]
-    ]
+    pull_states = {True: "already pulled", False: "not yet pulled", None: "possibly not yet pulled"}
+    pull_state = pull_states[options["image_at_hand"]]
     per_container = f"{number(low)} to {number(high)} s for each container"
     return f"that a worker takes {per_container}, with the image {pull_state}; the next plan uses the times of this run"
 
 
-def _profiles(profiles: Profiling) -> str:
+def _describe_profiling(profiles: Profiling) -> str:
     managers, workers = profiles.get("managers", 0), profiles.get("workers", 0)
     if not managers + workers:
         return ""

@@ -19,7 +19,7 @@ PlanOf = Callable[[Entry], FaultPlan]
 
 
 def after_the_creates(scenario: Scenario, plan_of: PlanOf) -> Scenario:
-    """Move a final cut from beside the first create to after it, since no create could follow the cut."""
+    """Return the scenario with a final cut after the first create, not beside it: no create could follow the cut."""
     fault = beside_create(scenario)
     if fault is None or not plan_of(fault).get("final"):
         return scenario
@@ -27,7 +27,7 @@ def after_the_creates(scenario: Scenario, plan_of: PlanOf) -> Scenario:
 
 
 def with_write_check(scenario: Scenario, order: Sequence[Planned], plan_of: PlanOf) -> list[Planned]:
-    """Add the write check if none follows the last cut. Raises ScenarioError if a final cut is not the last step."""
+    """Return the steps with a write check after the last cut. Raises ScenarioError if a final cut is not last."""
     fault_indexes = (index for index, step in enumerate(order) if step.entry is step.fault)
     cut_indexes = [index for index in fault_indexes if plan_of(order[index].entry).get("kind") == POWER_LOSS]
     if not cut_indexes:

@@ -135,31 +135,32 @@ def _path(step: Step) -> str:
 # Processes and containers on the hosts
 
 
-def _sampled(plan: _Planned, shares: Mapping[str, Share], *kinds: str) -> Terms | bool:
+def _sampled_terms(plan: _Planned, shares: Mapping[str, Share], *kinds: str) -> Terms | bool:
+    """Return the terms of an objective on these kinds of process, or False if none of them can be read."""
     counts = {kind: shares[kind].readable for kind in kinds if shares[kind].readable}
     # The samplers of a resumed run have missed its first part.
     partial = bool(plan.schedule.run["resume"]) or any(shares[kind].readable < shares[kind].listed for kind in kinds)
     return bool(counts) and Terms(partial=partial, processes=counts)
 
 
-def _processes(plan: _Planned) -> Terms | bool:
-    return _sampled(plan, plan.hosts.processes, "managers", "workers")
+def _process_terms(plan: _Planned) -> Terms | bool:
+    return _sampled_terms(plan, plan.hosts.processes, "managers", "workers")
 
 
-def _needing(terms: Terms | bool, *paths: str) -> Terms | bool:
+def _with_needs(terms: Terms | bool, *paths: str) -> Terms | bool:
     """Add paths to what an owed objective needs. It would otherwise fall back to a value that covers less."""
     return terms | {"needs": [*terms.get("needs", ()), *paths]} if isinstance(terms, dict) else terms
 
 
-def _crashes(plan: _Planned) -> Terms | bool:
-    return _needing(_processes(plan), "resources.crashed" if plan.has("faults") else "resources.ended")
+def _crash_terms(plan: _Planned) -> Terms | bool:
+    return _with_needs(_process_terms(plan), "resources.crashed" if plan.has("faults") else "resources.ended")
 
 
 def _sees_every_process(plan: _Planned) -> bool:
-    return isinstance(terms := _processes(plan), dict) and not terms["partial"]
+    return isinstance(terms := _process_terms(plan), dict) and not terms["partial"]
 
 
-def _trend(plan: _Planned) -> bool:
+def _has_trend(plan: _Planned) -> bool:
     """Return whether the load ends with enough steady time for a trend."""
     seconds = 0.0
     for step in reversed(plan.schedule.steps):
@@ -171,29 +172,32 @@ def _trend(plan: _Planned) -> bool:
     return False
 
 
-def _footprints(plan: _Planned, rounds: int) -> bool:
+def _has_footprints(plan: _Planned, rounds: int) -> bool:
+    """Return whether footprints of every process surround at least ``rounds`` `settle` steps."""
     return len(plan.steps("footprint")) > len(plan.steps("settle")) >= rounds and _sees_every_process(plan)
 
 
-def _containerds(plan: _Planned) -> Terms | bool:
+def _containerd_terms(plan: _Planned) -> Terms | bool:
     readable, listed = plan.hosts.containerds
     partial = bool(plan.schedule.run["resume"]) or readable < listed
     return readable > 0 and Terms(partial=partial, needs=["containers.hosts"])
 
 
 def _sees_every_containerd(plan: _Planned) -> bool:
-    return isinstance(terms := _containerds(plan), dict) and not terms["partial"]
+    return isinstance(terms := _containerd_terms(plan), dict) and not terms["partial"]
 
 
-def _containers(plan: _Planned) -> Terms | bool:
-    """Where no containerd can be read, Warren's records are judged."""
-    return _needing(_containerds(plan) or Terms(partial=plan.hosts.containerds.listed > 0), *plan.checks("invariants"))
+def _container_terms(plan: _Planned) -> Terms | bool:
+    """Return the terms of an objective on containers. Where no containerd can be read, Warren's records are judged."""
+    return _with_needs(
+        _containerd_terms(plan) or Terms(partial=plan.hosts.containerds.listed > 0), *plan.checks("invariants")
+    )
 
 
-def _running(plan: _Planned) -> Terms | bool:
+def _running_terms(plan: _Planned) -> Terms | bool:
     if "hollow" in plan.schedule.run["marks"]:
-        return plan.has("await") and _needing(_containers(plan), "invariants.containers_running")
-    return plan.awaits_containers and _needing(_containers(plan), "containers.running")
+        return plan.has("await") and _with_needs(_container_terms(plan), "invariants.containers_running")
+    return plan.awaits_containers and _with_needs(_container_terms(plan), "containers.running")
 
 
 def _observes_containers(plan: _Planned) -> bool:
@@ -215,26 +219,29 @@ def _retires_containers(plan: _Planned) -> bool:
 # Calls
 
 
-def _constant_rate(plan: _Planned) -> bool:
+def _has_constant_rate(plan: _Planned) -> bool:
     options = plan.options(*CALLING)
     closed_loop = options["step"]["phase"] == "latency" and options["latency_concurrency"]
     return not closed_loop and options["latency_arrivals"] not in RISING
 
 
-def _tail(plan: _Planned) -> Terms | bool:
-    """A fault shortens the measured time, and a throughput step ends early once it has enough samples."""
+def _tail_terms(plan: _Planned) -> Terms | bool:
+    """Return the terms of a tail latency objective, or False if the calls have no constant rate.
+
+    A fault shortens the measured time, and a throughput step ends early once it has enough samples.
+    """
     options = plan.options(*CALLING)
     is_too_short = timed_calls.sending_seconds(options) < timed_calls.MIN_DURATION_FRACTION * options["latency_window"]
     may_end_early = options["step"].get("beside_fault", False) or options["step"]["phase"] == "throughput"
-    return _constant_rate(plan) and Terms(partial=is_too_short or may_end_early)
+    return _has_constant_rate(plan) and Terms(partial=is_too_short or may_end_early)
 
 
 def _lists_services(plan: _Planned) -> bool:
-    return _constant_rate(plan) and "ListServices" in parse_mix(plan.options(*CALLING)["latency_methods"])
+    return _has_constant_rate(plan) and "ListServices" in parse_mix(plan.options(*CALLING)["latency_methods"])
 
 
 def _with_probes(overall_path: str, plan: _Planned) -> Terms:
-    """``overall_path`` is the path of the value that includes the probe services."""
+    """Return the terms of an objective whose value at ``overall_path`` includes the probe services."""
     steps = (step for step in plan.schedule.steps if step["probes"])
     probing = (step for step in steps if phase_of(step).arguments(plan.schedule.options(step)).get("probes"))
     needs = [_path(step) + (".planned.probes" if step["phase"] == "throughput" else ".probes") for step in probing]
@@ -247,13 +254,13 @@ def _reads_during_deletes(plan: _Planned) -> Terms | bool:
     return bool(needs) and not plan.has("faults") and Terms(needs=needs)
 
 
-def _replies(plan: _Planned) -> Terms | bool:
+def _reply_terms(plan: _Planned) -> Terms | bool:
     needs = [*(f"{_path(step)}.replies" for step in plan.steps("latency")), *plan.checks("replies")]
     needs += ["replies.read_back"] if plan.schedule.creates_read_back else []
     return plan.has("create", "capacity", *CALLING) and Terms(needs=needs)
 
 
-def _agreement(plan: _Planned) -> Terms | bool:
+def _agreement_terms(plan: _Planned) -> Terms | bool:
     faults = (plan.schedule.options(step)["fault"] for step in plan.steps("faults"))
     killed_managers = sum(fault["count"] for fault in faults if fault["kind"] in FATAL and fault["role"] != "worker")
     several_remain = plan.hosts.apis.readable - killed_managers > 1 and not plan.schedule.run["endpoint"]
@@ -282,12 +289,13 @@ def _hits(plan: _Planned, *roles: str) -> bool:
 
 
 def _silences(plan: _Planned, seconds: float) -> bool:
+    """Return whether the fault keeps its target from answering for at least ``seconds``."""
     fault = plan.options("faults")["fault"]
     lasts_long_enough = fault["kind"] in FATAL or fault["seconds"] - fault_proof.TOLERANCE >= seconds
     return fault["kind"] in UNRESPONSIVE_KINDS and lasts_long_enough
 
 
-def _alone(plan: _Planned) -> bool:
+def _hits_sole_manager(plan: _Planned) -> bool:
     return plan.options("faults")["fault"].get("alone", False)
 
 
@@ -301,53 +309,55 @@ def _loses_worker(plan: _Planned) -> bool:
 
 def _workers_return(plan: _Planned) -> bool:
     is_temporary = plan.options("faults")["fault"]["kind"] not in FATAL
-    return is_temporary and (_hits(plan, "worker") or _alone(plan)) and _silences(plan, NODE_DOWN_WITHIN)
+    return is_temporary and (_hits(plan, "worker") or _hits_sole_manager(plan)) and _silences(plan, NODE_DOWN_WITHIN)
 
 
 # A rule returns False if the plan excuses the objective, True if it is owed, or the terms on which it is owed.
 _RULES: dict[str, Callable[[_Planned], Terms | bool]] = {
-    "manager-memory": lambda plan: _sampled(plan, plan.hosts.memory, "managers"),
-    "worker-memory": lambda plan: _sampled(plan, plan.hosts.memory, "workers"),
-    "manager-cpu": lambda plan: _sampled(plan, plan.hosts.processes, "managers"),
-    "worker-cpu": lambda plan: _sampled(plan, plan.hosts.processes, "workers"),
-    "process-stability": _crashes,
-    **dict.fromkeys(("memory-bounded", "memory-plateau"), _trend),
-    "goroutines-plateau": lambda plan: _trend(plan) and "goroutines" not in plan.hosts.unreported,
-    "files-plateau": lambda plan: _trend(plan) and "open_files" not in plan.hosts.unreported,
-    **dict.fromkeys(("api-latency-p50", "write-latency-p50"), _constant_rate),
-    **dict.fromkeys(("api-latency-p99", "write-latency-p99"), _tail),
+    "manager-memory": lambda plan: _sampled_terms(plan, plan.hosts.memory, "managers"),
+    "worker-memory": lambda plan: _sampled_terms(plan, plan.hosts.memory, "workers"),
+    "manager-cpu": lambda plan: _sampled_terms(plan, plan.hosts.processes, "managers"),
+    "worker-cpu": lambda plan: _sampled_terms(plan, plan.hosts.processes, "workers"),
+    "process-stability": _crash_terms,
+    **dict.fromkeys(("memory-bounded", "memory-plateau"), _has_trend),
+    "goroutines-plateau": lambda plan: _has_trend(plan) and "goroutines" not in plan.hosts.unreported,
+    "files-plateau": lambda plan: _has_trend(plan) and "open_files" not in plan.hosts.unreported,
+    **dict.fromkeys(("api-latency-p50", "write-latency-p50"), _has_constant_rate),
+    **dict.fromkeys(("api-latency-p99", "write-latency-p99"), _tail_terms),
     "list-average": _lists_services,
     "service-creation": functools.partial(_with_probes, "create.overall_rate"),
     "failed-creations": functools.partial(_with_probes, "create.probes_failed"),
     "scheduler-latency": functools.partial(_with_probes, "await.overall_scheduling_latency.p99"),
     **dict.fromkeys(("reads-during-delete-p50", "reads-during-delete-p99"), _reads_during_deletes),
     "delete-p99": lambda plan: plan.cleans_up and plan.ends_with_services,
-    "wrong-replies": _replies,
+    "wrong-replies": _reply_terms,
     "calls-refused": lambda plan: plan.has("create", "capacity", *CALLING),
     "writes-applied": lambda plan: plan.has("create", "capacity") and Terms(needs=plan.checks("invariants")),
-    "managers-agree": _agreement,
+    "managers-agree": _agreement_terms,
     "containers-stable": lambda plan: plan.awaits_containers and Terms(needs=plan.checks("invariants")),
-    "containers-running": _running,
-    "containers-died": lambda plan: plan.awaits_containers and _containers(plan),
+    "containers-running": _running_terms,
+    "containers-died": lambda plan: plan.awaits_containers and _container_terms(plan),
     "containers-noticed": _ends_containers,
     "containers-stopped": _retires_containers,
-    "containerd-answers": _containerds,
-    "left-on-hosts": lambda plan: plan.cleans_up and not plan.schedule.run.get("endpoint") and _containerds(plan),
+    "containerd-answers": _containerd_terms,
+    "left-on-hosts": lambda plan: plan.cleans_up and not plan.schedule.run.get("endpoint") and _containerd_terms(plan),
     "failed-records": lambda plan: bool(plan.schedule.run["failing"]) and plan.has("hold"),
     "workers-kept": lambda plan: plan.hosts.required_workers and not plan.has("faults", "capacity"),
     "churn-failures": _churns,
     **dict.fromkeys(("leaked-records", "leaked-services"), lambda plan: plan.has("settle")),
-    "leaked-containers": lambda plan: _footprints(plan, 1) and _sees_every_containerd(plan),
+    "leaked-containers": lambda plan: _has_footprints(plan, 1) and _sees_every_containerd(plan),
     **dict.fromkeys(
         ("leaked-heap", "leaked-goroutines", "leaked-files", "leaked-database"),
-        functools.partial(_footprints, rounds=2),
+        functools.partial(_has_footprints, rounds=2),
     ),
     # The deletes on a cluster that is discarded have a timeout.
     "no-leftover": lambda plan: plan.cleans_up and Terms(partial=plan.schedule.run.get("discards_cluster", False)),
     "wrong-target": lambda plan: _hits(plan, "leader"),
-    "failover-election": lambda plan: _hits(plan, "leader") and not _alone(plan) and _silences(plan, ELECTION_WITHIN),
+    "failover-election": lambda plan: (
+        _hits(plan, "leader") and not _hits_sole_manager(plan) and _silences(plan, ELECTION_WITHIN)
+    ),
     "write-outage": lambda plan: not _hits(plan, "worker"),
-    "read-outage": lambda plan: not (_hits(plan, "worker") or _alone(plan)),
+    "read-outage": lambda plan: not (_hits(plan, "worker") or _hits_sole_manager(plan)),
     **dict.fromkeys(("worker-undetected", "worker-detection", "replicas-restored"), _loses_worker),
     **dict.fromkeys(("restart-state", "restart-time"), _restarts),
     "workers-back": _workers_return,

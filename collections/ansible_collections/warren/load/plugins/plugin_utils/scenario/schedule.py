@@ -37,11 +37,8 @@ class Schedule:
         options = t.cast("Options", {**self.run, **step["settings"], **context, "shared": shared})
         options["containers"] = options["containers"] or options["services"] * options["replicas"]
         # The settings know only the inventory's workers, but global services follow those that are ready.
-        extra_containers = (
-            options.get("per_node", 0) * (options["ready_workers"] - options["nodes"])
-            if options.get("ready_workers")
-            else 0
-        )
+        extra_nodes = options["ready_workers"] - options["nodes"] if options.get("ready_workers") else 0
+        extra_containers = options.get("per_node", 0) * extra_nodes
         sizes = {
             name: count + extra_containers for name in CONTAINER_COUNTS if isinstance(count := options.get(name), int)
         }

@@ -82,7 +82,7 @@ def unused_setting_warnings(scenario: Scenario, typed: t.Collection[str], *, fro
         related_names = LATENCY_PLAN if name in LATENCY_PLAN else {name}
         if name == "scenario_file" and not from_file:
             yield f"warren_load_{name} has no effect: this playbook runs scenario {scenario.name}. Use scenario.yml."
-        elif name == scenario_files.ROUNDS and not _repeats(scenario.steps):
+        elif name == scenario_files.ROUNDS and not _repeats_by_rounds(scenario.steps):
             yield f"warren_load_{name} has no effect: no step of scenario {scenario.name} has `repeat: {name}`."
         elif phases and not readers:
             yield f"warren_load_{name} has no effect: scenario {scenario.name} has no {' or '.join(phases)} step."
@@ -106,8 +106,10 @@ def _ignored_repeats(scenario: Scenario, entries: list[scenario_files.Entry]) ->
         yield from _ignored_repeats(scenario, group.steps)
 
 
-def _repeats(entries: list[scenario_files.Entry]) -> bool:
-    return any(entry.source.get("repeat") == scenario_files.ROUNDS or _repeats(entry.steps) for entry in entries)
+def _repeats_by_rounds(entries: list[scenario_files.Entry]) -> bool:
+    return any(
+        entry.source.get("repeat") == scenario_files.ROUNDS or _repeats_by_rounds(entry.steps) for entry in entries
+    )
 
 
 def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.Any]]:
