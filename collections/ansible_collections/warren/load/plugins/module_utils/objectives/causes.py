@@ -132,7 +132,7 @@ def defect_explains(defect: str, miss: t.Mapping[str, object], results: t.Mappin
     return sighting.get("state") == SEEN and Causes(measurements).explains(f"defect {defect}", miss, sighting)
 
 
-def defect_excuses(defect: str, miss: Judgement, results: t.Mapping[str, object]) -> bool:
+def defect_fully_explains(defect: str, miss: Judgement, results: t.Mapping[str, object]) -> bool:
     """Return whether the run saw ``defect``, and the defect accounts for the whole gap between the value and the limit
     of ``miss``.
     """

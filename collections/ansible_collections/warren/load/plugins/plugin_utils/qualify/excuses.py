@@ -41,7 +41,9 @@ def excuse(document: Results) -> Excused:
     unexcused: list[Judgement] = []
     misses = []
     for row in document["judgement"]["objectives"]:
-        explaining = (name for name in defects if _may_be_excused(row) and causes.defect_excuses(name, row, document))
+        explaining = (
+            name for name in defects if _may_be_excused(row) and causes.defect_fully_explains(name, row, document)
+        )
         if defect := next(explaining, ""):
             misses.append((row, defect))
         else:

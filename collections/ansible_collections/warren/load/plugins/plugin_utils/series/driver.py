@@ -80,7 +80,7 @@ class RunSpec(t.NamedTuple):
 class Runner(t.Protocol):
     """Executes the runs or rounds of a series. Each is identified by its Progress."""
 
-    def start(self, starts: list[RunSpec], progress: Progress) -> None:
+    def start(self, specs: list[RunSpec], progress: Progress) -> None:
         """Start a run, or a round with a run for each side."""
 
     def wait(self) -> tuple[Progress, int]:
@@ -94,8 +94,8 @@ class InProcess:
         self._play = play
         self._queue: list[tuple[list[RunSpec], Progress]] = []
 
-    def start(self, starts: list[RunSpec], progress: Progress) -> None:
-        self._queue.append((starts, progress))
+    def start(self, specs: list[RunSpec], progress: Progress) -> None:
+        self._queue.append((specs, progress))
 
     def wait(self) -> tuple[Progress, int]:
         specs, progress = self._queue.pop(0)
@@ -103,7 +103,7 @@ class InProcess:
 
 
 class _InFlight(t.NamedTuple):
-    starts: list[RunSpec]
+    specs: list[RunSpec]
     earlier_runs: dict[str, list[str]]
     """The ids that each side's folder held before the start."""
 
@@ -203,7 +203,7 @@ class Driver:
             for side, earlier in flight.earlier_runs.items()
         }
         outcomes = []
-        for spec in flight.starts:
+        for spec in flight.specs:
             side, log = spec.side, spec.log
             verdict, error = "stopped", ""
             # If a round exits with 0, a side has no results only because the other side aborted.

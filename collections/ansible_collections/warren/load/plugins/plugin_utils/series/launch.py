@@ -195,8 +195,8 @@ class Launcher:
     by_side: Mapping[str, Mapping[str, object]] = dataclasses.field(default_factory=dict)
     isolations: Mapping[str, Isolation] = dataclasses.field(default_factory=dict)
 
-    def start(self, starts: list[RunSpec], progress: Progress) -> None:
-        side, variables, log = starts[0]
+    def start(self, specs: list[RunSpec], progress: Progress) -> None:
+        side, variables, log = specs[0]
         job = self._job(self.playbook, {**self.by_side.get(side, {}), **variables}, log)
         self.supervisors.start(progress, job, [self.lock], self.isolations.get(side))
 

@@ -55,7 +55,7 @@ def derive(public: Public, surroundings: Surroundings) -> Settings:
     # Skip port_base, which Cluster has already parsed because its maximum depends on the cluster.
     declared = t.cast(Declared, {name: public.get(name) for name in PASS_THROUGH if name != "port_base"})
     declared["repairs"], declared["fixed"] = _repairs(cluster), cluster.fixed
-    declared["heartbeats"] = public.get("heartbeats", cluster.found.get("heartbeats"))
+    declared["heartbeats"] = public.get("heartbeats", cluster.running_labels.get("heartbeats"))
     settings: Settings = {
         **declared,
         **_nodes(cluster),
@@ -101,7 +101,7 @@ def _repairs(cluster: Cluster) -> list[str]:
         cluster.public.record_invalid(
             "repairs", cluster.public.given("repairs"), f"choose from {', '.join(valid_names)}"
         )
-    return requested or [name for name in cluster.found.get("repairs", "").split(",") if name]
+    return requested or [name for name in cluster.running_labels.get("repairs", "").split(",") if name]
 
 
 def _idle_repair_notes(cluster: Cluster, repairs: list[str]) -> list[str]:
@@ -115,7 +115,7 @@ def _idle_repair_notes(cluster: Cluster, repairs: list[str]) -> list[str]:
 def _nodes(cluster: Cluster) -> NodeSettings:
     public, surroundings = cluster.public, cluster.around
     rate = public.get("memory_profile_rate")
-    source = public.get("binary") or cluster.found.get("binary", "")
+    source = public.get("binary") or cluster.running_labels.get("binary", "")
     return {
         "name": cluster.name,
         "sandbox": cluster.sandbox,
@@ -124,13 +124,13 @@ def _nodes(cluster: Cluster) -> NodeSettings:
         "simulated": cluster.simulated,
         "generator": cluster.generator,
         "running": cluster.running,
-        "found": cluster.found,
+        "found": cluster.running_labels,
         "hollow_hosts": cluster.hollow_hosts,
         "generators": cluster.generators,
         "program": os.path.basename(displayable_url(source if cluster.binary else "")) or "warren",
         "environment": {"GODEBUG": f"memprofilerate={rate}"} if rate else {},
         "kept_nodes": [node["node"] for node in cluster.running if node["labels"].get("run", "") != "yes"],
-        "lost_nodes": surroundings.lost(cluster.dir) if cluster.sandbox and not cluster.found else [],
+        "lost_nodes": surroundings.lost(cluster.dir) if cluster.sandbox and not cluster.running_labels else [],
         "running_managers": [node["node"] for node in cluster.running if node["labels"].get("role") == "manager"],
         "hollow_workers": cluster.hollow,
         "workers_apart": cluster.apart,
@@ -287,7 +287,7 @@ def _processes(cluster: Cluster) -> MonitoringSettings:
 def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
     public, earlier_error_count = cluster.public, len(cluster.public.errors)
     size = load_plan.workload(cluster)
-    clock_factor = float(public.get("clock_factor", cluster.found.get("clock_factor")))
+    clock_factor = float(public.get("clock_factor", cluster.running_labels.get("clock_factor")))
     fault = _fault(cluster, samplers, size["services"])
     rate, concurrency = public.get("create_rate"), public.get("create_concurrency")
     # In a run with a fault, spread the creates over the fault's duration, and send them concurrently as some may hang.

@@ -71,7 +71,7 @@ class Cluster:
         self.network_name = sandbox_network.name_for(self.dir_on(self.generator)) if self.embedded else ""
         directory = public.get("netns_directory")
         self.network = surroundings.network(directory, self.network_name, self.name) if self.embedded else None
-        self.found = self._labels()
+        self.running_labels = self._labels()
         self.binary = self._binary()
         self.simulated = self.ours and not self.binary
         self.wants_real = self._wants_real_workers()
@@ -79,9 +79,13 @@ class Cluster:
             public, sandbox=self.embedded and not self.wants_real, simulated=self.simulated
         )
         self.other_shape = list(self._other_shape())
-        if public.get("wipe") and (self.other_shape or any(start_settings.differences(self.at_start, self.found))):
+        if public.get("wipe") and (
+            self.other_shape or any(start_settings.differences(self.at_start, self.running_labels))
+        ):
             # This sandbox is about to be replaced, so it gives no defaults. Stopping its workers still needs these.
-            self.found = {name: self.found[name] for name in ("workers", "workers_apart") if name in self.found}
+            self.running_labels = {
+                name: self.running_labels[name] for name in ("workers", "workers_apart") if name in self.running_labels
+            }
         self.scale = SCALES[public.get("scale")]
         if surroundings.cuts_power:
             self.scale = {**self.scale, "managers": 1}
@@ -103,17 +107,17 @@ class Cluster:
         max_port_base = 65536 - addresses.PORTS_PER_NODE * max(5, len(self.hosts))
         free_port_base = (
             surroundings.variables_of(self.generator).get("bring_up_port_base")
-            if self.sandbox and not self.found
+            if self.sandbox and not self.running_labels
             else None
         )
         default_port_base = None if free_port_base is None else str(free_port_base)
         self.port_base = int(
-            public.get("port_base", self.found.get("port_base", default_port_base), maximum=max_port_base)
+            public.get("port_base", self.running_labels.get("port_base", default_port_base), maximum=max_port_base)
         )
         self.managers = self._managers()
         self.generators = self._generators()
         worker_count = int(
-            public.get("workers", self.found.get("workers", self.scale["workers"]) if self.embedded else 0)
+            public.get("workers", self.running_labels.get("workers", self.scale["workers"]) if self.embedded else 0)
         )
         self.real_workers = [f"worker-{number + 1}" for number in range(worker_count)] if self.wants_real else []
         self.hollow = 0 if self.sandbox_range else worker_count
@@ -199,7 +203,7 @@ class Cluster:
         """Return the program that was given, or else that of the running sandbox. Return "" for the simulator."""
         if configured := self.public.get("binary"):
             return "" if configured == SIMULATOR else configured
-        recorded_paths = (self.found.get(label, "") for label in ("program", "binary"))
+        recorded_paths = (self.running_labels.get(label, "") for label in ("program", "binary"))
         return next((path for path in recorded_paths if path and self.around.is_file(path)), "")
 
     def _wants_real_workers(self) -> bool:
@@ -220,7 +224,7 @@ class Cluster:
         if not self.wants_real:
             yield "real workers instead of hollow ones"
         elif self.public.is_from_user("workers"):
-            yield from start_settings.differences({"workers": str(self.public.get("workers"))}, self.found)
+            yield from start_settings.differences({"workers": str(self.public.get("workers"))}, self.running_labels)
 
     def _starts_with_tls(self) -> bool:
         """Return whether we start this cluster, and in the dialect `containers`."""
@@ -251,7 +255,9 @@ class Cluster:
         if not self.ours:
             return available
         default = int(
-            self.found.get("managers", 1 if self.single_manager or self.too_few_cpus else self.default_managers)
+            self.running_labels.get(
+                "managers", 1 if self.single_manager or self.too_few_cpus else self.default_managers
+            )
         )
         count = self.public.get("managers", max(1, default))
         if count > available > 0:
@@ -269,8 +275,8 @@ class Cluster:
         if dialect != "auto" or not self.ours:
             return dialect
         if self.binary:
-            return self.found.get("dialect", self._detected_dialect() or "auto")
-        return self.found.get("dialect", "tasks" if len(self.hosts) > 1 else self.scale["dialect"])
+            return self.running_labels.get("dialect", self._detected_dialect() or "auto")
+        return self.running_labels.get("dialect", "tasks" if len(self.hosts) > 1 else self.scale["dialect"])
 
     def _managers(self) -> list[Manager]:
         if self.endpoint:
@@ -319,7 +325,11 @@ class Cluster:
 
     def _found_workers_apart(self) -> bool | None:
         """Return whether each running hollow worker has its own process, or None if none runs."""
-        return self.found.get("workers_apart") == "yes" if self.running and "workers" in self.found else None
+        return (
+            self.running_labels.get("workers_apart") == "yes"
+            if self.running and "workers" in self.running_labels
+            else None
+        )
 
     def _fleets(self) -> dict[str, Fleet]:
         """Return each host's share of the hollow workers: their process name, first worker number and count."""

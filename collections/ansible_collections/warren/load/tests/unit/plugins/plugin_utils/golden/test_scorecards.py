@@ -118,7 +118,8 @@ def test_no_defect_excuses_a_target_of_the_guide(green):
     green.miss("load", "api-latency-p50")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(
-            "ansible_collections.warren.load.plugins.module_utils.objectives.causes.defect_excuses", lambda *_: True
+            "ansible_collections.warren.load.plugins.module_utils.objectives.causes.defect_fully_explains",
+            lambda *_: True,
         )
         assert green.outcome() == ("fail", ["api-latency-p50"])
 
