@@ -221,7 +221,7 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "placed-on-lost",
             "note",
-            f"{pluralize(placed, 'container')} were placed on a worker that had already failed",
+            f"{pluralize(placed, 'container was', 'containers were')} placed on a worker that had already failed",
             "A worker can receive containers until it is marked down.",
         )
 
