@@ -324,14 +324,14 @@ def _read(path: str, description: str) -> bytes:
 
 def _client_pem(security: Security) -> tuple[bytes, bytes] | None:
     """Return the client's key and certificate, or None if it has none."""
-    key, certificate = security.client_key_file, security.client_cert_file
-    if not (key or certificate):
+    key_file, cert_file = security.client_key_file, security.client_cert_file
+    if not (key_file or cert_file):
         return None
-    if not (key and certificate):
+    if not (key_file and cert_file):
         raise SecurityError("a client certificate needs both its certificate file and its key file")
-    if is_issued_certificate(certificate) and not os.path.exists(certificate):
+    if is_issued_certificate(cert_file) and not os.path.exists(cert_file):
         return None
-    return _read(key, "client key file"), _read(certificate, "client certificate file")
+    return _read(key_file, "client key file"), _read(cert_file, "client certificate file")
 
 
 def _read_pins(pin_file: str) -> dict[str, str]:

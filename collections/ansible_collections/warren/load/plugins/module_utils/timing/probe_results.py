@@ -45,7 +45,7 @@ class Probe:
     sent: float
     done: float = 0.0
     slots: int = 1  # time slots used by this probe: its own, plus any skipped while its create was in flight
-    stalled: float = 0.0  # seconds of the create's latency that may be due to stalls of the load generator
+    stalled_seconds: float = 0.0  # of the create's latency that may be due to stalls of the load generator
     id: str = ""  # empty if the create failed
     error: str = ""
     created: float = 0.0
@@ -109,7 +109,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         "create_time": summary([1e3 * (probe.done - probe.sent) for probe in created], "ms"),
         "create_rate": _create_rate(probes, [probe.done - probe.sent for probe in probes]),
         "server_create_rate": _create_rate(
-            probes, [max(1e-6, probe.done - probe.sent - probe.stalled) for probe in probes]
+            probes, [max(1e-6, probe.done - probe.sent - probe.stalled_seconds) for probe in probes]
         ),
         "scheduling_latency": latency,
         "scheduler_period": timer_period(

@@ -145,8 +145,8 @@ class ProbeServices:
             )
         for probe in self._probes:
             if stalls:
-                midway = stalled_midway(stalls.within, probe.sent, probe.done)
-                probe.stalled = stalls.within(probe.sent, probe.done) - midway
+                harmless_seconds = stalled_midway(stalls.within, probe.sent, probe.done)
+                probe.stalled_seconds = stalls.within(probe.sent, probe.done) - harmless_seconds
         return measurements(self._probes)
 
     async def keep_probing(self, end: float, slow_create: float | None) -> float:

@@ -42,6 +42,6 @@ class Recovery(FaultPhase):
         fault = options["fault"]
         if is_steady(options):
             fault = fault | {"span": fault["last"]}
-        after = fault_plans.estimate_recovery(fault, timing.speed_up(options), scheduling)
+        recovery_seconds = fault_plans.estimate_recovery(fault, timing.speed_up(options), scheduling)
         low, high = (fault["last"], fault["last"]) if is_steady(options) else timing.estimate_creation(options)
-        return low + after[0], high + after[1]
+        return low + recovery_seconds[0], high + recovery_seconds[1]

@@ -31,7 +31,10 @@ _ENDED_EARLY = {
 
 
 def failures(measurements: Measurements) -> Iterator[Measurements]:
-    """Yield ``{kind, failure, remedy}`` for each fault that did not happen as planned, those still in effect first."""
+    """Yield ``{kind, failure, remedy}`` for each fault that did not happen as planned, those still in effect first.
+
+    ``kind`` is NOT_UNDONE or UNPROVEN.
+    """
     faults = [fault for fault in rows_at(measurements, "faults.faults") if "evidence" in fault]
     for fault in filter(_may_be_in_effect, faults):
         yield {"kind": NOT_UNDONE, "failure": f"{_name(fault)} was not undone", "remedy": text_at(fault, "error")}

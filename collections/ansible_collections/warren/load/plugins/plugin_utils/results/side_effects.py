@@ -14,13 +14,15 @@ KEY = "side_effects"
 
 
 def with_side_effects(measurements: Measurements, records: Iterable[Record]) -> Measurements:
-    """Add each step's side effects to its measurements, and those of the worst step to the run's."""
+    """Return the measurements with each step's side effects. The run's are those of the step that harmed most."""
     by_step: dict[str, Measurements] = {}
     for record in records:
         unreadable = tree_at(record, "measurements.invariants").get("unreadable")
-        gap = {"complete": False, "coverage": "unreadable records in the run's journal"} if unreadable else {}
+        incomplete_marker = (
+            {"complete": False, "coverage": "unreadable records in the run's journal"} if unreadable else {}
+        )
         for key, effects in tree_at(record, f"measurements.{KEY}").items():
-            harmed = {"value": count_at(effects, "harmed"), "unit": "services", **gap}
+            harmed = {"value": count_at(effects, "harmed"), "unit": "services", **incomplete_marker}
             by_step[key] = tree_at(effects) | {"harmed": harmed}
     if not by_step:
         return measurements

@@ -318,7 +318,8 @@ def candidates(
 def generator_host_errors(fault: FaultPlan, generator: str) -> t.Iterator[str]:
     """Yield an error if the fault would also hit the generator's host, which would distort the measurements."""
     names = [target["name"] for target in fault["candidates"] if target["host"] == generator]
-    hits_only_process = fault["kind"] == "cut" and fault.get("alone")
+    target_is_only_manager = fault.get("alone")
+    hits_only_process = fault["kind"] == "cut" and target_is_only_manager
     if names and fault["kind"] in HOST_WIDE_FAULTS and not hits_only_process and not fault["anyway"]:
         yield (
             f"The load is sent from the host of {' and '.join(names)}, which the fault `{fault['kind']}` would hit as "

@@ -137,14 +137,14 @@ class LogPosition:
 class Counts:
     """The number of log lines at each level, with the first line of each level as an example.
 
-    The examples (``first``) are truncated, with secrets masked. ``place`` is the log's location, for display.
+    The examples (``first``) are truncated, with secrets masked. ``location`` says where the log is, for display.
     ``lost`` is true if part of the log was deleted before it could be read.
 
     ``unreadable`` counts the lines whose level cannot be determined. An example of these is kept too. Plain text
     without a level is ignored, because Warren prints a lot of it.
     """
 
-    place: str = ""
+    location: str = ""
     counts: dict[str, int] = field(default_factory=lambda: dict.fromkeys(LEVELS, 0))
     first: dict[str, str] = field(default_factory=dict)
     lost: bool = False
@@ -190,7 +190,7 @@ class Counts:
         self.errors_by_peer[peer] = count + 1, first_line
 
     def row(self) -> dict[str, object]:
-        """Return the line count and the first line of each log level, as a dict for the run's results."""
+        """Summarise the log for the results: count and first line per level, crash, errors by peer, and size."""
         first_lines = {f"first_{level}": self.first.get(level) for level in LEVELS}
         crash = {"crash": [format_line(line) for line in self.crash.lines]} if self.crash.lines else {}
         longest = format_line(COLOURS.sub(b"", self.longest).decode("utf-8", "replace"))
@@ -203,7 +203,7 @@ class Counts:
             for peer, (count, line) in self.errors_by_peer.items()
         ]
         grouped = {"error_groups": groups} if any(self.errors_by_peer) else {}
-        return {"place": self.place, **self.counts, **first_lines, **crash, **grouped, **volume}
+        return {"place": self.location, **self.counts, **first_lines, **crash, **grouped, **volume}
 
 
 def peer_of(line: bytes) -> str:
