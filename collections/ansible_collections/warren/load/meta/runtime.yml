@@ -167,7 +167,8 @@ import_redirection:
   ansible_collections.warren.load.plugins.plugin_utils.report.comparison: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.comparison}
   ansible_collections.warren.load.plugins.plugin_utils.reports: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.reports}
   ansible_collections.warren.load.plugins.plugin_utils.results.document: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.document}
-  ansible_collections.warren.load.plugins.plugin_utils.results.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter}
+  ansible_collections.warren.load.plugins.plugin_utils.results.outcome:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter
   ansible_collections.warren.load.plugins.plugin_utils.results.places: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.paths}
   ansible_collections.warren.load.plugins.plugin_utils.results.sampled: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.sampled}
   ansible_collections.warren.load.plugins.plugin_utils.results.timeline: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.timeline}

@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import tarfile
 
@@ -21,14 +22,19 @@ CASES = COLLECTION / "tests/unit/plugins/plugin_utils/golden/scorecards"
 OBSTACLES = {"leader-loss": "manager-join is not listed as fixed", "restart": "manager-restart is not listed as fixed"}
 
 
+@functools.cache
+def _files(name):
+    with tarfile.open(CASES / f"{name}.tar.xz") as archive:
+        return {member.name: archive.extractfile(member).read() for member in archive}
+
+
 class Stored:
     """A stored qualification, whose runs a test can change."""
 
     def __init__(self, name, home):
-        with tarfile.open(CASES / f"{name}.tar.xz") as archive:
-            for member in archive:
-                (home / member.name).parent.mkdir(parents=True, exist_ok=True)
-                (home / member.name).write_bytes(archive.extractfile(member).read())
+        for path, content in _files(name).items():
+            (home / path).parent.mkdir(parents=True, exist_ok=True)
+            (home / path).write_bytes(content)
         self.series = Series.find(home, "qualify", next(home.glob("qualify-*")).name)
         self.plan = Qualification([Part(name, "") for name in self.series.order()], OBSTACLES, [])
         self._paths = {

@@ -29,6 +29,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from ansible_collections.warren.load.plugins.plugin_utils.series import driver, launch, method
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
+pytestmark = pytest.mark.slow
+
 SECRETS = [("default", VaultSecret(b"password"))]
 IMAGE, SETTING = "example.org/ours:7", "warren_load_image"
 CIPHERTEXT = VaultLib(SECRETS).encrypt(IMAGE).decode()

@@ -334,7 +334,8 @@ def test_leak_detection_repeats_its_load():
     )
     assert list(plan["seconds"]) == ["create", "await", "settle", "cleanup", "total"]
     assert plan["seconds"]["settle"][0] == 1800
-    assert plan["seconds"]["await"][1] == pytest.approx(3 * make_plan(options())["seconds"]["await"][1])
+    probes = 10  # two scheduler ticks, in one of the rounds
+    assert plan["seconds"]["await"][1] == pytest.approx(3 * make_plan(options())["seconds"]["await"][1] + probes)
     assert any("purges the records that it created (about 450)" in note for note in plan["notes"])
     assert any("at least two" in note for note in make_plan(options(scenario="leak-detection", rounds=1))["notes"])
 

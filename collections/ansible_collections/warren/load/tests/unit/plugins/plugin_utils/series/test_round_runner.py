@@ -117,6 +117,7 @@ def fails_to_start(sides):
 
 
 @pytest.mark.parametrize("change", [crash, fails_to_start])
+@pytest.mark.slow
 def test_a_full_disk_is_not_warren_s_fault(tmp_path, change):
     comparison = changed(tmp_path, change)
     with pytest.raises(StoppedError, match=r"because the disk of .* was full\. Free disk space"):
