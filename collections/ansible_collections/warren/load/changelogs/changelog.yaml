@@ -356,11 +356,13 @@ releases:
           slower tail, or a step with a similar id, could hide the miss.
         - A run with several managers fails if they have different services or containers.
       bugfixes:
+        - A dead container that Warren has replaced, but not yet marked for shutdown,
+          no longer counts as an extra replica.
         - A full disk excuses a crash only on its own host, and foreign services excuse
           no crash, lost write or wrong reply. Such runs were ``invalid``, and now
           fail.
-        - A dead container that Warren has replaced, but not yet marked for shutdown,
-          no longer counts as an extra replica.
+        - A round of ``ab.yml`` no longer fails at random with a ``SystemError`` on
+          hosts with an early Python 3.11, such as Debian 12.
         - A run no longer stops the nodes of a run in a container on the same machine,
           if their state folders have the same path.
         - Lima VMs get the controller's time and proxy. With containerd 2, ``warren_load_image_pull=before``
@@ -379,8 +381,6 @@ releases:
           holds its services.
         - With ``warren_load_endpoint``, ``diagnose.yml`` no longer reports that a
           manager on another host is not running.
-        - A round of ``ab.yml`` no longer fails at random with a ``SystemError`` on
-          hosts with an early Python 3.11, such as Debian 12.
         - audit_writes - a service that the run itself deleted no longer counts as
           lost.
       major_changes:
@@ -406,4 +406,77 @@ releases:
         before and do not now.
     fragments:
       - 0.7.0.yml
+    release_date: '2027-01-03'
+  0.8.0:
+    changes:
+      breaking_changes:
+        - A ``scale``, ``rolling_update``, ``delete`` or ``kill_containers`` step
+          fails if it changed another field, service or container.
+        - A fault run is refused if its create rate, deadline or number of faults
+          does not fit the fault. A series does not resume with another value in effect.
+        - A load test or comparison fails if a service that is read back differs from
+          what its acknowledged writes made it, as with a stale cache or a dropped
+          field.
+        - A power cut fails if an acknowledged create is in none of the manager's
+          files.
+        - A run does not pass if a follower answered at the start and is dead at the
+          end, or if a process stopped reporting its goroutines, open files or heap.
+        - A test is refused if a setting is only in the ``group_vars`` beside the
+          playbook that imports it. Ansible drops those, so the test ran without it.
+        - The runs of ``qualify.yml``, ``ab.yml`` and ``repeat.yml`` get the settings
+          from an import's ``vars`` and from earlier plays, so they can fail on a
+          limit or a build that they used to drop. A run that lacks a planned setting
+          is an error.
+        - The scorecard is red if a miss is larger than its known defect explains,
+          or if its evidence is missing. ``early-stops`` no longer excuses ``containers-stopped``.
+        - '``kill_containers`` fails a build that does not replace a container of
+          a global service, or one that exits with code 0. ``qualify.yml`` fails one
+          that lists fewer than 300 services.'
+      bugfixes:
+        - A bug in this collection is reported as such, with the path of its traceback.
+          Results are called damaged only if they break their schema.
+        - A deleted current folder, or a huge integer in a setting, no longer causes
+          a traceback.
+        - A full disk on the generator or the controller ends a run within seconds,
+          as ``invalid``. For that, a run reserves 16 MB in Ansible's local temporary
+          folder.
+        - A run with an encrypted ``-e @FILE`` gets its reports.
+        - The JUnit report of a run that failed before it had a folder no longer shows
+          the objectives of a ``results.json`` in the current folder.
+        - The creates of ``worker-loss.yml`` and ``leader-loss.yml`` outlast the fault
+          at every size, and a ``warren_load_fault_after`` of 0 is no longer taken
+          for the default.
+        - The plan's estimate covers the wait for stopped containers, and the end
+          of a power cut.
+        - Under systemd, a manager that the fault ``restart`` or ``power_loss`` starts
+          again in the sandbox keeps running.
+        - '``qualify.yml`` is no longer red because of an advisory objective, or because
+          a known defect of v1.6.0 showed in a rarer way. It does not call a build
+          sound after one part, nor pass an outage that is shorter than the build''s
+          timer.'
+      major_changes:
+        - As root in the sandbox with hollow workers, ``qualify.yml`` runs the parts
+          that mostly wait side by side. Its scorecard shows the parts' warnings about
+          Warren.
+      minor_changes:
+        - A series resumes if a setting is only spelt out or left out, with the same
+          value in effect.
+        - In ``module_utils.units``, ``many`` and ``some`` are now ``pluralize`` and
+          ``truncate_list``. The old names stay.
+        - Python 3.15 is supported.
+        - The manual has an index.
+        - The new phase ``delete`` deletes the ``temporary`` kinds of a services file.
+          ``scale`` and ``rolling_update`` leave out a ``bystander``.
+      release_summary: Runs read every write back whole, and check that it changes
+        no other service. The scorecard excuses no more than a defect explains, and
+        takes about half the time. To upgrade, let running tests finish, install this
+        version (in a checkout, run ``make setup``), and run ``cleanup.yml`` if a
+        run was interrupted. Move any setting from the ``group_vars`` beside your
+        own playbook to the inventory. The measuring method is still 5, so your baselines
+        stay valid. The runs under Breaking Changes passed before and do not now.
+      security_fixes:
+        - With ``-vvv``, the callback ``quiet`` masks the secrets of a task that is
+          retried.
+    fragments:
+      - 0.8.0.yml
     release_date: '2027-01-03'
