@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
-from . import timed_calls, timing
+from . import call_phase, timing
 from .base import NOTE, Arguments, Lines, Options, Span
 from .planned_load import Demand
 
@@ -102,10 +102,10 @@ _CPU_PER_CALL = ("latency.turns.cpu_per_call", "cost.cpu_per_call")
 _BACKGROUND_CPU = ("latency.turns.background_cpu",)
 
 
-class Latency(timed_calls.Calls):
+class Latency(call_phase.Calls):
     name = module = "latency"
     title = "Measure latency"
-    settings = (*timed_calls.Calls.settings, "latency_concurrency")
+    settings = (*call_phase.Calls.settings, "latency_concurrency")
     begins = (name, "started")
     sections = {"rates": _rates_section, "generators": _generators_section}
     comparable = (
@@ -146,17 +146,17 @@ class Latency(timed_calls.Calls):
         demand.calls += options["latency_calls"]
 
     def estimate(self, options: Options) -> Span:
-        low = high = timed_calls.sending_seconds(options)
+        low = high = call_phase.sending_seconds(options)
         if options["latency_concurrency"]:
             low, high = timing.estimate_calls(options["latency_calls"])
-        return low + timed_calls.warm_up(options), high + timed_calls.warm_up(options)
+        return low + call_phase.warm_up(options), high + call_phase.warm_up(options)
 
     def samples(self, options: Options) -> int:
         is_judged = not options["latency_concurrency"] and options["latency_arrivals"] not in RISING
         return options["latency_calls"] if is_judged else 0
 
     def describe(self, options: Options) -> Lines:
-        calls_text = f"{options['latency_calls']} calls of {timed_calls.methods_text(options)}"
+        calls_text = f"{options['latency_calls']} calls of {call_phase.methods_text(options)}"
         if concurrency := options["latency_concurrency"]:
             pace = f", {concurrency} at a time"
         else:

@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measures impor
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-from . import timed_calls, timing
+from . import call_phase, timing
 from .base import Arguments, Lines, Options, Span
 from .folding import FoldInput, InterruptedStep
 from .planned_load import Demand
@@ -66,7 +66,7 @@ def _format_rate(loop: Measurements, path: str) -> str:
     return (f"{rate:.0f} calls/s" if rate else "no answer") + f", {loop['error_count']} errors"
 
 
-class Throughput(timed_calls.Calls):
+class Throughput(call_phase.Calls):
     name = module = "throughput"
     title = "Measure throughput"
     yields = ("latency",)
@@ -104,13 +104,13 @@ class Throughput(timed_calls.Calls):
         # The test is repeated once or twice with more clients. Each repetition lasts one scheduler tick.
         tick = SCHEDULER_TICK / timing.speed_up(options)
         # The step warms up twice, so latency_warm_up is added a second time.
-        open_loop = timed_calls.sending_seconds(options) + timed_calls.warm_up(options) + options["latency_warm_up"]
+        open_loop = call_phase.sending_seconds(options) + call_phase.warm_up(options) + options["latency_warm_up"]
         return low + tick + open_loop, high + 2 * tick + open_loop
 
     def describe(self, options: Options) -> Lines:
         return self.describe_calls(
             options,
-            f"{AB_CALLS} calls of {timed_calls.methods_text(options)}, {AB_CONCURRENCY} at a time on one connection; "
+            f"{AB_CALLS} calls of {call_phase.methods_text(options)}, {AB_CONCURRENCY} at a time on one connection; "
             f"{CLIENTS} clients x {CALLS_EACH} calls on separate connections; then open-loop calls at half of the "
             "sustained rate",
         )

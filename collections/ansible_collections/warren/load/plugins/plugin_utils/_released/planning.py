@@ -9,6 +9,7 @@ import typing as t
 from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import Span
+from ansible_collections.warren.load.plugins.plugin_utils._phases.call_phase import MIN_DURATION_FRACTION as TOLERANCE
 from ansible_collections.warren.load.plugins.plugin_utils._phases.create import MAX_KINDS_SHOWN as MOST_KINDS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import MIN_STEADY_SECONDS as STEADY
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions
@@ -18,7 +19,6 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.throughput imp
     CALLS_EACH,
     CLIENTS,
 )
-from ansible_collections.warren.load.plugins.plugin_utils._phases.timed_calls import MIN_DURATION_FRACTION as TOLERANCE
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import (
     CALL,
     COLD,

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils._phases.timed_calls import SLOWEST_CALLS_LISTED as SLOWEST
+from ansible_collections.warren.load.plugins.plugin_utils._phases.call_phase import SLOWEST_CALLS_LISTED as SLOWEST
 from ansible_collections.warren.load.plugins.plugin_utils._run.unfinished import (
     BEGUN,
     Document,

@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row
 from ansible_collections.warren.load.plugins.module_utils.timing.methods import WRITES, parse_mix
-from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of, timed_calls
+from ansible_collections.warren.load.plugins.plugin_utils._phases import call_phase, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import MIN_STEADY_SECONDS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.rollout import rollout_options
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options, Step
@@ -231,7 +231,7 @@ def _tail_terms(plan: _Planned) -> Terms | bool:
     A fault shortens the measured time, and a throughput step ends early once it has enough samples.
     """
     options = plan.options(*CALLING)
-    is_too_short = timed_calls.sending_seconds(options) < timed_calls.MIN_DURATION_FRACTION * options["latency_window"]
+    is_too_short = call_phase.sending_seconds(options) < call_phase.MIN_DURATION_FRACTION * options["latency_window"]
     may_end_early = options["step"].get("beside_fault", False) or options["step"]["phase"] == "throughput"
     return _has_constant_rate(plan) and Terms(partial=is_too_short or may_end_early)
 

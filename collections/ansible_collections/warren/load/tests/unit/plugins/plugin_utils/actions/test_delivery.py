@@ -27,8 +27,8 @@ class Action(DeliveringAction):
         self.folder.mkdir()
         return str(self.folder)
 
-    def _transfer_file(self, source, target):
-        (self.folder / target).write_text("a part")
+    def _transfer_file(self, local_path, remote_path):
+        (self.folder / remote_path).write_text("a part")
         raise self.error
 
     def _remove_tmp_path(self, folder):
