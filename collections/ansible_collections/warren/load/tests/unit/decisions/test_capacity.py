@@ -60,6 +60,7 @@ def test_wrong_replies_on_a_busy_host_are_warrens(tmp_path, monkeypatch):
     assert run_phase(warren, tmp_path, "capacity", capacity, options, 120)["measurements"]["gave_out"] == "warren"
 
 
+@pytest.mark.slow
 def test_a_doubled_container_fails_the_size_and_the_invariants(tmp_path, monkeypatch):
     monkeypatch.setattr(trial, "MIN_STALL_TIMEOUT", 0.1)
     warren, run_id = Warren(), new_run_id()

@@ -96,6 +96,7 @@ def answers(tmp_path_factory):
     return [json.loads(line) for line in done.stdout.splitlines()]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_named_inventories(answers, case):
     errors, expected = answers[CASES.index(case)], case[-1]

@@ -115,6 +115,7 @@ def test_names_that_are_not(name):
     assert not is_secret(name)
 
 
+@pytest.mark.slow
 @given(st.text(max_size=200), st.text(min_size=6, max_size=20).filter(is_distinctive))
 def test_no_known_value_is_ever_left(text, value):
     found = Secrets([value]).out_of(f"{text}{value}{text}")

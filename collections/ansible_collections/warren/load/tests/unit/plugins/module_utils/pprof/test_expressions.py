@@ -70,6 +70,7 @@ def test_no_expression_takes_longer_than_its_length_times_that_of_the_text(expre
     assert matching(expression, ["a" * 1000 + "!"]) == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("expression", "names"),
     [

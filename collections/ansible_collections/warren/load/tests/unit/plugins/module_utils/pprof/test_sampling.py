@@ -233,6 +233,7 @@ def test_the_smallest_leak_is_found_as_often_as_is_said():
     assert found_leaks(100_000, COARSE) == 0
 
 
+@pytest.mark.slow
 def test_a_leak_hides_where_the_same_function_replaces_what_it_holds():
     """So smallest_detectable_leak() holds for a function that replaces nothing else."""
     assert found_leaks(math.ceil(smallest_detectable_leak(FINE)), FINE, 40, kept=4000) < 0.5

@@ -105,6 +105,7 @@ def test_an_interval_holds_the_slope():
     assert held / RUNS >= 0.9
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("count", "memory"), [(100, 0.5), (100, 0.9), (200, 0.97)])
 def test_a_long_memory_is_no_trend(count, memory):
     """Values that resemble their neighbours wander: taken for independent, a third of them had a trend."""

@@ -174,6 +174,7 @@ def test_the_tested_libraries_are_what_hosts_need() -> None:
     assert "://" not in tested
 
 
+@pytest.mark.slow
 def test_an_index_that_cannot_be_reached(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     settings = {"INDEX_URL": "http://127.0.0.1:1/simple", "RETRIES": "1", "FIND_LINKS": "", "CONFIG_FILE": "/dev/null"}
     for name, value in settings.items():

@@ -71,6 +71,7 @@ def test_the_rules_can_fail():
 TEXT = st.text(st.characters(codec=None), max_size=30)
 
 
+@pytest.mark.slow
 @given(
     st.lists(
         st.builds(Case, TEXT, TEXT, st.sampled_from(STATES), st.floats(0, 1e6), TEXT, TEXT, TEXT, TEXT),
