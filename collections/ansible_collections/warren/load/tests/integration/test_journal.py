@@ -19,7 +19,7 @@ UNIT = f"warren-load-test-{os.getpid()}"
 PROGRAM = f"echo 'Scheduler error: before'; mkfifo /run/{UNIT}; exec cat <>/run/{UNIT}"
 LOOK = """
 import json, subprocess, sys, tarfile, tempfile, time
-from ansible_collections.warren.load.plugins.module_utils.node import evidence, journald
+from ansible_collections.warren.load.plugins.module_utils.node import diagnostics, journald
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import heartbeat_errors, log_lines
 
 pid, pipe = int(sys.argv[1]), sys.argv[2]
@@ -43,9 +43,9 @@ assert earlier.first["error"] == "Scheduler error: before"
 say("Scheduler error: one", "2026-11-23T15:12:05Z WRN slow")
 subprocess.run(["journalctl", "--rotate"], check=True)
 say("API server error: bind: address already in use")
-(row,) = evidence.inspect_host([{"name": "manager-1", "kind": "manager", "pid": pid}], "/")["processes"]
+(row,) = diagnostics.inspect_host([{"name": "manager-1", "kind": "manager", "pid": pid}], "/")["processes"]
 with tempfile.NamedTemporaryFile() as archive:
-    evidence.pack([], {"processes": [row]}, archive.name, only_logs=True)
+    diagnostics.pack([], {"processes": [row]}, archive.name, only_logs=True)
     packed = tarfile.open(archive.name).extractfile("manager-1.log").read().decode()
 counts, before = log_lines.count_since(begin).row(), time.time()
 say("Task 1 failed: Heartbeat error: quoted", "Heartbeat error: late")
