@@ -115,10 +115,12 @@ class ActionModule(compat.QuotedAsyncPython):
 
     def run(self, tmp=None, task_vars=None):
         raw, template = compat.raw_host_vars(task_vars["hostvars"], "node")
-        try:
-            compat.modules_in("wrong.yml", self._task, self._loader)
-        except ValueError as error:
-            refusal = str(error)
+        refusals = []
+        for file in ("wrong.yml", "action.yml"):
+            try:
+                compat.modules_in(file, self._task, self._loader)
+            except ValueError as error:
+                refusals.append(str(error))
         seen = {
             "job": self._execute_module("ansible.builtin.ping", {}, task_vars=task_vars, wrap_async=True),
             "result": compat.module_result(self, '{"said": 1}', {"said": "fallback"})["said"],
@@ -129,7 +131,7 @@ class ActionModule(compat.QuotedAsyncPython):
             "parsed": [path.rpartition("/")[2] for path in compat.parsed_inventories(task_vars["hostvars"])],
             "id": compat.task_id(self._task) == compat.task_id(self._task.copy()),
             "modules": compat.modules_in("right.yml", self._task, self._loader),
-            "refusal": refusal,
+            "refusals": refusals,
         }
         return {"ansible_facts": {"seen": seen}}
 """
@@ -164,6 +166,7 @@ def test_the_private_api_works_on_this_ansible_core(tmp_path):
         "hosts.yml": json.dumps({"all": {"hosts": {"node": node}}}),
         "right.yml": "- ansible.builtin.ping:\n",
         "wrong.yml": "- ansible.builtin.ping:\n- no_such_module:\n",
+        "action.yml": "---\n- action: no_such_module\n",
     }
     (tmp_path / "action_plugins").mkdir()
     for name, text in files.items():
@@ -179,7 +182,9 @@ def test_the_private_api_works_on_this_ansible_core(tmp_path):
     )
     assert done.returncode == 0, done.stdout + done.stderr
     seen = json.loads((tmp_path / "seen.json").read_text())
-    assert "wrong.yml, line 2: " in seen.pop("refusal")
+    as_keyword, as_action = seen.pop("refusals")
+    assert "wrong.yml, line 2: " in as_keyword
+    assert as_action.endswith("action.yml, line 2: there is no module no_such_module.")
     assert seen == {
         "job": "pong",
         "result": 1,
@@ -207,18 +212,10 @@ def test_only_ansibles_async_wrapper_is_run_unpacked(file, name):
     assert ansible_compat._import_name(f"{ansible_compat.ANSIBLE}/modules/{file}") == name
 
 
-def modules_in(path, tasks):
-    path.write_text(tasks)
+def test_a_templated_module_is_accepted_without_a_warning(tmp_path, capfd):
+    (tmp_path / "own.yml").write_text("- action: '{{ module }}'\n")
     loader = DataLoader()
     manager = VariableManager(loader, InventoryManager(loader, parse=False))
-    return ansible_compat.modules_in(str(path), SimpleNamespace(get_variable_manager=lambda: manager), loader)
-
-
-def test_an_unknown_module_after_the_action_keyword_is_refused_with_its_line(tmp_path):
-    with pytest.raises(ValueError, match=r"own\.yml, line 2: there is no module no_such_module\.$"):
-        modules_in(tmp_path / "own.yml", "---\n- action: no_such_module\n")
-
-
-def test_a_templated_module_is_accepted_without_a_warning(tmp_path, capfd):
-    assert modules_in(tmp_path / "own.yml", "- action: '{{ module }}'\n") == ["{{ module }}"]
+    task = SimpleNamespace(get_variable_manager=lambda: manager)
+    assert ansible_compat.modules_in(str(tmp_path / "own.yml"), task, loader) == ["{{ module }}"]
     assert capfd.readouterr().err == ""
