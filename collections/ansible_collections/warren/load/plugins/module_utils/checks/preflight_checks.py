@@ -103,7 +103,7 @@ def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None
     """Return warnings about the cluster and its hosts. Services of the current run are not reported as leftovers."""
     return [
         *_leftover_warnings(found, run_id),
-        *_manager_warnings(found, wanted),
+        *_managers_seen(found, wanted),
         *_worker_warnings(found, wanted),
         *_host_warnings(wanted),
         *_clock_warnings(wanted),
@@ -298,7 +298,7 @@ def _leftover_warnings(view: ClusterView, run_id: str | None) -> Iterator[str]:
         )
 
 
-def _manager_warnings(view: ClusterView, required: Requirements) -> Iterator[str]:
+def _managers_seen(view: ClusterView, required: Requirements) -> Iterator[str]:
     for manager in view["managers"]:
         if not manager["reachable"]:
             yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
