@@ -5,7 +5,7 @@
 
 The generators never talk to each other; the Ansible controller relays between them. A generator writes to its status
 file what it is waiting for, and the controller answers with a file in that generator's folder (see
-plugin_utils/actions/relay.py). The steps are:
+plugin_utils/_run/relay.py). The steps are:
 
 1. The first generator reports READY, with the plan: the manager to call, the rate and the number of calls.
 2. The controller starts the other generators (module _share), which connect and report READY too.

@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.task_variables im
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan
+from ansible_collections.warren.load.plugins.plugin_utils.series.display import PART_WIDTH
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, unused
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
@@ -280,7 +281,7 @@ def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "
     else:
         yield f"{heading}: {done_count} done, {span_text(total)} left" if pending else f"{heading}: all done"
     for part in plan.parts:
-        yield f"  {part.name:<12} {span_text(spans[part.name]):>12}  {part.does}"
+        yield f"  {part.name:<{PART_WIDTH}} {span_text(spans[part.name]):>12}  {part.does}"
     if overlapping:
         yield f"{all_of(overlapping)} run side by side"
     elif why_in_turn:

@@ -193,7 +193,7 @@ class Series:
         if self.given_runs or self.kind != "ab" or not self.mean_run_seconds:
             return self.given_runs or min_runs
         runs_done = len(self.counted())
-        seconds_left = budget - sum(attempt.seconds for attempt in self.attempts)
+        seconds_left = budget - self.seconds
         runs_that_fit = runs_done + max(0, int(seconds_left / self.mean_run_seconds))
         return max(min_runs, min(max_runs, runs_that_fit // 2), (runs_done + 1) // 2)
 
