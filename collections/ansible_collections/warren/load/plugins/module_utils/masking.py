@@ -151,6 +151,7 @@ _HINTS = tuple({hint for hints, _form in (*_MULTILINE_PATTERNS, *_LINE_PATTERNS)
 # Matches values too common to mask everywhere: a word, a hyphenated or dotted name, or a number of up to 9 digits.
 _COMMON_VALUE = r"[A-Za-z]?[a-z]*(?:[-_.][a-z]+)*|\d{1,9}"
 _LONGEST_WORD = 19
+_MAX_CACHED_LENGTH = 400
 _MAX_PARTLY_MASKED_LENGTH = 400  # partly masked forms are searched for only if the secret is at most this long
 
 
@@ -166,6 +167,18 @@ def _apply_patterns(text: str, patterns: tuple[tuple[tuple[str, ...], str], ...]
         if any(hint in lowered for hint in hints):
             text = _compiled(pattern).sub(_replacement, text)
     return text
+
+
+def _apply_all_patterns(text: str) -> str:
+    lowered = text.lower()
+    if not any(hint in lowered for hint in _HINTS):
+        return text
+    text = _apply_patterns(text, _MULTILINE_PATTERNS)
+    return "\n".join(_apply_patterns(line, _LINE_PATTERNS) for line in text.split("\n"))
+
+
+# Results repeat the same labels, units and sentences many times.
+_apply_all_patterns_cached = functools.lru_cache(maxsize=4096)(_apply_all_patterns)
 
 
 def _replacement(match: re.Match[str]) -> str:
@@ -209,10 +222,7 @@ class Secrets:
         for value in self._values:
             if value in text:
                 text = text.replace(value, REMOVED)
-        lowered = text.lower()
-        if any(hint in lowered for hint in _HINTS):
-            text = _apply_patterns(text, _MULTILINE_PATTERNS)
-            text = "\n".join(_apply_patterns(line, _LINE_PATTERNS) for line in text.split("\n"))
+        text = _apply_all_patterns_cached(text) if len(text) <= _MAX_CACHED_LENGTH else _apply_all_patterns(text)
         return text if key in ("sha256", "pin", "digest", "fingerprint") else _compiled(_HEXADECIMAL).sub(REMOVED, text)
 
     def restricted_to(self, text: str) -> Secrets:

@@ -24,6 +24,7 @@ from ansible_collections.warren.load.tests.support.replayed_runs import set_valu
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 ROWS = {row.id: dataclasses.replace(row, scenarios=()) for row in load_rows(built_in_objectives())}
+READ_PART = overall_verdict.read_part
 each_part = pytest.mark.parametrize("name", ["load", "services", "worker-loss", "outage", "power-cut"])
 
 
@@ -35,10 +36,14 @@ class ChangedPart:
         judged = [row["id"] for row in self.results["judgement"]["objectives"] if row["verdict"] in ("pass", "fail")]
         self.paths = {key: path for key in judged if key in ROWS and (path := self._path(ROWS[key]))}
         self.owed = [entry for entry in self.results["plan"]["owed"] if entry["id"] in self.paths]
+        self.unchanged = {run.side: READ_PART(card.series, run) for run in card.series.attempts if run.side != name}
 
     def _path(self, row):
         paths = (path for path in row.path.split(" || ") if re.fullmatch(r"[\w.]+", path))
         return next((path for path in paths if lookup(self.results["measurements"], path) is not None), None)
+
+    def _read_part(self, series, attempt):
+        return self.unchanged.get(attempt.side) or READ_PART(series, attempt)
 
     def worsen(self, objective, measurements):
         parent, _dot, key = self.paths[objective].rpartition(".")
@@ -57,9 +62,10 @@ class ChangedPart:
         objectives = missing_verdicts.enforce(self.owed, judged["judgements"], measurements)
         others = [row for row in self.results["judgement"]["objectives"] if row["id"] not in {row.id for row in rows}]
         judgement = {**conclude(objectives), "objectives": [*objectives, *others]}
-        runs = self.card.runs | {self.name: self.results | {"measurements": measurements, "judgement": judgement}}
+        results = self.results | {"measurements": measurements, "judgement": judgement}
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(overall_verdict, "load", lambda path: runs[path.parents[1].name])
+            patch.setattr(overall_verdict, "load", lambda _path: results)
+            patch.setattr(overall_verdict, "read_part", self._read_part)
             return overall_verdict.judge(self.card.series, self.card.plan).green
 
 
