@@ -35,6 +35,13 @@ class CachingLoader(DataLoader):
         return loader.load_from_file(file_name, *args, **kwargs)
 
 
+class DerivedVariables(Variables):
+    """Holds settings that are already derived. Templating them for each task would take most of a test's time."""
+
+    def get(self, name, default=None):
+        return self.raw(name) if name == "load_cluster" else super().get(name, default)
+
+
 def make_run(folder, scenario, facts=None, **settings):
     """Return the Run of a scenario's text or name. ``settings`` have no prefix; ``facts`` are other variables."""
     (folder / "mine-tasks.yml").write_text("- ansible.builtin.debug:\n")
@@ -68,7 +75,7 @@ def make_run(folder, scenario, facts=None, **settings):
     variables["load_cluster"] = cluster_lookup.derive(variables, templar, loader) | variables.get("cluster", {})
     state = State(folder / "run")
     state.reserve.megabytes = state.reserve.files = 0
-    return Run(Variables(variables, templar, loader), state)
+    return Run(DerivedVariables(variables, templar, loader), state)
 
 
 class FakeHost:
@@ -158,7 +165,7 @@ class Tasks:
 
     def run(self, **variables):
         raw, templar, loader = self._first.variables.context
-        return Run(Variables({**raw, **variables}, templar, loader), self._first.state)
+        return Run(DerivedVariables({**raw, **variables}, templar, loader), self._first.state)
 
     def __call__(self, stage, host="", **variables):
         """Return the task's result."""
