@@ -27,7 +27,6 @@ import urllib.request
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiling
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import parse
 from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import (
     estimate_heap_use,
@@ -36,6 +35,11 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import 
     smallest_detectable_leak,
 )
 from ansible_collections.warren.load.tests.benchmark.releases import Figures, compare, is_side
+
+try:
+    from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
+except ImportError:  # the side of a release before 0.8.0
+    from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made, record
 
 if t.TYPE_CHECKING:
@@ -193,9 +197,7 @@ def costs(rounds: int) -> None:
             try:
                 assert program.stdout is not None
                 address = program.stdout.readline().strip()
-                target = resource_sampling.Target(
-                    "program", pid=program.pid, pprof_url=f"http://{address}/debug/pprof/"
-                )
+                target = Target("program", pid=program.pid, pprof_url=f"http://{address}/debug/pprof/")
                 taker = profiling.ProfileCapturer([target], name, PROFILED)
                 for moment in ("during", "now"):
                     _memory(taker, moment, rounds)
