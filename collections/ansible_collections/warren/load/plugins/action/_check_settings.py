@@ -219,14 +219,14 @@ class _Check:
 
     def _unused(self) -> Iterator[str]:
         """Yield a warning for each setting that has no effect."""
-        typed_names = {
+        extra_var_names = {
             setting_of(name): name for name, value in self.typed.items() if setting_of(name) and value not in EMPTY
         }
         reasons = [*unused.unused_by_playbook(self.playbook, self.public.get("provider"))]
         if self.has_cluster:
             settings = self.hosts[self.reader].items()
             cluster = cluster_lookup.derive(
-                *self.context, {name: value for name, value in settings if name not in typed_names}
+                *self.context, {name: value for name, value in settings if name not in extra_var_names}
             )
             steps = cluster_lookup.scenario(*self.context).each_step() if self.playbook == "run" else ()
             churning_steps = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
@@ -238,14 +238,16 @@ class _Check:
         if "load_only_run" not in self.variables:  # the cleanup of an interrupted run gets all of that run's settings
             from_parent = t.cast("list[str]", self.typed.get(FROM_PARENT, ()))
             yield from unused.warnings(
-                {key: name for key, name in typed_names.items() if name not in from_parent}, reasons
+                {key: name for key, name in extra_var_names.items() if name not in from_parent}, reasons
             )
         for name, value in self.hosts["localhost"].items():
-            if name in SETTINGS and name not in typed_names and value != self.public.given(name):
+            if name in SETTINGS and name not in extra_var_names and value != self.public.given(name):
                 yield (
                     f"{PREFIX}{name} in the inventory has no effect, because the playbook sets it. To change it, use "
                     "-e."
                 )
         if self.playbook not in READ_ONLY_PLAYBOOKS:
             managers = magic_variables(self.variables)["groups"].get("managers", [])
-            yield from unused.misplaced_warnings(self.hosts, self.reader, managers, set(self.used) - set(typed_names))
+            yield from unused.misplaced_warnings(
+                self.hosts, self.reader, managers, set(self.used) - set(extra_var_names)
+            )

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.host_trouble import by
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import worker_nodes
 from ansible_collections.warren.load.plugins.module_utils.units import clock, pluralize, truncate_list
 
-from .worker_memory import Forecast, MemoryNeed, Spread, shortage
+from .worker_memory import Forecast, MemoryNeed, SpreadClaim, shortage
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -62,7 +62,7 @@ class Requirements:
     hosts: list[HostReport] = dataclasses.field(default_factory=list)
     # The containers of global services on each of the ``workers``. ``containers`` includes them.
     per_node: int = dataclasses.field(default=0, kw_only=True)
-    _spread: Spread | None = dataclasses.field(default=None, kw_only=True)
+    _spread: SpreadClaim | None = dataclasses.field(default=None, kw_only=True)
 
     @property
     def on_fullest_node(self) -> int:
@@ -71,7 +71,9 @@ class Requirements:
 
     def forecast(self, ready: Sequence[str], *, foreign_services: bool) -> Forecast:
         """Return where the containers will run, given the node ids of the ready workers."""
-        spread = Spread(trusted=False, lost=self._spread["lost"]) if self._spread and foreign_services else self._spread
+        spread = self._spread
+        if spread and foreign_services:
+            spread = SpreadClaim(trusted=False, lost=spread["lost"])
         return Forecast(ready, self.on_fullest_node - self.per_node, self.per_node, spread)
 
 
@@ -103,7 +105,7 @@ def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None
     """Return warnings about the cluster and its hosts. Services of the current run are not reported as leftovers."""
     return [
         *_leftover_warnings(found, run_id),
-        *_managers_seen(found, wanted),
+        *_manager_warnings(found, wanted),
         *_worker_warnings(found, wanted),
         *_host_warnings(wanted),
         *_clock_warnings(wanted),
@@ -298,7 +300,7 @@ def _leftover_warnings(view: ClusterView, run_id: str | None) -> Iterator[str]:
         )
 
 
-def _managers_seen(view: ClusterView, required: Requirements) -> Iterator[str]:
+def _manager_warnings(view: ClusterView, required: Requirements) -> Iterator[str]:
     for manager in view["managers"]:
         if not manager["reachable"]:
             yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
@@ -417,3 +419,4 @@ DISK_EACH = DISK_MB_PER_CONTAINER
 LOG = LOG_MB_PER_WRITE
 FILES = BASE_OPEN_FILES
 Wanted = Requirements
+_managers_seen = _manager_warnings

@@ -28,7 +28,7 @@ class MemoryNeed(t.TypedDict, total=False):
     share: float  # their share of all replicas, if the replicas are spread
 
 
-class Spread(t.TypedDict):
+class SpreadClaim(t.TypedDict):
     """The claim that a build spreads replicas over the workers."""
 
     trusted: bool  # false if the user's own workloads would suffer if the claim were wrong
@@ -42,7 +42,7 @@ class Forecast:
     workers: Sequence[str]
     replicas: int
     per_node: int
-    spread: Spread | None
+    spread: SpreadClaim | None
 
     def share_of(self, nodes: Sequence[str]) -> float:
         """Return the largest share of the replicas that these nodes may get together."""

@@ -83,7 +83,7 @@ def down(directory: str, name: str, owner: str, check_mode: bool = False) -> Out
         holders = resources.find_holder_pids()
         outcome = Outcome(
             removed=sorted((set(network.hosts) if network else set()) | set(holders) - {SWITCH}),
-            network=SWITCH in holders or os.path.lexists(resources.folder) or resources.mountpoints_unused(),
+            network=SWITCH in holders or os.path.lexists(resources.folder) or resources.mount_dirs_are_unused(),
         )
         if outcome.changed and not check_mode:
             resources.take_down(holders)

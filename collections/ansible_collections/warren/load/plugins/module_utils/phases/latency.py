@@ -174,7 +174,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "seed": options.drawn_from,
         "concurrency": options.concurrency,
         "calibration": baseline,
-        "warm_up": await warm_up.told(),
+        "warm_up": await warm_up.summarize(),
         "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls) if is_open_loop else [],
         "methods": calls.by_method(recording, options, seconds, audit.stalls, excused_seconds),
         "slowest": calls.slowest(recording),

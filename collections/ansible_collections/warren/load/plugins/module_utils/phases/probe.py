@@ -118,8 +118,8 @@ class ManagerConnection:
 
     def __init__(self, manager: Manager, resolved: Resolved, dialect: Dialect, timeout: float) -> None:
         self.name = manager.name
-        self._target = (manager.api_address, resolved, dialect)
-        self._timeout = timeout
+        self._client_args = (manager.api_address, resolved, dialect)
+        self._call_timeout = timeout
         self._client: LeanClient | None = None
         self._senders: dict[str, t.Any] = {}
         self._last_error = f"no connection to {manager.api_address} yet"
@@ -172,7 +172,7 @@ class ManagerConnection:
                 attempt.cancel()
 
     async def _attempt(self) -> None:
-        client = LeanClient(*self._target)
+        client = LeanClient(*self._client_args)
         try:
             async with asyncio_compat.timeout(CONNECT_TIMEOUT):
                 await client.open()
@@ -180,7 +180,7 @@ class ManagerConnection:
             self._last_error = str(getattr(error, "details", "")) or self._last_error
             return
         if self._client is None:
-            self._senders = {method: client.raw(method, self._timeout) for method in STREAMS}
+            self._senders = {method: client.raw(method, self._call_timeout) for method in STREAMS}
             self._client = client
         else:
             await client.__aexit__()

@@ -292,7 +292,7 @@ class _ThroughputTest:
             if name == "ab":
                 warm_up = WarmUp(call, count, options, self._reporter)
                 await warm_up.closed(concurrency)
-                self.warm_up_summary = await warm_up.told()
+                self.warm_up_summary = await warm_up.summarize()
                 calls.tally(await warm_up.recording())
             progress = self._progress_callback(f"{concurrency} at a time")
             keep = self._sample_writer(method_of, name)
@@ -413,7 +413,7 @@ class _ThroughputTest:
             "seed": options.drawn_from,
             "concurrency": 0,
             "calibration": baseline,
-            "warm_up": await warm_up.told(),
+            "warm_up": await warm_up.summarize(),
             "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls),
             "methods": calls.by_method(recording, options, seconds, audit.stalls),
             "slowest": calls.slowest(recording),

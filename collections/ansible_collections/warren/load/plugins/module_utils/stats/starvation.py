@@ -20,7 +20,7 @@ def is_starved(wait: float | None, *, unfinished: bool = False) -> bool:
     return wait is not None and (wait >= UNFINISHED if unfinished else wait > NOISE)
 
 
-def describe_wait(name: str, wait: float, *, by_run: bool = False) -> str:
+def describe_wait(name: str, wait: float, *, caused_by_run: bool = False) -> str:
     """Describe a process's wait. It is summed over the threads, so it can exceed the elapsed time."""
     share = "most" if wait > 0.9 else f"about {100 * wait:.0f} %"
-    return f"{OWN_PROCESSES if by_run else 'other programs'} kept {name} waiting for a CPU {share} of the time"
+    return f"{OWN_PROCESSES if caused_by_run else 'other programs'} kept {name} waiting for a CPU {share} of the time"

@@ -94,7 +94,7 @@ class WarmUp:
         """Wait for the last warm-up call to finish, and return the recording."""
         return await self._sending if self._sending else Recording()
 
-    async def told(self) -> dict[str, t.Any] | None:
+    async def summarize(self) -> dict[str, t.Any] | None:
         """Return a summary of the warm-up for the results, or None if there was no warm-up.
 
         The summary has the duration, the number of calls, the number of errors and the service time.
@@ -108,6 +108,8 @@ class WarmUp:
             "error_count": recording.failed,
             "service_time": summary(recording.service_time(), "ms"),
         }
+
+    told = summarize  # deprecated alias
 
 
 # Deprecated aliases

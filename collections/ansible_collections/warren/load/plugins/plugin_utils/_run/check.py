@@ -44,7 +44,7 @@ def check(run: Run, host: Host) -> None:
             "digests": record["digests"],
             "explicit_defaults": record["explicit_defaults"],
         }
-        for warning in _unused_warnings(run, scenario):
+        for warning in _no_effect_warnings(run, scenario):
             host.warn(warning)
         require_success(host.call("beforehand", _disk_arguments(run)))
 
@@ -78,22 +78,22 @@ def _check_task_files(scenario: Scenario, host: Host, *, side_by_side: bool) -> 
             raise scenario.error(step.source, "tasks", f"{problem}: to pause, use wait_for with a timeout.")
 
 
-def _unused_warnings(run: Run, scenario: Scenario) -> list[str]:
+def _no_effect_warnings(run: Run, scenario: Scenario) -> list[str]:
     """Return warnings about the -e settings and the entries in the user's files that have no effect on this run."""
-    typed_names = cluster_lookup.extra_var_settings(*run.variables.context)
+    extra_var_names = cluster_lookup.extra_var_settings(*run.variables.context)
     warnings = list(
-        selection.unused_setting_warnings(scenario, typed_names, from_file=not run.variables.get("load_scenario"))
+        selection.unused_setting_warnings(scenario, extra_var_names, from_file=not run.variables.get("load_scenario"))
     )
     with contextlib.suppress(ObjectiveError):  # an invalid objectives file is reported later, with other problems
-        changes = run.objective_changes or []
-        rows = merge_objectives(run.objectives, changes)
-        changes = [*run.scenario["objectives"], *changes]
+        user_changes = run.objective_changes or []
+        merged_objectives = merge_objectives(run.objectives, user_changes)
+        all_changes = [*run.scenario["objectives"], *user_changes]
         warnings += objectives_file.unused_change_warnings(
-            changes, rows, run.settings["scale"], run.scenario["judge_as"]
+            all_changes, merged_objectives, run.settings["scale"], run.scenario["judge_as"]
         )
         if path := run.settings["services_file"]:
             text = services_file.read(path, run.variables.loader.get_text_file_contents)
-            warnings += services_file.unused_entry_warnings(text, path, run.sizes["services"], typed_names)
+            warnings += services_file.unused_entry_warnings(text, path, run.sizes["services"], extra_var_names)
     return warnings
 
 

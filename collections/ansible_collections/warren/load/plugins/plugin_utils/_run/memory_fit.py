@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.checks.preflight_check
 from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import (
     Forecast,
     MemoryNeed,
-    Spread,
+    SpreadClaim,
     shortage,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import (
@@ -49,20 +49,23 @@ def load(run: Run) -> Requirements:
         containers=containers,
         container_memory=settings["container_memory"],
         per_node=per_node,
-        _spread=spread(run),
+        _spread=spread_claim(run),
     )
 
 
-def spread(run: Run) -> Spread | None:
-    """Return how far to trust the fix of the placement defect, or None if that is not listed as fixed."""
+def spread_claim(run: Run) -> SpreadClaim | None:
+    """Return whether the forecast may assume that replicas are spread, and how many workers a fault takes away.
+
+    Return None unless the user lists the placement defect as fixed.
+    """
     if PLACEMENT.id not in run.settings["fixed"]:
         return None
     # Only the nodes that these playbooks started have labels.
     nodes = (process for report in run.state.surveyed.values() for process in report.get("processes", ()))
     is_trusted = run.settings["_embedded"] or (run.settings["ours"] and all(process.get("labels") for process in nodes))
-    # Both sides of a comparison get a load that fits the base.
-    is_trusted = is_trusted and "_load_is_base" not in run.variables
-    return Spread(trusted=is_trusted, lost=run.fault["count"] if run.fault and run.fault["role"] == "worker" else 0)
+    in_comparison = "_load_is_base" in run.variables  # both sides then get a load that fits the base
+    workers_lost = run.fault["count"] if run.fault and run.fault["role"] == "worker" else 0
+    return SpreadClaim(trusted=is_trusted and not in_comparison, lost=workers_lost)
 
 
 def forecast(run: Run) -> Forecast:

@@ -104,7 +104,7 @@ def _preflight_arguments(run: Run) -> dict[str, object]:
         "image": settings["images"][0],
         "containers": load.containers,
         "per_node": load.per_node,
-        "_spread": memory_fit.spread(run),
+        "_spread": memory_fit.spread_claim(run),
         "hold": run.hold_seconds,
         "container_memory": settings["container_memory"],
         "hosts": run.tested["reports"],

@@ -54,7 +54,7 @@ def mark_cpu_shortages(
     waits = cpu_waits.process_waits([*rows_at(resources, "managers"), *rows_at(resources, "others")], uncertainties)
 
     def mark(phase: object, measured_by: object) -> object:
-        shortage = _shortage_evidence(tree_at(measured_by), waits, by_run="small_host" in resources)
+        shortage = _shortage_evidence(tree_at(measured_by), waits, caused_by_run="small_host" in resources)
         return {**tree_at(phase), "cpu_shortage": shortage} if shortage else phase
 
     def mark_loss(parent: Measurements, recovery: object) -> Measurements:
@@ -102,7 +102,7 @@ def _unfinished_phase_span(phase: Measurements) -> cpu_waits.Span | None:
     return (start, start + duration) if isinstance(start, (int, float)) else None
 
 
-def _shortage_evidence(phase: Measurements, waits: Mapping[str, cpu_waits.Waits], *, by_run: bool) -> str:
+def _shortage_evidence(phase: Measurements, waits: Mapping[str, cpu_waits.Waits], *, caused_by_run: bool) -> str:
     """Describe the CPU shortage during a phase that left work unfinished, or return "" if there was none."""
     window = _unfinished_phase_span(phase)
     if window is None:
@@ -124,5 +124,5 @@ def _shortage_evidence(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]
     count_note = (
         f" ({pluralize(len(starved_shares), 'process', 'processes')} starved)" if len(starved_shares) > 1 else ""
     )
-    wait_text = describe_wait(name, starved_shares[name], by_run=by_run)
+    wait_text = describe_wait(name, starved_shares[name], caused_by_run=caused_by_run)
     return f"the hosts had too little CPU{count_note}: {wait_text} {period_text}"

@@ -268,7 +268,7 @@ def disturbance(resources: Measurements) -> Measurements:
     name = max(waits, key=waits.__getitem__, default="")
     if not name or not starvation.is_starved(waits[name] / 1e3):
         return {}
-    sentence = starvation.describe_wait(name, waits[name] / 1e3, by_run="small_host" in resources)
+    sentence = starvation.describe_wait(name, waits[name] / 1e3, caused_by_run="small_host" in resources)
     fractions = {"disturbed": waits[name] / 1e3}
     if stolen[name] >= 1:
         if 2 * stolen[name] > waits[name]:

@@ -45,7 +45,7 @@ class NetworkResources:
         self.name = name
         self.folder = os.path.join(directory, name)
         self.interface = f"wl-{name}"
-        self.mountpoints = os.path.join(directory, "mountpoints.json")
+        self.mount_dirs_file = os.path.join(directory, "mountpoints.json")
 
     def find_holder_pids(self) -> dict[str, int]:
         """Return the pids of the processes that keep this network's namespaces alive.
@@ -130,30 +130,30 @@ class NetworkResources:
         self._write(network)
 
     def take_down(self, holder_pids: Mapping[str, int]) -> None:
-        """Kill the network's processes, then remove its files. The record is removed last."""
+        """Kill the network's processes, then remove its cgroups and its folder. Raises NetnsError."""
         state_folder.check_removal(self.folder)
         iproute.ip("link", "delete", self.interface, may_fail=True)
         self._kill_holders(holder_pids.values())
-        mount_points = [line.split()[4] for line in process_table.read_text("/proc/self/mountinfo").splitlines()]
-        inner_mounts = [path for path in mount_points if path.startswith(self.folder + "/")]
+        all_mounts = [line.split()[4] for line in process_table.read_text("/proc/self/mountinfo").splitlines()]
+        inner_mounts = [path for path in all_mounts if path.startswith(self.folder + "/")]
         if inner_mounts:
             raise NetnsError(f"The hosts' folder {self.folder} holds a mount: unmount {inner_mounts[0]} first.")
-        for mount_point in cgroup_mounts():
-            remove_cgroups(self._cgroup(mount_point))
+        for cgroup_root in cgroup_mounts():
+            remove_cgroups(self._cgroup(cgroup_root))
         shutil.rmtree(os.path.join(self.folder, "hosts"), ignore_errors=True)
         if os.path.lexists(self.folder):
             state_folder.remove(self.folder)
-        if self.mountpoints_unused():
-            self._remove_mountpoints()
+        if self.mount_dirs_are_unused():
+            self._remove_mount_dirs()
 
-    def mountpoints_unused(self) -> bool:
+    def mount_dirs_are_unused(self) -> bool:
         """Return whether the shared mount points can be removed, because no network uses them any more.
 
         All networks on the machine are checked, wherever their records are stored, because removing a mount point
         would detach their mounts.
         """
         network_folders = [entry.path for entry in os.scandir(self.directory) if entry.is_dir()]
-        return os.path.exists(self.mountpoints) and not network_folders and not namespaces.find_holder_pids("/")
+        return os.path.exists(self.mount_dirs_file) and not network_folders and not namespaces.find_holder_pids("/")
 
     # ---- files and folders
 
@@ -201,19 +201,19 @@ class NetworkResources:
         needed_paths = {*PRIVATE_FOLDERS, *map(os.path.dirname, PRIVATE_FOLDERS)}
         missing = [path for path in sorted(needed_paths) if not os.path.isdir(path)]
         if missing:
-            created_earlier = _read_list(self.mountpoints)
-            with open(self.mountpoints, "w", encoding="utf-8") as stream:
+            created_earlier = _read_list(self.mount_dirs_file)
+            with open(self.mount_dirs_file, "w", encoding="utf-8") as stream:
                 json.dump(sorted({*created_earlier, *missing}), stream)
             for path in missing:
                 os.makedirs(path, exist_ok=True)
 
-    def _remove_mountpoints(self) -> None:
-        for path in reversed(_read_list(self.mountpoints)):
+    def _remove_mount_dirs(self) -> None:
+        for path in reversed(_read_list(self.mount_dirs_file)):
             try:
                 os.rmdir(path)
             except OSError:
                 pass  # the folder is already gone, or is no longer empty
-        os.unlink(self.mountpoints)
+        os.unlink(self.mount_dirs_file)
 
     # ---- namespaces and links
 

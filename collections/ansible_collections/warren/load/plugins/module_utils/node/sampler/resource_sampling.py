@@ -124,7 +124,7 @@ class TargetState:
     answered: bool = False  # whether any scrape has succeeded
     # The cached result of the last ownership check, as (pid, whether that process serves the metrics page).
     owner: tuple[int, bool] | None = None
-    told: dict[str, float] = field(default_factory=dict)  # the metrics of the last scrape; empty if it failed
+    last_metrics: dict[str, float] = field(default_factory=dict)  # empty if the last scrape failed
     rss: int = 0
     data_files: dict[str, str] = field(default_factory=dict)  # the paths of a manager's databases
     growth: data_folder.Growth | None = None
@@ -146,7 +146,7 @@ class Sampler:
     """Samples ``targets`` every ``interval`` seconds into ``folder``, and scrapes them every ``scrape`` seconds."""
 
     def __init__(self, targets: list[Target], folder: str, interval: float, scrape: float) -> None:
-        self.watches = [TargetState(target) for target in targets]
+        self.states = [TargetState(target) for target in targets]
         self.folder = folder
         self.interval = interval
         self.scrape = scrape
@@ -171,32 +171,32 @@ class Sampler:
         """Sample every process once and, if ``pages`` is true, scrape their metrics too. ``now`` is a Unix time."""
         clock = time.monotonic()
         rows = []
-        for watch in self.watches:
+        for state in self.states:
             try:
-                rows.append(self._sample_target(watch, now, clock))
+                rows.append(self._sample_target(state, now, clock))
             except ValueError as error:
-                self._record_unreadable(PROCESS_TABLE, watch, [str(error)])
+                self._record_unreadable(PROCESS_TABLE, state, [str(error)])
         rows.append(self._usage_line(now, OWN, process_table.usage(os.getpid())))
         self._write(self._resources, "".join(rows))
         self._write(self._metrics, self._contention_lines(now) + self._heartbeat_lines())
         self._start_captures()
         if pages:
             self.rounds += 1
-            lines = [self._scrape_target(watch, now, clock) for watch in self.watches]
-            lines += [self._disk_lines(watch, now) for watch in self.watches]
+            lines = [self._scrape_target(state, now, clock) for state in self.states]
+            lines += [self._disk_lines(state, now) for state in self.states]
             nodes = [
-                watch for watch in self.watches if watch.target.kind == "worker" or watch.target.name in self.hybrids
+                state for state in self.states if state.target.kind == "worker" or state.target.name in self.hybrids
             ]
             # The containers of a containerd count once, however many nodes use it.
             workers = {
-                self.sockets.get(watch.target.name, ""): watch
-                for watch in [watch for watch in nodes if watch.seen] or nodes
+                self.sockets.get(state.target.name, ""): state
+                for state in [state for state in nodes if state.seen] or nodes
             }
             if workers and clock >= self._next_container_scan:
                 cpu_before = time.process_time()
                 scans = {address: containers.measure_containers(address) for address in workers}
                 self._next_container_scan = clock + (time.process_time() - cpu_before) / SCAN_CPU_SHARE
-                lines += [self._container_lines(watch, now, scans[address]) for address, watch in workers.items()]
+                lines += [self._container_lines(state, now, scans[address]) for address, state in workers.items()]
                 lines.append(
                     f"{now:.2f},{OWN},{CONTAINERS_CPU},{sum(scan.cpu for scan in scans.values() if scan):.2f}\n"
                 )
@@ -260,140 +260,145 @@ class Sampler:
         """Capture the profiles that the controller requested, and the heap of any process over its memory limit."""
         request = self.captures.read_new_requests()
         request_by_kind = {"manager": request}
-        if request and captures.CONTAINERS in request[0].split("+"):
-            request_by_kind["worker"] = (captures.CONTAINERS, request[1])
-        for watch in self.watches:
-            name, kind, url = watch.target.name, watch.target.kind, watch.target.profiles_url
-            rss = watch.rss or watch.told.get("process_resident_memory_bytes", 0)
-            capture_request, too_large = request_by_kind.get(kind), self.captures.should_capture_heap(name, kind, rss)
-            if not (url and (capture_request or too_large)):
+        if request:
+            reason, seconds = request
+            if captures.CONTAINERS in reason.split("+"):
+                request_by_kind["worker"] = (captures.CONTAINERS, seconds)
+        for state in self.states:
+            name, kind, url = state.target.name, state.target.kind, state.target.profiles_url
+            rss = state.rss or state.last_metrics.get("process_resident_memory_bytes", 0)
+            capture_request = request_by_kind.get(kind)
+            heap_capture_due = self.captures.should_capture_heap(name, kind, rss)
+            if not (url and (capture_request or heap_capture_due)):
                 continue
-            if not self._serves_own_page(watch):
+            if not self._serves_own_page(state):
                 self.captures.record_error(name, "it is not running, or another process has its profiling port")
                 continue
             if capture_request:
                 self.captures.start(name, url, *capture_request)
-            if too_large:
+            if heap_capture_due:
                 self.captures.start_heap_capture(name, url)
 
     @staticmethod
-    def _disk_lines(watch: TargetState, now: float) -> str:
+    def _disk_lines(state: TargetState, now: float) -> str:
         """Return the lines for metrics.csv that record the disk usage of a manager or worker."""
-        if watch.target.kind == "other" or watch.pid is None:
+        if state.target.kind == "other" or state.pid is None:
             return ""
-        if watch.target.kind == "manager" and len(watch.data_files) < len(disk_and_network.SIZES):
-            watch.data_files = disk_and_network.data_files(watch.pid)
-        if watch.growth is None and (folder := data_folder.find(watch.pid, watch.data_files)):
-            watch.growth = data_folder.Growth(folder)
-        metrics = disk_and_network.usage(watch.pid, watch.data_files) | (watch.growth.metrics() if watch.growth else {})
+        if state.target.kind == "manager" and len(state.data_files) < len(disk_and_network.SIZES):
+            state.data_files = disk_and_network.data_files(state.pid)
+        if state.growth is None and (folder := data_folder.find(state.pid, state.data_files)):
+            state.growth = data_folder.Growth(folder)
+        metrics = disk_and_network.usage(state.pid, state.data_files) | (state.growth.metrics() if state.growth else {})
         values = ((csv_cells.format_cell(name), value) for name, value in metrics.items())
         return "".join(
-            f"{now:.2f},{csv_cells.format_cell(watch.target.name)},{name},{value}\n" for name, value in values
+            f"{now:.2f},{csv_cells.format_cell(state.target.name)},{name},{value}\n" for name, value in values
         )
 
-    def _record_unreadable(self, source: str, watch: TargetState, records: list[str]) -> None:
+    def _record_unreadable(self, source: str, state: TargetState, records: list[str]) -> None:
         """Record the number of unparsable records, with the first one as an example."""
         if records:
             example = " ".join(records[0].split())[:1000]
-            cells = (source, watch.target.name, str(len(records)), example)
+            cells = (source, state.target.name, str(len(records)), example)
             self._write(self._unreadable, ",".join(map(csv_cells.format_cell, cells)) + "\n")
 
-    def _sample_target(self, watch: TargetState, now: float, clock: float) -> str:
+    def _sample_target(self, state: TargetState, now: float, clock: float) -> str:
         """Sample the target, and return its line for resources.csv.
 
         Returns "" if the process is not running and an earlier line already says so. Raises ValueError if the process's
         resource usage cannot be parsed.
         """
-        usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
-        if usage is None or usage.start != watch.start:
-            search_everywhere = clock >= watch.search_at
+        usage = process_table.parse_usage(state.pid) if state.pid is not None else None
+        if usage is None or usage.start != state.start:
+            search_everywhere = clock >= state.search_at
             if search_everywhere:
-                watch.search_at = clock + SEARCH_INTERVAL
-            watch.pid, _why = find(watch.target, everywhere=search_everywhere)
-            usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
-            watch.start, watch.data_files, watch.growth = usage.start if usage is not None else "", {}, None
+                state.search_at = clock + SEARCH_INTERVAL
+            state.pid, _why = find(state.target, everywhere=search_everywhere)
+            usage = process_table.parse_usage(state.pid) if state.pid is not None else None
+            state.start, state.data_files, state.growth = usage.start if usage is not None else "", {}, None
         if usage is None:
-            watch.pid = None
-            if watch.absent:
+            state.pid = None
+            if state.absent:
                 return ""
-            watch.absent = True
-            return f"{now:.2f},{csv_cells.format_cell(watch.target.name)},,,,,,,\n"
-        watch.absent, watch.seen, watch.rss = False, True, usage.rss
-        return self._usage_line(now, watch.target.name, usage)
+            state.absent = True
+            return f"{now:.2f},{csv_cells.format_cell(state.target.name)},,,,,,,\n"
+        state.absent, state.seen, state.rss = False, True, usage.rss
+        return self._usage_line(now, state.target.name, usage)
 
-    def _scrape_target(self, watch: TargetState, now: float, clock: float) -> str:
+    def _scrape_target(self, state: TargetState, now: float, clock: float) -> str:
         """Scrape the target's page if that is due, and return the new lines for metrics.csv."""
-        target = watch.target
+        target = state.target
         url = target.metrics_url or target.pprof_url
-        if url is None or clock < watch.page_at or (not target.metrics_url and self.rounds % SCRAPES_PER_PROFILE):
+        if url is None or clock < state.page_at or (not target.metrics_url and self.rounds % SCRAPES_PER_PROFILE):
             return ""
         began = time.monotonic()
         try:
-            if watch.owner is None or watch.owner[0] != watch.pid:
-                watch.owner = (watch.pid or 0, self._serves_own_page(watch))
-            if not watch.owner[1]:
-                return self._mark_unavailable(watch, now)
+            if state.owner is None or state.owner[0] != state.pid:
+                state.owner = (state.pid or 0, self._serves_own_page(state))
+            if not state.owner[1]:
+                return self._mark_unavailable(state, now)
             page = metrics_page.get(url, SCRAPE_TIMEOUT, first_line=not target.metrics_url)
             received_at = now + time.monotonic() - clock
-            metrics = self._parse(watch, page)
+            metrics = self._parse(state, page)
             self.scrapes += 1
-            watch.failures, watch.answered = 0, True
+            state.failures, state.answered = 0, True
         except (OSError, ValueError):
-            watch.owner = None
+            state.owner = None
             # Back off exponentially: retry soon after a brief failure, and less often if the page stays down.
-            watch.page_at = clock + min(MAX_SCRAPE_BACKOFF, self.scrape * 2**watch.failures)
-            watch.failures += 1
-            self.scrapes_failed += watch.answered
-            return self._mark_unavailable(watch, now)
+            state.page_at = clock + min(MAX_SCRAPE_BACKOFF, self.scrape * 2**state.failures)
+            state.failures += 1
+            self.scrapes_failed += state.answered
+            return self._mark_unavailable(state, now)
         finally:
             self.scrape_seconds += time.monotonic() - began
         changed = [
-            (name, value) for name, value in metrics.items() if name in COUNTERS or watch.told.get(name) != value
+            (name, value)
+            for name, value in metrics.items()
+            if name in COUNTERS or state.last_metrics.get(name) != value
         ]
-        unavailable_line = "" if GOROUTINES in metrics else self._mark_unavailable(watch, now)
-        watch.told = metrics
+        unavailable_line = "" if GOROUTINES in metrics else self._mark_unavailable(state, now)
+        state.last_metrics = metrics
         process, timestamps = csv_cells.format_cell(target.name), dict.fromkeys(COUNTERS, received_at)
         return unavailable_line + "".join(
             f"{timestamps.get(name, now):.2f},{process},{csv_cells.format_cell(name)},{value:.15g}\n"
             for name, value in changed
         )
 
-    def _parse(self, watch: TargetState, text: str) -> dict[str, float]:
+    def _parse(self, state: TargetState, text: str) -> dict[str, float]:
         """Return the metrics on a target's page. Raises ValueError if the page is not of the expected kind."""
         bad_lines: list[str] = []
         try:
-            if watch.target.metrics_url:
+            if state.target.metrics_url:
                 metrics = metrics_page.parse_metrics(text, bad_lines.append)
             else:
                 metrics = {GOROUTINES: float(metrics_page.parse_goroutine_count(text))}
         except ValueError:
-            if watch.answered:  # report a parse error only if an earlier scrape of this page succeeded
-                self._record_unreadable(PAGE, watch, [text or "an empty page"])
+            if state.answered:  # report a parse error only if an earlier scrape of this page succeeded
+                self._record_unreadable(PAGE, state, [text or "an empty page"])
             raise
-        watch.expected |= metrics.keys() & REQUIRED_METRICS
+        state.expected |= metrics.keys() & REQUIRED_METRICS
         self._record_unreadable(
-            PAGE, watch, bad_lines or [f"a page without {name}" for name in sorted(watch.expected - metrics.keys())]
+            PAGE, state, bad_lines or [f"a page without {name}" for name in sorted(state.expected - metrics.keys())]
         )
         return metrics
 
     @staticmethod
-    def _mark_unavailable(watch: TargetState, now: float) -> str:
+    def _mark_unavailable(state: TargetState, now: float) -> str:
         """Return a metrics.csv line that marks the goroutine count as unknown, or "" if it is already marked.
 
         Also clears the cached values, so that the next successful scrape is written in full.
         """
-        previous, watch.told = watch.told, {}
-        return f"{now:.2f},{csv_cells.format_cell(watch.target.name)},{GOROUTINES},\n" if GOROUTINES in previous else ""
+        previous, state.last_metrics = state.last_metrics, {}
+        return f"{now:.2f},{csv_cells.format_cell(state.target.name)},{GOROUTINES},\n" if GOROUTINES in previous else ""
 
     @staticmethod
-    def _container_lines(watch: TargetState, now: float, scan: containers.ContainerUsage | None) -> str:
+    def _container_lines(state: TargetState, now: float, scan: containers.ContainerUsage | None) -> str:
         """Return metrics.csv lines with a worker's container count and memory, or "" if it never had a container."""
-        if scan is None or not (scan.count or watch.contained):
+        if scan is None or not (scan.count or state.contained):
             return ""
-        watch.contained = True
+        state.contained = True
         values = zip(CONTAINERS, (scan.count, scan.memory, scan.shims))
         return "".join(
-            f"{now:.2f},{csv_cells.format_cell(watch.target.name)},{name},{value}\n" for name, value in values
+            f"{now:.2f},{csv_cells.format_cell(state.target.name)},{name},{value}\n" for name, value in values
         )
 
     def _heartbeat_lines(self) -> str:
@@ -409,52 +414,52 @@ class Sampler:
 
         They are read at every sample, so that they can be correlated with individual slow calls.
         """
-        managers = [watch for watch in self.watches if watch.target.kind == "manager"]
-        hollow = [watch for watch in self.watches if watch.target.stats_file]
+        managers = [state for state in self.states if state.target.kind == "manager"]
+        hollow = [state for state in self.states if state.target.stats_file]
         host = {HOST_CPU_BUSY: process_table.machine_cpu_seconds(), HOST_CPU_STOLEN: process_table.steal_seconds()}
         lines = [f"{now:.2f},{OWN},{name},{value:.2f}\n" for name, value in host.items() if value is not None]
-        lines += [self._cpu_wait_lines(watch, now) for watch in hollow]
-        return "".join(lines + [self._cpu_time_line(watch) + self._cpu_wait_lines(watch, now) for watch in managers])
+        lines += [self._cpu_wait_lines(state, now) for state in hollow]
+        return "".join(lines + [self._cpu_time_line(state) + self._cpu_wait_lines(state, now) for state in managers])
 
     @staticmethod
-    def _cpu_time_line(watch: TargetState) -> str:
+    def _cpu_time_line(state: TargetState) -> str:
         """Return a metrics.csv line with a manager's CPU time, stamped with the time of the reading."""
-        cpu_seconds = None if watch.pid is None else process_table.cpu_clock(watch.pid)
+        cpu_seconds = None if state.pid is None else process_table.cpu_clock(state.pid)
         return (
             ""
             if cpu_seconds is None
-            else f"{time.time():.2f},{csv_cells.format_cell(watch.target.name)},{CPU_USED},{cpu_seconds:.4f}\n"
+            else f"{time.time():.2f},{csv_cells.format_cell(state.target.name)},{CPU_USED},{cpu_seconds:.4f}\n"
         )
 
     @staticmethod
-    def _cpu_wait_lines(watch: TargetState, now: float) -> str:
+    def _cpu_wait_lines(state: TargetState, now: float) -> str:
         """Return metrics.csv lines with the total time that a process has waited for a CPU.
 
         For a manager that is currently idle, add a line that says so.
         """
-        waited = None if watch.pid is None else process_table.cpu_wait_seconds(watch.pid)
-        if waited is None or watch.pid is None:
+        waited = None if state.pid is None else process_table.cpu_wait_seconds(state.pid)
+        if waited is None or state.pid is None:
             return ""
-        name = csv_cells.format_cell(watch.target.name)
+        name = csv_cells.format_cell(state.target.name)
         line = f"{now:.2f},{name},{CPU_WAITED},{waited:.3f}\n"
-        if watch.target.kind != "manager":
+        if state.target.kind != "manager":
             return line
         # Take a new timestamp: on a busy host, this check happens noticeably later than the start of the sample.
-        idle_line = f"{time.time():.2f},{name},{CPU_IDLE},1\n" if process_table.is_runnable(watch.pid) is False else ""
+        idle_line = f"{time.time():.2f},{name},{CPU_IDLE},1\n" if process_table.is_runnable(state.pid) is False else ""
         return line + idle_line
 
-    def _serves_own_page(self, watch: TargetState) -> bool:
+    def _serves_own_page(self, state: TargetState) -> bool:
         """Return whether the target's metrics or pprof page is served by the target's own process.
 
         If that process was never found, return True unless another target or node listens on the page's port.
         """
-        if watch.pid is not None or watch.seen:
-            return watch.pid is not None and serves_metrics_page(watch.target, watch.pid)
-        url = urlsplit(watch.target.metrics_url or watch.target.pprof_url or "")
+        if state.pid is not None or state.seen:
+            return state.pid is not None and serves_metrics_page(state.target, state.pid)
+        url = urlsplit(state.target.metrics_url or state.target.pprof_url or "")
         port = url.port or 80
-        if any(process_table.is_listening(other.pid, port) for other in self.watches if other.pid is not None):
+        if any(process_table.is_listening(other.pid, port) for other in self.states if other.pid is not None):
             return False
-        return serves_metrics_page(watch.target, None)
+        return serves_metrics_page(state.target, None)
 
     @staticmethod
     def _usage_line(now: float, name: str, usage: process_table.Usage | None) -> str:

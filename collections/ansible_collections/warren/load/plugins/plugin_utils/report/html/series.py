@@ -283,18 +283,20 @@ class Run:
         """The run's steps, faults and outages, sorted by start time. Background steps have the kind "beside"."""
         spans: list[Span] = []
         index_by_step: dict[str, int] = {}
-        marked_phases = {str(event.get("phase")) for event in self.journal if event["event"] == "phase-begins"}
+        phases_with_begin_event = {
+            str(event.get("phase")) for event in self.journal if event["event"] == "phase-begins"
+        }
         for event in self.journal:
             phase, begins = str(event.get("phase")), event["event"] == "phase-begins"
             name = str(event.get("step") or phase)
             if phase in PHASES and PHASES[phase].injects_fault:
                 continue
             # Journals from the first release do not mark a step's start and end, so use a step's first and last event.
-            if begins or (phase not in marked_phases and name not in index_by_step):
+            if begins or (phase not in phases_with_begin_event and name not in index_by_step):
                 index_by_step[name] = len(spans)
                 in_background = phase in PHASES and PHASES[phase].beside == "must"
                 spans.append(Span("beside" if in_background else "step", name, event["t"], None))
-            if name in index_by_step and (event["event"] == "phase-ended" or phase not in marked_phases):
+            if name in index_by_step and (event["event"] == "phase-ended" or phase not in phases_with_begin_event):
                 spans[index_by_step[name]] = spans[index_by_step[name]]._replace(end=event["t"])
         with contextlib.suppress(*MALFORMED_DATA_ERRORS):
             spans += self._incidents()

@@ -239,7 +239,7 @@ def test_the_metrics_page_of_another_manager_is_not_used_but_a_tunnel_is(start, 
         "m", api_addresses=["127.0.0.1:1"], metrics_url=f"http://127.0.0.1:{port}/metrics"
     )
     with contextlib.closing(resource_sampling.Sampler([target], str(tmp_path), 1.0, 1.0)) as sampler:
-        assert sampler._serves_own_page(sampler.watches[0]) is used
+        assert sampler._serves_own_page(sampler.states[0]) is used
 
 
 @linux

@@ -183,7 +183,7 @@ def test_a_cluster_of_three_managers_is_not_taken_for_one(run, binary):
 @pytest.mark.parametrize("side", ["base", "new"])
 def test_neither_side_of_a_comparison_is_trusted_to_spread(run, binary, side):
     variables = Program(f"{side}_binary", binary).variables()
-    assert memory_fit.spread(run(STEPS, variables, fixed="placement"))["trusted"] is False
+    assert memory_fit.spread_claim(run(STEPS, variables, fixed="placement"))["trusted"] is False
 
 
 def test_a_registry_of_another_release_is_restarted(run, binary, monkeypatch):

@@ -349,4 +349,4 @@ def test_a_manager_has_its_counters_for_every_page(tmp_path, program, watch, mon
     process_rows.add_counters(rows, series(tmp_path / "s"), str(tmp_path / "s/metrics.csv"))
     (allocated,), (cpu,) = (counters.decode(rows[0]["counters"][name]) for name in ("allocated", "cpu"))
     assert [size for _when, size in allocated] == [1e9, 1e9, 1e9 + 1]
-    assert cpu[-1][1] == pytest.approx(process_table.cpu_clock(watching.watches[0].pid), abs=0.005)
+    assert cpu[-1][1] == pytest.approx(process_table.cpu_clock(watching.states[0].pid), abs=0.005)
