@@ -217,7 +217,7 @@ def _describe(target: Target, pid: int, program: ProgramFacts | None) -> Process
         "program": program,
         "labels": record.labels if record and (record.pid == pid or warren_nodes.behind(record.pid) == pid) else {},
         "node_id": warren_nodes.command(pid).node_id,
-        "containerd": runtimes.socket_of(pid),
+        "containerd": runtimes.containerd_socket_of(pid),
         "api_addresses": target.api_addresses,
         "only_port_fits": by_address and not warren_nodes.connects_to(pid, target.api_addresses or ()),
     }

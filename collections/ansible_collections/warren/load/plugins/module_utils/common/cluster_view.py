@@ -51,7 +51,7 @@ class ClusterView(t.TypedDict):
     """A snapshot of a cluster. ``time`` is the leader's clock in Unix seconds, as of the latest heartbeat."""
 
     leader: str | None
-    unlisted_leader: str
+    unlisted_leader: str  # the error message if the leader is none of the known managers, else ""
     managers: list[ManagerRow]
     voters: list[str]
     voter_addresses: dict[str, str]

@@ -175,7 +175,7 @@ def _process_row(target: targets.Target, pid: int | None, why: str) -> ProcessSt
         "page": "",
         "version": "",
         "node_id": warren_nodes.command(pid).node_id if pid else "",
-        "containerd": runtimes.socket_of(pid) if pid else "",
+        "containerd": runtimes.containerd_socket_of(pid) if pid else "",
     }
     if pid and target.kind in ("manager", "worker"):
         program, _why = host.identify_program(pid)

@@ -32,8 +32,8 @@ MAX_PPROF_BYTES = 128 << 20
 FORCED_GC_COUNT = 3
 # The name of each kind of profile, as used in warnings about parse errors.
 PROFILE_LABELS = {"heap": "the heap profile", "goroutines": "the goroutine profile"}
-STATE = "warren.db"
-LOG = "raft-log.db"
+STATE_DB = "warren.db"
+RAFT_LOG_DB = "raft-log.db"
 HEAP = re.compile(r"^# HeapAlloc = (\d+)\r?\n", re.MULTILINE)
 OBJECTS = re.compile(r"^# HeapObjects = (\d+)\r?\n", re.MULTILINE)
 # The layout of a bbolt meta page after its 16-byte header.
@@ -164,8 +164,8 @@ def _footprint_row(target: Target, pid: int, unreadable: Tally) -> ProcessFootpr
     goroutine_page = _pprof_page(target, pid, "goroutine?debug=1")
     usage = process_table.usage(pid)
     databases = _databases(pid)
-    address = runtimes.socket_of(pid)
-    scan = containers.measure_containers(address) if address or target.kind == "worker" else None
+    containerd_socket = runtimes.containerd_socket_of(pid)
+    scan = containers.measure_containers(containerd_socket) if containerd_socket or target.kind == "worker" else None
     goroutine_match = metrics_page.GOROUTINES.match(goroutine_page)
     heap = _search_number(HEAP, heap_page)
     if heap_page and heap is None:
@@ -184,13 +184,15 @@ def _footprint_row(target: Target, pid: int, unreadable: Tally) -> ProcessFootpr
         "goroutines": int(goroutine_match.group(1)) if goroutine_match else None,
         "heap": heap,
         "heap_objects": _search_number(OBJECTS, heap_page),
-        "database": databases[STATE].used if STATE in databases else None,
-        "database_file": databases[STATE].size if STATE in databases else None,
-        "raft_log": databases[LOG].used if LOG in databases else None,
-        "raft_log_file": databases[LOG].size if LOG in databases else None,
+        "database": databases[STATE_DB].used if STATE_DB in databases else None,
+        "database_file": databases[STATE_DB].size if STATE_DB in databases else None,
+        "raft_log": databases[RAFT_LOG_DB].used if RAFT_LOG_DB in databases else None,
+        "raft_log_file": databases[RAFT_LOG_DB].size if RAFT_LOG_DB in databases else None,
         "log": _file_size(process_table.output_file(pid)),
         "containers": scan.count if scan else None,
-        "containers_known": _known_containers(address or containerd.socket_path(), unreadable) if scan else None,
+        "containers_known": (
+            _known_containers(containerd_socket or containerd.socket_path(), unreadable) if scan else None
+        ),
     }
 
 
@@ -223,7 +225,7 @@ def _databases(pid: int) -> dict[str, DatabaseStats]:
             name = os.path.basename(os.readlink(link))
         except OSError:
             continue
-        if name in (STATE, LOG) and name not in databases:
+        if name in (STATE_DB, RAFT_LOG_DB) and name not in databases:
             # Open the file through /proc/PID/fd, which works even if the process has another mount namespace.
             stats = database_stats(link)
             if stats is not None:

@@ -30,7 +30,7 @@ REQUEST = struct.Struct("=IHHII BBHIIIQ")  # nlmsghdr and unix_diag_req
 REPLY_HEADER_SIZE = 32  # nlmsghdr and unix_diag_msg
 
 
-def socket_of(pid: int) -> str:
+def containerd_socket_of(pid: int) -> str:
     """Return the socket of a node's containerd, or "" if the node runs no containers.
 
     Its connection is better evidence than its flags: v1.6.0 ignores --containerd-socket.
@@ -43,11 +43,11 @@ def socket_of(pid: int) -> str:
 
 
 def survey(sockets: Mapping[int, str]) -> Runtimes:
-    """Tell the tested cluster's containerd from other Warrens'. ``sockets`` has socket_of() for its nodes, by pid."""
+    """Tell the tested cluster's containerd from other Warrens'. ``sockets`` has its nodes' sockets, by pid."""
     other_nodes = (
         pid for pid in process_table.read_process_table() if pid not in sockets and warren_nodes.is_node(pid)
     )
-    their_sockets = [path for path in map(socket_of, other_nodes) if path]
+    their_sockets = [path for path in map(containerd_socket_of, other_nodes) if path]
     our_sockets, existing = list(filter(None, sockets.values())), list(filter(os.path.exists, containerd.SOCKETS))
     candidates = dict.fromkeys(our_sockets + existing)
     foreign = [path for path in candidates if any(_is_same(path, other) for other in their_sockets)]

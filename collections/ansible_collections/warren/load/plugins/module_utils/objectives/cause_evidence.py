@@ -44,13 +44,13 @@ class Case(t.NamedTuple):
         return _number(self.measurements, path) or 0.0
 
     def has_missed(self, *names: str) -> bool:
-        return any(objective(entry) in names for entry in self.missed)
+        return any(objective_id(entry) in names for entry in self.missed)
 
 
 Need = Callable[[Case], bool]
 
 
-def objective(entry: Mapping[str, object]) -> str:
+def objective_id(entry: Mapping[str, object]) -> str:
     """Return the id of a judgement's objective, without the step or the RPC for which it was judged."""
     return str(entry.get("objective") or entry.get("id"))
 
@@ -192,7 +192,7 @@ def same_kind_of_node(case: Case) -> bool:
 def unanswered_calls(entry: Mapping[str, object]) -> float:
     """Return by how many calls a judgement of `calls-answered` is below its limit, or 0 for any other judgement."""
     answered = _number(entry, "value")
-    if objective(entry) != "calls-answered" or answered is None:
+    if objective_id(entry) != "calls-answered" or answered is None:
         return 0.0
     return (_number(entry, "limit") or 0) - answered
 

@@ -18,7 +18,7 @@ from . import cause_evidence as ev
 
 # The traits of misses. A row can list them like an objective or a family.
 SYMPTOM = "symptom"  # anything but a crash, a lost write or a wrong reply
-AMOUNT = "amount"  # a time, a rate or a size, or work that was not finished in time; not a wrong count
+MATTER_OF_DEGREE = "amount"  # a time, a rate or a size, or work that was not finished in time; not a wrong count
 TIMED_OUT = "timed out"
 HOLLOW = "rests on hollow workers"
 UNDECIDED = "undecided"
@@ -75,7 +75,7 @@ _WAIT_FOR_COMMITS = (
 )
 _KEEP_RUNNING = ("containers-running", "load-held", "replicas-missing", "replicas-restored")
 _TIMED_CALLS = ("calls", "reads", "creates", "cleanup")
-_DELAYED = (ev.has(AMOUNT), ev.was_only_late, ev.time_was_spent_there)
+_DELAYED = (ev.has(MATTER_OF_DEGREE), ev.was_only_late, ev.time_was_spent_there)
 _RUNNING, _WAITING = (*_DELAYED, ev.in_state("running")), (*_DELAYED, ev.unless(ev.in_state("running")))
 _OWN_MEMORY = (ev.same_kind_of_node, ev.unless(ev.peak_was_mapped))
 _AS_SEEN = Bound("as many as showed the defect", ev.times_seen)
@@ -163,7 +163,7 @@ CAUSES = (
     Cause("defect manager-outage", ("containers-stable", "containers-running", "containers-died"), up_to=_GIVEN_UP),
     Cause("defect failover", ("replicas-missing", "containers-stable", "containers-running"), up_to=_GIVEN_UP),
     # Slowness. It explains a wrong count only if something timed out.
-    Cause(SLOW_MANAGER, (AMOUNT,), _DELAYED),
+    Cause(SLOW_MANAGER, (MATTER_OF_DEGREE,), _DELAYED),
     Cause(SLOW_HARDWARE, _WAIT_FOR_COMMITS, (ev.commits_were_slow, *_DELAYED)),
     Cause(SLOW_HARDWARE, ("failed-creations",), (ev.commits_were_slow, ev.counted("create.ambiguous"))),
     Cause(
@@ -172,10 +172,10 @@ CAUSES = (
         (ev.commits_were_slow, ev.heartbeats_were_late, ev.unless(ev.counted("faults.count"))),
     ),
     Cause(STATED_ERROR, (SYMPTOM,), (ev.names_the_family,)),
-    Cause(STORED_PROFILE, (AMOUNT,), (ev.names_the_family,)),
+    Cause(STORED_PROFILE, (MATTER_OF_DEGREE,), (ev.names_the_family,)),
     # The sites in each kind of profile. A CPU profile shows running code better than the goroutines do. A call's own
     # wait ranks just above it, and a wait that only holds up the scheduler just below.
-    Cause("profile cpu", (AMOUNT,), (*_DELAYED, *_OWN_MEMORY, ev.used_cpu), size=ev.share_of_time),
+    Cause("profile cpu", (MATTER_OF_DEGREE,), (*_DELAYED, *_OWN_MEMORY, ev.used_cpu), size=ev.share_of_time),
     Cause("profile calls", _TIMED_CALLS, (*_WAITING, ev.same_rpc), weight=1.1, size=ev.share),
     Cause("profile calls", _TIMED_CALLS, (*_RUNNING, ev.same_rpc), weight=0.1, size=ev.share),
     Cause("profile calls", ("containers",), (*_WAITING, ev.holds_up_the_scheduler), weight=0.9, size=ev.share),
@@ -190,8 +190,8 @@ CAUSES = (
     ),
     Cause("profile worker", ("containers",), _WAITING, size=ev.share_of_time),
     Cause("profile worker", ("containers",), _RUNNING, weight=0.1, size=ev.share_of_time),
-    Cause("profile heap", (AMOUNT,), _OWN_MEMORY, size=ev.share_of_largest_heap),
-    Cause("profile goroutines", (AMOUNT,), _OWN_MEMORY, size=ev.share),
+    Cause("profile heap", (MATTER_OF_DEGREE,), _OWN_MEMORY, size=ev.share_of_largest_heap),
+    Cause("profile goroutines", (MATTER_OF_DEGREE,), _OWN_MEMORY, size=ev.share),
     # Raft commits grow the mapped files, which no heap profile shows.
     Cause("profile calls", ("memory",), (ev.peak_was_mapped, ev.in_state("raft")), size=ev.share_of_time),
     Cause("profile scheduler", ("memory",), (ev.peak_was_mapped, ev.in_state("raft")), size=ev.share_of_time),

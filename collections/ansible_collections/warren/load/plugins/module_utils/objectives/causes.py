@@ -51,7 +51,7 @@ _DEEPEST = (
 # The objectives whose limits are derived from the timers of v1.6.0.
 FROM_TIMERS = ("containers-replaced", "worker-detection", "replicas-restored", "workers-back")
 
-objective = cause_evidence.objective
+objective_id = cause_evidence.objective_id
 
 
 def family(entry: t.Mapping[str, object]) -> str:
@@ -77,10 +77,10 @@ class Causes:
 
     def miss(self, entry: t.Mapping[str, object]) -> Miss:
         """Return the Miss that describes a judgement in the table's terms."""
-        name = objective(entry)
+        name = objective_id(entry)
         traits = {
             cause_table.SYMPTOM: family(entry) not in _ROOT_CAUSES,
-            cause_table.AMOUNT: name in _LATE_WORK
+            cause_table.MATTER_OF_DEGREE: name in _LATE_WORK
             or (entry.get("direction") != "equal" and name not in _BOUNDED_COUNTS),
             cause_table.TIMED_OUT: entry.get("at_least") or cause_evidence.unanswered_calls(entry),
             cause_table.HOLLOW: "hollow" in cause_evidence.names(entry, "marks"),
@@ -170,7 +170,7 @@ def group_by_cause(
     ranked_before = ({"containers-running": "calls"} if table.is_overloaded() else {}) | {leading: "replies"}
 
     def rank(entry: Judgement) -> tuple[int, ...]:
-        name, family_name = objective(entry), family(entry)
+        name, family_name = objective_id(entry), family(entry)
         if name in ranked_before:
             return (FAMILIES.index(ranked_before[name]),)
         return (

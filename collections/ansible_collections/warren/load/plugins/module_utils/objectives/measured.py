@@ -39,7 +39,7 @@ class Measured:
     coverage: str = ""
     complete: bool = True
     capped: str = ""
-    """The name of the setting that capped this rate, if any."""
+    """The name of the setting that capped this rate or count, if any."""
     example: str = ""
     """An example of the items that the value counts."""
     timers: float = 0.0

@@ -83,13 +83,13 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
     """Return the cluster's state. At least one manager must answer. ``leader`` is None if there is no leader."""
     listed_names = set(cluster.managers)  # copied now, because finding the leader may add a manager
     leader: str | None = None
-    unlisted_leader = ""
+    unlisted_leader_error = ""
     try:
         leader = (await cluster.leader(leader_timeout))[0]
     except NoLeader:
         pass
     except UnlistedLeader as error:
-        unlisted_leader = error.details
+        unlisted_leader_error = error.details
     managers: list[ManagerRow] = []
     for name, manager in cluster.managers.items():
         resolved = cluster.resolved.get(name)
@@ -119,7 +119,7 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
     service_ids = {service.id for service in services}
     state: ClusterView = {
         "leader": leader,
-        "unlisted_leader": unlisted_leader,
+        "unlisted_leader": unlisted_leader_error,
         "managers": managers,
         "voters": sorted(_voters(info)),
         "voter_addresses": _voters(info),

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.answer import
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import COST
 from ansible_collections.warren.load.plugins.module_utils.objectives import cause_evidence
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
-from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import AMOUNT
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import MATTER_OF_DEGREE
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results import raft_times
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -201,9 +201,11 @@ def _weights(site: Measurements, evidence: Evidence) -> dict[Miss, float]:
     # The reads during writes may end too soon to be profiled, so the profile of the timed lists stands in.
     if "calls" in families and "reads" in evidence.missed_families and site["kind"] == "calls":
         families.add("reads")
-    misses = [miss for miss in evidence.misses if miss.family in families and AMOUNT in miss.traits]
+    misses = [miss for miss in evidence.misses if miss.family in families and MATTER_OF_DEGREE in miss.traits]
     # A profile is also taken for a value that later recovers, or for growth that no objective limits.
-    misses += [Miss("", family, frozenset({AMOUNT})) for family in families - {miss.family for miss in misses}]
+    misses += [
+        Miss("", family, frozenset({MATTER_OF_DEGREE})) for family in families - {miss.family for miss in misses}
+    ]
     facts = site | {"mapped_peak": text_at(evidence.manager_with_mapped_peak(), "name") == site["process"]}
     return {
         miss: weight for miss in misses if (weight := evidence.causes.weight(f"profile {site['kind']}", miss, facts))

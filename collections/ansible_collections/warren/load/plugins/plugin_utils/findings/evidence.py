@@ -161,7 +161,7 @@ class Evidence:
         self.scenario = text_at(document, "run.scenario") or "load"
         self.objectives = [entry["id"] for entry in rows_at(document, "judgement.objectives")]
         failing = [entry for entry in rows_at(document, "judgement.objectives") if entry.get("failing")]
-        self.missed = list(map(causes.objective, failing))
+        self.missed = list(map(causes.objective_id, failing))
         self.missed_families = set(map(causes.family, failing))
         self.causes = causes.Causes(self.measurements, failing)
         self.misses = [

@@ -60,7 +60,9 @@ def excuse(document: Results) -> Excused:
     conclusion, reason = conclude_with_reason(
         unexcused, document.get("audit"), unexplained_phases, "", leading_objective(measurements)
     )
-    excused_objectives = {causes.objective(row) for row, _defect in misses} - set(map(causes.objective, unexcused))
+    excused_objectives = {causes.objective_id(row) for row, _defect in misses} - set(
+        map(causes.objective_id, unexcused)
+    )
     findings = [
         finding
         for finding in document["findings"]
@@ -76,4 +78,4 @@ def _may_be_excused(row: Judgement) -> bool:
 
     An `invalid` miss is not Warren's fault, and a `not judged` one lacks evidence, so neither is excused.
     """
-    return row["verdict"] in ("fail", "inconclusive") and causes.objective(row) not in TARGETS
+    return row["verdict"] in ("fail", "inconclusive") and causes.objective_id(row) not in TARGETS

@@ -174,13 +174,13 @@ def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
 
 
 def _is_evidence_for(judgement: Judgement, check: Check) -> bool:
-    return causes.objective(judgement) in check.proof or judgement.get("step") in check.steps
+    return causes.objective_id(judgement) in check.proof or judgement.get("step") in check.steps
 
 
 def _check_failed_by(part: str, miss: Judgement) -> Check:
     if "defect" in miss:
         return _check_of(miss["defect"])
-    name, family = causes.objective(miss), causes.family(miss)
+    name, family = causes.objective_id(miss), causes.family(miss)
     checks = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check is not OTHERS]
     for check in checks:
         if _is_evidence_for(miss, check) or name in check.also or family in check.also:
@@ -261,10 +261,10 @@ def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
     """Return None if the part decided the check, or else ``(reason, owed)``. ``owed`` is True if it should have."""
     if part.run is None:
         return f"the part {part.name} was aborted", True
-    excused = {causes.objective(miss) for miss, _defect in part.run.misses}
+    excused = {causes.objective_id(miss) for miss, _defect in part.run.misses}
     judgements = [row for row in part.judgements if _is_evidence_for(row, check)]
-    for name in dict.fromkeys([*check.proof, *map(causes.objective, judgements)]):
-        rows = [row for row in judgements if causes.objective(row) == name]
+    for name in dict.fromkeys([*check.proof, *map(causes.objective_id, judgements)]):
+        rows = [row for row in judgements if causes.objective_id(row) == name]
         row = next((row for row in rows if row["verdict"] != "pass"), None)
         if row is None and (rows or name in excused):
             continue

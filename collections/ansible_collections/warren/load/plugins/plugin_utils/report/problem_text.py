@@ -69,7 +69,7 @@ def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding], documen
             if finding.explains is None:
                 if table.explains(PROFILE if finding.role in PROFILES else finding.role, row, vars(finding)):
                     yield finding
-            elif causes.objective(row) in finding.explains:
+            elif causes.objective_id(row) in finding.explains:
                 yield finding
 
     if cause_table.SYMPTOM not in table.miss(rows[0]).traits:
@@ -144,7 +144,7 @@ def _describe_miss(group: Group, document: Results) -> Problem:
     restatements = [
         finding
         for finding in group.findings
-        if finding.objective == causes.objective(main_row) and not finding.phase and finding.role != BUSY
+        if finding.objective == causes.objective_id(main_row) and not finding.phase and finding.role != BUSY
     ]
     headline = restatements[:1] if group.verdict != "inconclusive" else []
     title, details = (headline[0].sentence, _details(headline[0])) if headline else (miss_text(main_row), ())
@@ -224,7 +224,7 @@ def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Seq
 
 def _timer_limits(rows: Sequence[Judgement]) -> Iterator[str]:
     """Say how to change a limit that a correct build with longer timers can miss, if the awaited event occurred."""
-    missed_ids = (causes.objective(row) for row in rows if row["verdict"] == "fail" and not row.get("at_least"))
+    missed_ids = (causes.objective_id(row) for row in rows if row["verdict"] == "fail" and not row.get("at_least"))
     if names := [name for name in dict.fromkeys(missed_ids) if name in causes.FROM_TIMERS]:
         subject = f"The limits of {all_of(names)} come" if names[1:] else f"The limit of {names[0]} comes"
         yield (

@@ -114,7 +114,7 @@ class _Unsorted:
     def _group(self, verdict: Verdict, rows: list[Judgement]) -> Group:
         """Give a group the findings that relate to its objectives, and the failed phases that it explains."""
         families, cause_findings = set(map(causes.family, rows)), self._causes_of(rows)
-        objectives = set(map(causes.objective, rows))
+        objectives = set(map(causes.objective_id, rows))
 
         def belongs(finding: Finding) -> bool:
             if finding.phase:  # a phase that made the verdict an error is a problem of its own
@@ -141,7 +141,7 @@ class _Unsorted:
         names = {row["defect"] for row in defect_rows}
         rows = self._take_rows(lambda row: any(causes.defect_explains(name, row, self._document) for name in names))
         findings = self._take(
-            lambda finding: names.intersection(finding.defects) or finding.objective in map(causes.objective, rows)
+            lambda finding: names.intersection(finding.defects) or finding.objective in map(causes.objective_id, rows)
         )
         findings = self._take(lambda finding: finding.id.startswith(causes.shown_by(names))) + findings
         table = causes.Causes(self._document["measurements"])

@@ -35,7 +35,7 @@ class MeasuredValue(t.TypedDict):
     complete: t.NotRequired[bool]
     example: t.NotRequired[str]
     timers: t.NotRequired[float | None]  # the part of a duration spent waiting for Warren's timers
-    capped: t.NotRequired[str]  # the setting that capped this rate
+    capped: t.NotRequired[str]  # the setting that capped this rate or count
     missing: t.NotRequired[int]  # the number of calls that got no reply
     worst: t.NotRequired[float | None]  # the worst-case value, assuming that the unanswered calls were the slowest
     starved: t.NotRequired[float]  # the fraction of the value that a manager spent waiting for a CPU

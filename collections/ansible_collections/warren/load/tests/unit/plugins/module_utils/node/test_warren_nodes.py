@@ -366,7 +366,7 @@ def test_unexpected_workers_are_found_but_not_those_of_another_cluster(start, po
     ],
 )
 def test_without_a_connection_the_flags_name_the_containerd(start, words, folder):
-    assert runtimes.socket_of(start(f"exec ./node {words}", ":1", "idle")) == (
+    assert runtimes.containerd_socket_of(start(f"exec ./node {words}", ":1", "idle")) == (
         folder and f"/run/{folder}/containerd.sock"
     )
 
@@ -380,7 +380,7 @@ def test_the_connection_names_the_containerd_and_who_shares_it(start, monkeypatc
         Path(f"{path}.ttrpc").touch()
         own = start(f"RUNTIME={path} exec ./node worker start", ":1", "idle")
         with server.accept()[0]:
-            assert runtimes.socket_of(own) == path
+            assert runtimes.containerd_socket_of(own) == path
             assert path not in runtimes.survey({own: path})["foreign"]
         start(f"RUNTIME={path} exec ./node cluster init", ":1", "idle")
         with server.accept()[0]:
