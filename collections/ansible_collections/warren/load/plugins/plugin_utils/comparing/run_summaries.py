@@ -69,7 +69,7 @@ class Record:
 def record(document: Results) -> Record:
     """Return the summary record of a run, with secrets masked.
 
-    Call this inside errors.reporting_damaged_results(), which raises ResultsError if the document is damaged.
+    Call this inside storage.reporting_damaged_results(), which raises ResultsError if the document is damaged.
     """
     run, environment = document["run"], document["environment"]
     program = tree_at(environment, "program") or {"name": environment.get("program")}

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import datetime
 import itertools
@@ -124,18 +123,23 @@ def _failure_blocks(records: Sequence[Record], runs: Runs, prefix: str) -> Itera
         subject = f"The newest {len(failed)} runs, from {failed[-1].id} on," if failed[1:] else f"Run {failed[0].id}"
         verdicts = ", ".join(dict.fromkeys(run.verdict for run in failed))
         block = Block("fail", f"{prefix}{subject} did not pass ({verdicts}).")
-        with contextlib.suppress(storage.ResultsError), storage.reporting_damaged_results():
-            for problem in run_problems(storage.load(runs.folders[failed[0].id] / "results.json"))[:1]:
-                title = f"{block.title} {problem.title}"
-                block = Block(
-                    problem.verdict,
-                    title,
-                    problem.stack,
-                    problem.evidence[:2],
-                    problem.effects,
-                    problem.advice,
-                    problem.command,
-                )
+        path = runs.folders[failed[0].id] / "results.json"
+        try:
+            with storage.reporting_damaged_results(path):
+                problems = run_problems(storage.load(path))
+        except storage.ResultsError as error:
+            problems, block = [], dataclasses.replace(block, evidence=[sentence(error.problem)])
+        for problem in problems[:1]:
+            title = f"{block.title} {problem.title}"
+            block = Block(
+                problem.verdict,
+                title,
+                problem.stack,
+                problem.evidence[:2],
+                problem.effects,
+                problem.advice,
+                problem.command,
+            )
         yield block
 
 

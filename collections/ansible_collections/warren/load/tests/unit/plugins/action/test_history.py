@@ -15,6 +15,7 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import history
+from ansible_collections.warren.load.plugins.plugin_utils.history import newest
 from ansible_collections.warren.load.plugins.plugin_utils.report.html import plotly_js
 from ansible_collections.warren.load.tests.support.stored_runs import HOSTILE, UNPACKED, objective, run, store
 
@@ -265,6 +266,20 @@ def test_bad_newest_runs_close_the_gate_until_good_ones_follow(shown, tmp_path, 
     assert not act(tmp_path).get("failed")
     store(tmp_path, good, better)
     assert act(tmp_path, gate=True)["green"]
+
+
+@pytest.mark.parametrize(("damaged", "said"), [(True, "results.json is damaged"), (False, "warren.load has a bug")])
+def test_a_failure_that_cannot_be_explained_says_why(shown, tmp_path, monkeypatch, damaged, said):
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    monkeypatch.setattr(newest, "run_problems", Mock(side_effect=KeyError))
+    runs = [run(n) for n in range(3)]
+    runs[-1]["judgement"].update(verdict="fail", green=False)
+    if damaged:
+        del runs[-1]["judgement"]["objectives"][0]["verdict"]
+    store(tmp_path, *runs)
+    assert act(tmp_path, gate=True)["failed"]
+    assert said in printed(shown)
+    assert len(list(tmp_path.glob("warren-load-bug-*"))) == (0 if damaged else 1)
 
 
 def test_invalid_runs_are_no_baseline(shown, tmp_path):
