@@ -47,10 +47,10 @@ class ActionModule(ControllerAction):
         try:
             if not self._task.check_mode:
                 exports = write_records(page.parent, runs.records)
-                write(page, report_page(full_report(runs, groups), page.parent))
+                write(page, report_page(full_report(runs, groups, judgement), page.parent))
                 files = [page, *exports]
         finally:  # print the summary even if the folder is read-only
-            show(report_lines(short_report(runs, groups), display_path(page) if files else "", "Charts:"))
+            show(report_lines(short_report(runs, groups, judgement), display_path(page) if files else "", "Charts:"))
         return {
             **({"failed": True, "msg": judgement.sentence} if options["gate"] and not judgement.green else {}),
             "changed": bool(files),

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.model import Re
 from . import charts, wording
 from .folder import Runs
 from .groups import Change, Group, sort_groups
-from .newest import State, judge_newest_runs
+from .newest import State
 
 MAX_SHORT_REPORT_ITEMS = 5  # the maximum length of each list (groups, change points, files) in the short report
 MAX_CHARTED_GROUPS = 8  # the maximum number of groups with charts, so that the page loads quickly
@@ -26,9 +26,8 @@ _MAX_NAMED_BUILDS = 8  # the maximum number of Warren builds that are listed in 
 _EXPORTS = {"CSV": "runs.csv", "Go benchmarks": "benchmarks.txt", "OpenMetrics": "openmetrics.txt"}
 
 
-def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
+def full_report(runs: Runs, groups: Sequence[Group], newest: State) -> Report:
     """Return the full history report, with the charts and the table of runs for each group of comparable runs."""
-    newest = judge_newest_runs(runs, groups)
     charted_ids = [group.id for group in sort_groups(groups) if len(group.runs) > 1][:MAX_CHARTED_GROUPS]
     sections = [_full_section(group, groups, runs, charted=group.id in charted_ids) for group in sort_groups(groups)]
     links = [Note(name, link=file) for name, file in _EXPORTS.items()]
@@ -48,9 +47,8 @@ def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
     )
 
 
-def short_report(runs: Runs, groups: Sequence[Group]) -> Report:
+def short_report(runs: Runs, groups: Sequence[Group], newest: State) -> Report:
     """Return the report with only the first few groups and change points. Groups with changes come first."""
-    newest = judge_newest_runs(runs, groups)
     omitted = (
         [Fact("Not shown", f"{pluralize(len(groups) - MAX_SHORT_REPORT_ITEMS, 'more group')}.")]
         if groups[MAX_SHORT_REPORT_ITEMS:]

@@ -74,7 +74,7 @@ def value_at(tree: object, path: str = "") -> float | None:
 
 def value_of(entry: object) -> float | None:
     """Return the number in a bare number or a MeasuredValue, or None if it is missing or invalid."""
-    return value_at(entry)
+    return None if entry is None else value_at(entry)
 
 
 def tail_of(spread: object) -> str:

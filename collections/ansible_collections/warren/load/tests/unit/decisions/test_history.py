@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.history import content
 from ansible_collections.warren.load.plugins.plugin_utils.history.content import short_report
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.history.groups import group_runs
+from ansible_collections.warren.load.plugins.plugin_utils.history.newest import judge_newest_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.decisions import recorded_runs
@@ -37,7 +38,8 @@ def test_three_failed_nights_that_are_100_times_as_slow(tmp_path):
         stored_runs.store(tmp_path, run)
     runs = read_runs(tmp_path)
     found = group_runs(runs.records)
-    text = " ".join(part for line in report_lines(short_report(runs, found)) for part, _style in line)
+    report = short_report(runs, found, judge_newest_runs(runs, found))
+    text = " ".join(part for line in report_lines(report) for part, _style in line)
     assert found[0].changes or "fail" in text
 
 
@@ -87,7 +89,7 @@ def test_a_red_run_is_reported_with_its_main_problem(tmp_path):
     missed.update(verdict="fail", level="missed", value=9000.0)
     stored_runs.store(tmp_path, run)
     runs = read_runs(tmp_path)
-    (problem,) = content.judge_newest_runs(runs, group_runs(runs.records)).problems
+    (problem,) = judge_newest_runs(runs, group_runs(runs.records)).problems
     assert f"did not pass (fail). {missed['label']}" in problem.title
 
 
@@ -97,6 +99,5 @@ def test_the_short_report_counts_what_it_leaves_out(tmp_path, monkeypatch):
     (group,) = group_runs(runs.records)
     monkeypatch.setattr(content, "MAX_SHORT_REPORT_ITEMS", 0)
     assert [fact.text for fact in content._short_section(group, [group]).facts] == ["1 earlier change point."]
-    assert "1 more problem." in [
-        fact.text for section in short_report(runs, [group]).sections for fact in section.facts
-    ]
+    report = short_report(runs, [group], judge_newest_runs(runs, [group]))
+    assert "1 more problem." in [fact.text for section in report.sections for fact in section.facts]
