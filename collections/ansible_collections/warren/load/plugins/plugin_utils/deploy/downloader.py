@@ -14,8 +14,6 @@ import subprocess
 import sys
 import typing as t
 
-from ansible.module_utils.urls import open_url
-
 if t.TYPE_CHECKING:
     from _typeshed import WriteableBuffer
 
@@ -58,6 +56,8 @@ class Download(io.RawIOBase):
 
 def _main(timeout: float) -> str | None:
     """Copy the URL on stdin to stdout. Return why that failed, if it did."""
+    from ansible.module_utils.urls import open_url  # slow to import, and only the new process needs it
+
     try:
         with open_url(sys.stdin.buffer.read().decode(), timeout=timeout, follow_redirects="safe") as reply:
             shutil.copyfileobj(reply, sys.stdout.buffer)
