@@ -61,6 +61,11 @@ options:
     type: float
     default: 0
     version_added: 0.7.0
+  _fault_final:
+    description: Private to the collection. Whether the only manager stays down after that fault.
+    type: bool
+    default: false
+    version_added: 0.8.0
 """
 
 EXAMPLES = r"""
@@ -163,6 +168,7 @@ ARGUMENTS: Arguments = {
     "shares_host_with": {"type": "list", "elements": "str", "default": []},
     "_fault_markers": {"type": "path"},
     "_fault_after": {"type": "float", "default": 0},
+    "_fault_final": {"type": "bool", "default": False},
 }
 
 

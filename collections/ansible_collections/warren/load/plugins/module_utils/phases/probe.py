@@ -92,6 +92,7 @@ class Options:
     shares_host_with: list[str] = dataclasses.field(default_factory=list)
     _fault_markers: str | None = None
     _fault_after: float = 0.0
+    _fault_final: bool = False
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -110,7 +111,8 @@ class Options:
     def writes_at_risk(self, cluster: Cluster, reporter: Reporter) -> WritesAtRisk | None:
         if not self._fault_markers:
             return None
-        return WritesAtRisk(cluster, self.run_id, reporter, Path(self._fault_markers), self._fault_after)
+        markers = Path(self._fault_markers)
+        return WritesAtRisk(cluster, self.run_id, reporter, markers, self._fault_after, final=self._fault_final)
 
 
 class ManagerConnection:

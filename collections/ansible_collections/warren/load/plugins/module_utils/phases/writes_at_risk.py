@@ -62,6 +62,7 @@ RATE_PER_MANAGER, TOTAL_RATE = 50.0, 120.0
 # the slowest, but wait at most this many seconds, so that writes stay at risk.
 MAX_INTERVAL = 0.25
 MIN_AGE = 1.0  # seconds before a canary may be deleted, so that the creates nearest to the fault stay for the check
+SPARE_CANARIES = 20  # a burst of deletes begins this far below MAX_CANARIES, so that the creates go on
 LIST_INTERVAL = 0.25
 MARKER_INTERVAL = 0.05
 PAUSE_AFTER_ERROR = 0.1
@@ -69,11 +70,16 @@ TIMEOUT = 5.0
 
 
 class WritesAtRisk:
-    """The canaries of one fault step. Its markers are in ``markers``, and it is due ``after`` seconds into the load."""
+    """The canaries of one fault step. Its markers are in ``markers``, and it is due ``after`` seconds into the load.
 
-    def __init__(self, cluster: Cluster, run_id: str, reporter: Reporter, markers: Path, after: float) -> None:
+    After a ``final`` fault the only manager stays down, so only the creates can be checked, in its files.
+    """
+
+    def __init__(
+        self, cluster: Cluster, run_id: str, reporter: Reporter, markers: Path, after: float, *, final: bool = False
+    ) -> None:
         self._cluster, self._run_id, self._reporter = cluster, run_id, reporter
-        self._markers, self._after = markers, after
+        self._markers, self._after, self._final = markers, after, final
         self._writes: dict[tuple[str, str], CanaryWrite] = {}
         self._max_existing = 0
         self._durations: dict[tuple[str, str], float] = {}  # of each sender's last write
@@ -90,7 +96,8 @@ class WritesAtRisk:
         """Send writes around each fault that is injected during the block."""
         managers = list(self._cluster.clients)
         interval = max(1 / RATE_PER_MANAGER, len(managers) / TOTAL_RATE)
-        senders = [self._repeat(write, name, interval) for write in (self._create, self._delete) for name in managers]
+        delete = self._make_room if self._final else self._delete
+        senders = [self._repeat(write, name, interval) for write in (self._create, delete) for name in managers]
         with call_times.recording():  # keeps these calls out of the run's counts
             tasks = [asyncio.create_task(job) for job in (self._follow_markers(), self._follow_leader(), *senders)]
         try:
@@ -150,8 +157,17 @@ class WritesAtRisk:
         elif create.outcome == REFUSED:
             self._max_existing -= 1
 
+    async def _make_room(self, manager: str) -> None:
+        """Delete in rare bursts, because a delete can make a build commit the creates that it acknowledged early."""
+        if self._max_existing >= MAX_CANARIES - SPARE_CANARIES:
+            while self.is_sending() and self._can_delete():
+                await self._delete(manager)
+
+    def _can_delete(self) -> bool:
+        return bool(self._deletable) and self._deletable[0].time <= min(time.time(), self._hit_at) - MIN_AGE
+
     async def _delete(self, manager: str) -> None:
-        if not self._deletable or self._deletable[0].time > min(time.time(), self._hit_at) - MIN_AGE:
+        if not self._can_delete():
             return
         create = self._deletable.popleft()
         delete = await self._send(

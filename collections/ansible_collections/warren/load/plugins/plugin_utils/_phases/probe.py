@@ -36,7 +36,11 @@ class OutagePolls(FaultPhase):
         }
         if puts_writes_at_risk(options):
             own_folder = f"/{options['step']['fault']['keys'][Recovery.name]}" if is_steady(options) else ""
-            arguments |= {"_fault_markers": options["run_dir"] + own_folder, "_fault_after": options["fault"]["after"]}
+            arguments |= {
+                "_fault_markers": options["run_dir"] + own_folder,
+                "_fault_after": options["fault"]["after"],
+                "_fault_final": bool(options["fault"].get("final")),
+            }
         return arguments
 
     def deadline(self, options: Options) -> float:

@@ -53,11 +53,11 @@ def fault(tmp_path, monkeypatch):
         (tmp_path / name).write_text(content)
         os.utime(tmp_path / name, (time.time(), time.time()))
 
-    def run(managers, targets=("m1",), injecting=0.5, kill=True):
+    def run(managers, targets=("m1",), injecting=0.5, kill=True, final=False):
         async def main(stop):
             cluster, starts = await managers.connect(monkeypatch), []
             with Reporter(tmp_path, "probe", 600, stop) as reporter, call_times.recording() as calls:
-                writes = WritesAtRisk(cluster, RUN_ID, reporter, tmp_path, 10.0)
+                writes = WritesAtRisk(cluster, RUN_ID, reporter, tmp_path, 10.0, final=final)
                 async with writes.around_faults():
                     mark("watching")
                     for target in targets:
@@ -120,6 +120,23 @@ def test_no_delete_hides_a_lost_create_and_the_canaries_are_capped(fault):
 
     ran = fault(Dropping(), injecting=20)
     assert ran.found["lost"] == sum(write.manager == "m3" for write in ran.journaled.creates) > 0
+    assert len(ran.journaled.kept) <= canary_writes.MAX_CANARIES
+
+
+@pytest.mark.parametrize("injecting", [0.0, 3.0])
+def test_no_delete_flushes_the_creates_before_a_final_power_cut(fault, injecting):
+    ran = fault(Managers(1), injecting=injecting, final=True)
+    assert any(0 <= ran.starts[0] - create.time < 0.1 for create in ran.journaled.creates)
+    assert ran.journaled.deletes == []
+
+
+def test_bursts_of_deletes_keep_the_creates_going_until_a_late_final_power_cut(fault):
+    ran = fault(Managers(1), injecting=30, final=True)
+    with_creates, with_deletes = (
+        {int(ran.starts[0] - write.time) for write in writes} & set(range(30))
+        for writes in (ran.journaled.creates, ran.journaled.deletes)
+    )
+    assert 0 < len(with_deletes) < len(with_creates) == 30
     assert len(ran.journaled.kept) <= canary_writes.MAX_CANARIES
 
 

@@ -11,6 +11,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.faults.power_cut import NO_CLEAN_COPY, WRITTEN_BACK
 from ansible_collections.warren.load.plugins.plugin_utils._run import after_power_cut
+from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, unused
 from ansible_collections.warren.load.tests.support.replayed_runs import recorded
@@ -51,6 +52,12 @@ def test_only_a_run_that_cuts_the_power_has_one_manager_on_a_loop_device(power_r
 def test_a_final_cut_follows_the_creates(power_run):
     assert main_steps(power_run()) == ["create", "faults", "audit_writes"]
     assert main_steps(power_run(fixed="manager-restart")) == ["create", "audit_writes"]
+
+
+@pytest.mark.parametrize(("fixed", "is_final"), [("", True), ("manager-restart", False)])
+def test_the_canaries_are_told_whether_the_manager_stays_down(power_run, fixed, is_final):
+    run = power_run(fixed=fixed)
+    assert arguments(run, run.schedule.step("probe"))["_fault_final"] is is_final
 
 
 def test_a_cut_brings_its_write_check(power_run):
