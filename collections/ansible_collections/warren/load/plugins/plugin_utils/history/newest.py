@@ -128,7 +128,7 @@ def _failure_blocks(records: Sequence[Record], runs: Runs, prefix: str) -> Itera
             with storage.reporting_damaged_results(path):
                 problems = run_problems(storage.load(path))
         except storage.ResultsError as error:
-            problems, block = [], dataclasses.replace(block, evidence=[sentence(error.problem)])
+            problems, block = (), dataclasses.replace(block, evidence=[sentence(error.problem)])
         for problem in problems[:1]:
             title = f"{block.title} {problem.title}"
             block = Block(
