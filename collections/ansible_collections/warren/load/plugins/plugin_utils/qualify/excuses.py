@@ -60,9 +60,8 @@ def excuse(document: Results) -> Excused:
     conclusion, reason = conclude_with_reason(
         unexcused, document.get("audit"), unexplained_phases, "", leading_objective(measurements)
     )
-    excused_objectives = {causes.objective_id(row) for row, _defect in misses} - set(
-        map(causes.objective_id, unexcused)
-    )
+    unexcused_objectives = set(map(causes.objective_id, unexcused))
+    excused_objectives = {causes.objective_id(row) for row, _defect in misses} - unexcused_objectives
     findings = [
         finding
         for finding in document["findings"]
