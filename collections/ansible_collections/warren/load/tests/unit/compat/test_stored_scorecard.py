@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A scorecard of Warren v1.6.0, as release 0922d231 wrote it, gives the same rows when it is resumed.
-
-It has only the results.json of each part.
-"""
+"""A scorecard of Warren v1.6.0, as a release wrote it, gives the same rows when it is resumed."""
 
 import hashlib
 import shutil
@@ -21,17 +18,22 @@ from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 
 from .reading import REPORTS, act, outcomes, read_json
 
-(STORED,) = (UNPACKED / "0922d231/series").iterdir()
 PROGRAM = b"/warren.v1.WarrenAPI/ListContainers /warren.v1.WarrenAPI/UpdateServiceImage"
 
 
+@pytest.fixture(params=["0922d231", "88da1aad"])
+def stored(request):
+    (folder,) = (UNPACKED / request.param / "series").iterdir()
+    return folder
+
+
 @pytest.fixture
-def series(tmp_path, monkeypatch):
+def series(stored, tmp_path, monkeypatch):
     """A copy of the series without its reports, for a stand-in of its program."""
     monkeypatch.setattr(power_loss, "machine_obstacle", lambda: None)
     monkeypatch.setattr(parts, "_cut_obstacle", lambda: "")
     monkeypatch.setattr(launch.Supervisors, "start", Mock(side_effect=AssertionError("a part was started")))
-    folder = shutil.copytree(STORED, tmp_path / "results" / STORED.name, ignore=shutil.ignore_patterns(*REPORTS))
+    folder = shutil.copytree(stored, tmp_path / "results" / stored.name, ignore=shutil.ignore_patterns(*REPORTS))
     (tmp_path / "warren").write_bytes(PROGRAM)
     record = folder / "series.json"
     digest = read_json(record)["identity"]["the content of warren_load_binary"]
@@ -40,7 +42,7 @@ def series(tmp_path, monkeypatch):
     return folder
 
 
-def test_resuming_it_starts_no_part_and_gives_the_same_rows(series, tmp_path):
+def test_resuming_it_starts_no_part_and_gives_the_same_rows(series, stored, tmp_path):
     context = make_run(tmp_path, "load", binary=str(tmp_path / "warren"), resume=series.name).variables.context[0]
     variables = {name: value for name, value in context.items() if not name.startswith("load_")}
     del variables["warren_load_scenario_file"]
@@ -50,6 +52,6 @@ def test_resuming_it_starts_no_part_and_gives_the_same_rows(series, tmp_path):
     variables["ansible_inventory_sources"] = ["inventories/sandbox"]
 
     assert act(_series, variables, kind="qualify")["green"]
-    summary, stored = (read_json(folder / "summary.json") for folder in (series, STORED))
-    assert {key: summary[key] for key in stored} == stored
-    assert outcomes(series) == outcomes(STORED)
+    summary, stored_summary = (read_json(folder / "summary.json") for folder in (series, stored))
+    assert {key: summary[key] for key in stored_summary} == stored_summary
+    assert outcomes(series) == outcomes(stored)
