@@ -65,6 +65,7 @@ plugin_routing:
   module_utils:
     checks.confirmed_lists: {redirect: warren.load.common.confirmed_lists}
     engine.audit: {redirect: warren.load.engine.generator_audit}
+    engine.write_audit: {redirect: warren.load.checks.write_audit}
     objectives.shape: {redirect: warren.load.objectives.measurement_schema}
     objectives.units: {redirect: warren.load.units}
     phases.calibration: {redirect: warren.load.timing.calibration}
@@ -97,6 +98,8 @@ import_redirection:
   ansible_collections.warren.load.plugins.module_utils.checks.confirmed_lists:
     redirect: ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists
   ansible_collections.warren.load.plugins.module_utils.engine.audit: {redirect: ansible_collections.warren.load.plugins.module_utils.engine.generator_audit}
+  ansible_collections.warren.load.plugins.module_utils.engine.write_audit:
+    redirect: ansible_collections.warren.load.plugins.module_utils.checks.write_audit
   ansible_collections.warren.load.plugins.module_utils.objectives.shape:
     redirect: ansible_collections.warren.load.plugins.module_utils.objectives.measurement_schema
   ansible_collections.warren.load.plugins.module_utils.objectives.units: {redirect: ansible_collections.warren.load.plugins.module_utils.units}

@@ -108,6 +108,11 @@ options:
     type: bool
     default: false
     version_added: 0.8.0
+  _seed:
+    description: Private to the collection. The seed of the canaries' writes.
+    type: int
+    default: 0
+    version_added: 0.9.0
 """
 
 EXAMPLES = r"""
@@ -251,6 +256,7 @@ ARGUMENTS: Arguments = {
     "_read_back": {"type": "int", "default": 0},
     "_own_cluster": {"type": "bool", "default": False},
     "_long_list": {"type": "bool", "default": False},
+    "_seed": {"type": "int", "default": 0},
 }
 
 

@@ -61,8 +61,9 @@ options:
     type: float
     default: 0
     version_added: 0.7.0
-  _fault_final:
-    description: Private to the collection. Whether the only manager stays down after that fault.
+  _creates_only:
+    description: Private to the collection. Whether to send no deletes around that fault.
+    aliases: [_fault_final]
     type: bool
     default: false
     version_added: 0.8.0
@@ -168,7 +169,7 @@ ARGUMENTS: Arguments = {
     "shares_host_with": {"type": "list", "elements": "str", "default": []},
     "_fault_markers": {"type": "path"},
     "_fault_after": {"type": "float", "default": 0},
-    "_fault_final": {"type": "bool", "default": False},
+    "_creates_only": {"type": "bool", "default": False, "aliases": ["_fault_final"]},
 }
 
 

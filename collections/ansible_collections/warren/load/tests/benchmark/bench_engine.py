@@ -30,10 +30,10 @@ from ansible_collections.warren.load.tests.benchmark.releases import Figures, co
 from ansible_collections.warren.load.tests.support.worlds import World, real
 
 try:
-    from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
+    from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
     from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyTally
 except ImportError:  # the side of a release before 0.6.0
-    from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import ExpectedServices
+    from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import ExpectedServices as Ledger
     from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyTally
 
 CPU, LAG = "CPU per call (µs)", "send lag p50 (µs)"
@@ -50,12 +50,12 @@ async def engine(address: str, resolved: Resolved, dialect: Dialect) -> Figures:
         def call(_index: int) -> Awaitable[bytes]:  # as timing/calling.py does
             return raw(b"")
 
-        ReplyTally().check(await closed_loop(call, 500, OUTSTANDING), ExpectedServices([]), 0.0)  # warm
+        ReplyTally().check(await closed_loop(call, 500, OUTSTANDING), Ledger([]), 0.0)  # warm
         with tempfile.TemporaryDirectory() as folder:
             table = Table(f"{folder}/samples.csv", COLUMNS)
             before = time.process_time()
             recording = await closed_loop(call, CALLS, OUTSTANDING, keep=calls_into(table, lambda _index: METHOD))
-            ReplyTally().check(recording, ExpectedServices([]), 0.0)
+            ReplyTally().check(recording, Ledger([]), 0.0)
             cpu = time.process_time() - before
             table.close()
         planned = await open_loop(call, schedule("poisson", LAG_RATE, LAG_CALLS, 1))

@@ -19,7 +19,8 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import TIMEOUT, ErrorText
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
-from ansible_collections.warren.load.plugins.module_utils.engine import generator_audit, write_audit
+from ansible_collections.warren.load.plugins.module_utils.checks import write_audit
+from ansible_collections.warren.load.plugins.module_utils.engine import generator_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import MEGABYTE

@@ -14,7 +14,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import FOLLOWER_LAG, ReplyTally
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
@@ -56,7 +56,8 @@ class Lists:
             recording.add(index, sent, sent, done)
             recording.replies.keep(index, t.cast("t.Any", types.SimpleNamespace(request=REQUEST, reply=reply)))
         checks = ReplyTally()
-        checks.check(recording, ExpectedServices(_journal(lives, source)), FOLLOWER_LAG if self.follower else 0.0)
+        events = sorted(_journal(lives, source), key=lambda event: event["t"])
+        checks.check(recording, Ledger(events), FOLLOWER_LAG if self.follower else 0.0)
         measurements = {"replies": replies.reply_totals([{"measurements": {"replies": checks.summary()}}])}
         return {row["id"]: row["verdict"] for row in judge(measurements, {}, rows(), scale=scale)["judgements"]}, []
 
@@ -65,8 +66,10 @@ def _journal(lives: list[tuple[str, float, float]], source: random.Random) -> t.
     """Each write is sent some time before it takes effect, and acknowledged some time after."""
     for name, created, deleted in lives:
         event = {"phase": "create", "service": name, "id": name, "ids": [name], "replicas": 3, "attempts": 1}
-        for kind, when, side in (("create", created, -1), ("created", created, 1), ("delete", deleted, -1)):
-            yield event | {"event": kind, "t": when + side * source.expovariate(10)}
+        midlife = (created + deleted) / 2  # the id is known before the delete is sent
+        yield event | {"event": "create", "t": created - source.expovariate(10)}
+        yield event | {"event": "created", "t": min(midlife, created + source.expovariate(10))}
+        yield event | {"event": "delete", "t": max(midlife, deleted - source.expovariate(10))}
         yield event | {"event": "deleted", "t": deleted + source.expovariate(10)}
 
 

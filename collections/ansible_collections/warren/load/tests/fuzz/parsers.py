@@ -26,8 +26,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.checks import write_audit
 from ansible_collections.warren.load.plugins.module_utils.common import container_ids, observing
-from ansible_collections.warren.load.plugins.module_utils.engine import journal, write_audit
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.node import containerd_events, footprint
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge

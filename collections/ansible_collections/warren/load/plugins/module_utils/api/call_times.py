@@ -33,7 +33,7 @@ class Counts(t.TypedDict):
     every retry. Errors that a test phase reports itself are not included in ``refused``. ``wrong`` counts the
     incorrect replies, keyed by a description of what was wrong. ``revived`` counts the retired records that were gone
     from one reply and back in a later one. ``from_handler`` counts the failures that are Warren's fault unless the
-    cluster was disturbed.
+    cluster was disturbed. ``checks`` has the same counts for the calls of unmeasured(), if Warren refused any.
     """
 
     answered: dict[str, int]
@@ -42,6 +42,7 @@ class Counts(t.TypedDict):
     from_handler: dict[str, int]
     wrong: dict[str, int]
     revived: int
+    checks: t.NotRequired[Counts]
 
 
 class CallTimes:
@@ -53,6 +54,7 @@ class CallTimes:
         self._refused: dict[str, Counter[str]] = defaultdict(Counter)
         self._wrong: dict[str, Counter[str]] = defaultdict(Counter)
         self.revived: set[str] = set()  # the ids of container records
+        self.checks: CallTimes | None = None
 
     def add(self, method: str, seconds: float, error: WarrenError | None = None) -> None:
         """Record one call. "Not found" errors and redirects to the leader count as successful responses."""
@@ -89,16 +91,21 @@ class CallTimes:
         _count_message(self._wrong[method], defect, 1)
 
     def counts(self) -> dict[str, Counts]:
+        counts = {method: self._counts_of(method) for method in sorted({*self._answered, *self._failed})}
+        of_checks = self.checks.counts() if self.checks else {}
+        for method, check_counts in of_checks.items():
+            if check_counts["refused"] or check_counts["from_handler"]:
+                counts.setdefault(method, self._counts_of(method))["checks"] = check_counts
+        return counts
+
+    def _counts_of(self, method: str) -> Counts:
         return {
-            method: {
-                "answered": {str(bucket): count for bucket, count in self._answered[method].items()},
-                "failed": {str(text): count for text, count in self._failed[method].items()},
-                "from_handler": having(FROM_HANDLER, self._failed[method]),
-                "refused": dict(self._refused[method]),
-                "wrong": dict(self._wrong[method]),
-                "revived": len(self.revived) if method == "ListContainers" else 0,
-            }
-            for method in sorted({*self._answered, *self._failed})
+            "answered": {str(bucket): count for bucket, count in self._answered[method].items()},
+            "failed": {str(text): count for text, count in self._failed[method].items()},
+            "from_handler": having(FROM_HANDLER, self._failed[method]),
+            "refused": dict(self._refused[method]),
+            "wrong": dict(self._wrong[method]),
+            "revived": len(self.revived) if method == "ListContainers" else 0,
         }
 
 
@@ -106,14 +113,21 @@ _current: contextvars.ContextVar[CallTimes | None] = contextvars.ContextVar("cal
 
 
 @contextlib.contextmanager
-def recording() -> Iterator[CallTimes]:
+def recording(times: CallTimes | None = None) -> Iterator[CallTimes]:
     """Count and time the RPC calls made inside the ``with`` block, including those of tasks that it starts."""
-    times = CallTimes()
+    times = times or CallTimes()
     token = _current.set(times)
     try:
         yield times
     finally:
         _current.reset(token)
+
+
+def unmeasured() -> contextlib.AbstractContextManager[CallTimes]:
+    """Keep the valid calls of a check apart from the load's. Only their refusals are reported."""
+    outer = current()
+    outer.checks = outer.checks or CallTimes()
+    return recording(outer.checks)
 
 
 def current() -> CallTimes:

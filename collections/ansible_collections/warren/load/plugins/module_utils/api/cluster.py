@@ -12,7 +12,7 @@ import math
 import time
 import typing as t
 
-from . import members
+from . import call_times, members
 from .channel import GRPC_IMPORT_ERROR, PLAINTEXT, Resolved, Security, resolve, split_address
 from .client import CALL_TIMEOUT, Client, detect_dialect
 from .dialect import Dialect
@@ -379,15 +379,17 @@ class Cluster:
 
         If the outcome of the request is unknown, first make sure that it can no longer take effect: wait for Warren's
         enqueue timeout, then commit a no-op write. Then look up the service by name, and retry only if it is missing.
-        A name that is taken is looked up too, because an earlier attempt has taken it.
+        A name that is taken is looked up too, because an earlier attempt has taken it. So is the service of a reply
+        that has another name, because its id is not ours to write to.
         """
         end = time.monotonic() + deadline_s
         attempts = 0
         while True:
             try:
                 answer = await self.write("CreateService", request, max(0.1, end - time.monotonic()))
-                return Created("created", answer.response.service, attempts + answer.attempts, None)
-            except (OutcomeUnknown, AlreadyExists) as error:
+                service = require_name(answer.response.service, request.name, "CreateService")
+                return Created("created", service, attempts + answer.attempts, None)
+            except (OutcomeUnknown, AlreadyExists, _OtherServiceError) as error:
                 attempts += error.attempts
                 create_error = error
             except WarrenError as error:
@@ -399,7 +401,7 @@ class Cluster:
                 return Created("ambiguous", None, attempts, create_error)
             if service is not None:
                 return Created("found", service, attempts, create_error)
-            if isinstance(create_error, AlreadyExists):
+            if isinstance(create_error, (AlreadyExists, _OtherServiceError)):
                 return Created("failed", None, attempts, create_error)
 
     async def _find_service_after_barrier(self, name: str, sent_at: float, end: float) -> t.Any:
@@ -420,4 +422,17 @@ class Cluster:
             reply = await self.read("GetService", message("GetServiceRequest")(name=name), manager=answer.manager)
         except NotFound:
             return None
-        return reply.service
+        return require_name(reply.service, name, "GetService")
+
+
+class _OtherServiceError(WarrenError):
+    """A reply has another service than the one that was named."""
+
+
+def require_name(service: t.Any, name: str, method: str) -> t.Any:
+    """Return the service if it has this name. Otherwise count the reply as wrong, and raise WarrenError."""
+    if service.name == name:
+        return service
+    defect = f"returned {service.name or 'no service'} instead of {name}"
+    call_times.current().add_wrong(method, f"{method} {defect}")
+    raise _OtherServiceError(f"it {defect}", "OK", method)

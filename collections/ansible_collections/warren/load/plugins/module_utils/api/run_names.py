@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime
 import re
 import secrets
+import zlib
 
 PREFIX = "wl-"
 _RUN_ID = r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}"
@@ -29,6 +30,11 @@ def new_run_id(now: datetime.datetime | None = None) -> str:
 def is_run_id(text: str) -> bool:
     """Whether ``text`` has the form of a run id."""
     return re.fullmatch(_RUN_ID, text) is not None
+
+
+def seed_of(run_id: str, given: int | None) -> int:
+    """Return a run's random seed: the given one, or else a hash of its id."""
+    return zlib.crc32(run_id.encode()) if given is None else given
 
 
 def service_name(run_id: str, index: int) -> str:

@@ -13,7 +13,7 @@ import typing as t
 from collections import Counter
 
 from .container_history import History
-from .expected_services import FAULT_PHASES, ExpectedServices
+from .ledger import FAULT_PHASES, Ledger
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -84,8 +84,8 @@ def _unequal_workers(placed: Counter[str], workers: Mapping[str, NodeRecord], fo
 
 def commands(events: Events, services: Iterable[ServiceRecord], records: Iterable[ContainerRecord]) -> dict[str, int]:
     """Count the services that were sent with a command, and those of them for which Warren returns none."""
-    expected = ExpectedServices(events).services
-    with_command = [service for service in services if service.id in expected and expected[service.id].has_command]
+    ids_with_command = Ledger(events).ids_of(lambda kind: bool(kind.command))
+    with_command = [service for service in services if service.id in ids_with_command]
     passed_on = {record.service_id for record in records if record.command} if with_command else ()
     return {
         "sent": len(with_command),

@@ -15,7 +15,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.common.container_ids import EVENT as CAME
 from ansible_collections.warren.load.plugins.module_utils.common.container_ids import MOVED, RECORDS
 from ansible_collections.warren.load.plugins.module_utils.common.workload import workload
-from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, CANARY, ENDED, read
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED, read
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -27,6 +27,8 @@ if t.TYPE_CHECKING:
 
 Event = t.TypeVar("Event", bound="Mapping[str, object]")
 
+# The journal events before and after a write of checks/writer.py. Up to release 0.8, both were CANARY events.
+WRITE, ANSWER, CANARY = "write", "answer", "canary"
 # Journal events for a create (LOST) or delete (UNDELETED) that Warren acknowledged but did not apply.
 LOST, UNDELETED = "lost", "undeleted"
 # The journal event with which a capacity search marks a period in which any container may change. A period with no end
@@ -74,6 +76,8 @@ _FIELDS: dict[object, dict[str, Check]] = {
     **{kind: {"service": _text, "id": _text} for kind in ("created", "found", "probed")},
     **{kind: {"ids": _ids} for kind in ("delete", "deleted")},
     **{kind: {"services": _by_name(_text)} for kind in (LOST, UNDELETED)},
+    WRITE: {**dict.fromkeys(("key", "step", "kind", "name", "id", "manager"), _text), "fields": _of(dict)},
+    ANSWER: dict.fromkeys(("key", "outcome", "id"), _text),
     CANARY: {**dict.fromkeys(("step", "kind", "name", "id", "manager", "outcome"), _text), "time": _time},
     EDITED: {"since": _time, "ids": _ids},
     KILLED: {"since": _time, "until": _optional(_time), "ids": _ids},

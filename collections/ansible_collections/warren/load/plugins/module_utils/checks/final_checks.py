@@ -40,6 +40,8 @@ from . import (
 )
 from .container_history import History
 from .events import read_intact
+from .fields import Difference, Fields, describe, differences
+from .ledger import Ledger
 from .placement import Spread
 
 if t.TYPE_CHECKING:
@@ -54,6 +56,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
     from .reply_checks import ReplySummary
+    from .writes import Service
 
 # A service counts as edited if its creation and update times differ by more than this many nanoseconds.
 # Even a new service's two timestamps differ slightly, because Warren reads the clock once for each.
@@ -110,8 +113,7 @@ class FinalChecks:
         records = [record for record in self._records if run_id_of(record.service_name)]
         self._desired_counts = Counter(record.service_id for record in records if is_active(record))
         listed_ids = {service.id for service in services}
-        unedited = {service.id: service for service in services if not _is_edited(service)}
-        _check_container_specs(records, unedited)
+        _check_container_specs(records, services, Ledger.read(self._reporter.journal.path))
         await lost_writes.record_lost_writes(self._cluster, self._reporter, listed_ids, listed_at)
         try:
             _name, leader = await self._cluster.leader(max(1.0, min(ELECTION_SECONDS, self._reporter.time_left() / 2)))
@@ -202,15 +204,29 @@ def _is_edited(service: ServiceRecord) -> bool:
     return bool(updated) and abs(updated - nanoseconds(service.created_at)) > EDITED_AFTER
 
 
-def _check_container_specs(containers: Iterable[ContainerRecord], services: Mapping[str, ServiceRecord]) -> None:
-    """Record a wrong reply if an active container's image or environment differs from that of its service."""
+def _check_container_specs(
+    containers: Iterable[ContainerRecord], services: Iterable[ServiceRecord], ledger: Ledger
+) -> None:
+    """Record a wrong reply if a container that should run lacks something that it inherits from its service."""
+    services_by_id = {service.id: service for service in services}
     for container in containers:
-        service = services.get(container.service_id)
-        for field in ("image", "env") if service and container.desired_state == "running" else ():
-            if getattr(container, field) != getattr(service, field):
-                defect = (
-                    f"ListContainers returned container {container.id}, whose {field} is not that of "
-                    f"{container.service_name}"
-                )
-                call_times.current().add_wrong("ListContainers", defect)
-                return
+        service = services_by_id.get(container.service_id)
+        if service is None or container.desired_state != "running":
+            continue
+        if wrong := _uninherited(container, service, ledger.by_id.get(service.id)):
+            defect = f"ListContainers returned container {container.id} of {service.name} with {describe(wrong)}"
+            call_times.current().add_wrong("ListContainers", defect)
+            return
+
+
+def _uninherited(container: ContainerRecord, service: ServiceRecord, known: Service | None) -> list[Difference]:
+    """Compare a container with its service. Its image and environment may be those of an earlier version."""
+    expected: Fields = {}
+    for name in ("resources", "restart_policy"):
+        expected[name] = {field.name: value for field, value in getattr(service, name).ListFields()}
+    edited_by_others = _is_edited(service) and (known is None or len(known.writes) == 1)
+    for name in ("image", "env"):
+        is_earlier = known is not None and len(known.writes_of(name)) > 1 and known.may_have_had(container, name)
+        if not (edited_by_others or is_earlier):
+            expected[name] = getattr(service, name)
+    return list(differences(container, expected))

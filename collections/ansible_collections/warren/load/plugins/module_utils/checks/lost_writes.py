@@ -9,16 +9,14 @@ A list that contradicts the journal may be a wrong reply or the result of a lost
 from __future__ import annotations
 
 import contextlib
-import math
 import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 from .events import LOST, UNDELETED
-from .expected_services import ExpectedServices
+from .ledger import Ledger
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -53,10 +51,10 @@ async def record_lost_writes(
     ``listed_ids`` holds the service ids from a list requested at Unix time ``listed_at``. Writes that had not completed
     by then are ignored.
     """
-    services = ExpectedServices(journal.read(reporter.journal.path)).services.values()
-    absent = [service for service in services if service.id not in listed_ids and service.acknowledged < listed_at]
+    services = Ledger.read(reporter.journal.path).services.values()
+    absent = [service for service in services if service.id not in listed_ids and service.create.applied < listed_at]
     suspects = {
-        LOST: [service for service in absent if service.delete_sent == math.inf],
+        LOST: [service for service in absent if service.must_exist],
         UNDELETED: [service for service in services if service.id in listed_ids and service.deleted < listed_at],
     }
     confirmed: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}
@@ -71,11 +69,11 @@ async def record_lost_writes(
         reporter.retries[str(error)] += 1
     if confirmed[LOST]:
         # Reread the journal, because a concurrent step may have deleted a missing service in the meantime.
-        current = ExpectedServices(journal.read(reporter.journal.path)).services
+        current = Ledger.read(reporter.journal.path).services
         confirmed[LOST] = {
             service_id: name
             for service_id, name in confirmed[LOST].items()
-            if service_id in current and current[service_id].delete_sent > time.time()
+            if service_id in current and current[service_id].must_exist
         }
     for kind, names in confirmed.items():
         if names:

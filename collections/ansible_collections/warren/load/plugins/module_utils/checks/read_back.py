@@ -1,44 +1,41 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check that a service's record reflects its acknowledged writes.
+"""Take canaries through their scripts, and read each back after every write.
 
-Each canary is created, updated twice and deleted. It is read back right after each write, and the list must have all
-canaries after the creates and after the updates. That finds a manager that answers before it commits, serves stale
-records, or drops fields.
+That finds a manager that answers before it commits, serves stale records, drops fields, or loses one of two writes
+that overlap. The list must be right after the creates and after the changes.
 """
 
 from __future__ import annotations
 
 import asyncio
-import dataclasses
+import math
 import time
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api import call_times, members
-from ansible_collections.warren.load.plugins.module_utils.api.client import CALL_TIMEOUT
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, Unimplemented, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_canary_name
-from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.common import canaries
-from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
-from . import canary_fields
-from .canary_fields import Difference
-from .reply_checks import MAX_EXAMPLES
+from . import canaries, readings
+from .canaries import NEW_ENV, NEW_IMAGE, RECREATE, TWO_UPDATES, Script
+from .fields import differences
+from .writer import RPCS, Reply, Writer
+from .writes import ACKNOWLEDGED, CREATE, DELETE, UPDATE, Contradiction, Service
 
 if t.TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterable, Sequence
+    from collections.abc import Awaitable, Callable, Iterable
 
     from ansible_collections.warren.load.plugins.module_utils.api.client import Client
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.common.messages import ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .fields import Fields
     from .reply_checks import ReplySummary
-
-T = t.TypeVar("T")
 
 # With its data in memory, a manager that replies before it commits is caught by only about one read in ten.
 CREATES, CREATES_ON_RUNNING_CLUSTER = 200, 20
@@ -49,7 +46,6 @@ CREATE_SECONDS, UPDATE_SECONDS, DELETE_SECONDS = 2.0, 1.5, 1.0
 LONG_LIST_SECONDS = 90.0  # for the creates of a list that must have a certain length
 BY_NAME = 4  # every nth canary is also read by name
 LEADER_TIMEOUT = 10.0
-CREATE, UPDATE, DELETE = "CreateService", "UpdateService", "DeleteService"
 
 
 class Summary(t.TypedDict):
@@ -61,216 +57,270 @@ class Summary(t.TypedDict):
     lives: int  # how many canaries were read back after every write; 0 if a list was missing or too short
     removed: bool  # whether all canaries are gone again
     replies: ReplySummary
+    races: dict[str, object]  # how many of each kind were checked, how many ``lost`` a write, and ``examples``
 
 
-@dataclasses.dataclass
-class _Canary:
-    number: int
-    id: str
-    fields: canary_fields.Fields
-    last_write: str = CREATE
-    known: bool = True  # false after a failed call, because a write may or may not have taken effect
-    updated: bool = False
-    deleted: bool = False
-
-
-class _Mismatch(t.NamedTuple):
-    """A reply that contradicts a write. Without ``differences``, it is wrong about whether the canary exists."""
-
-    method: str
-    write: str
-    differences: Sequence[Difference] = ()
-
-    def describe(self) -> str:
-        prefix = f"After {self.write} of a canary, {self.method}"
-        if not self.differences:
-            return f"{prefix} {'still found' if self.write == DELETE else 'did not find'} it"
-        field, *values = self.differences[0]
-        returned, written = ("unset" if value is None else repr(value) for value in values)
-        other_fields = dict.fromkeys(difference.field.partition(".")[0] for difference in self.differences)
-        del other_fields[field.partition(".")[0]]
-        suffix = f", and also a wrong {truncate_list(list(other_fields), 6)}" if other_fields else ""
-        return f"{prefix} returned {field} {returned} instead of {written}{suffix}"
+class _Abandoned(Exception):
+    """The canary's id is not known to be ours, or its service is gone."""
 
 
 class _Lifecycles:
-    """Takes canaries through their writes, and compares each reply with what was written."""
-
-    def __init__(self, cluster: Cluster, run_id: str, reporter: Reporter, *, own_cluster: bool) -> None:
-        self._cluster, self._run_id, self._reporter, self._own_cluster = cluster, run_id, reporter, own_cluster
-        self._leader: Client
-        self.canaries: list[_Canary] = []
-        self.errors: list[WarrenError] = []
-        self.mismatches: list[_Mismatch] = []
-        self.replies = self.creates = self.missed = 0
-        self.list_lengths: list[int] = []  # how many canaries each list was expected to contain
-
-    async def run(self, leader: Client, count: int, create_seconds: float) -> None:
-        """Create up to ``count`` canaries, then update and delete them. Raises WarrenError if a list fails."""
+    def __init__(self, cluster: Cluster, leader: Client, run_id: str, reporter: Reporter, *, own_cluster: bool) -> None:
         self._leader = leader
-        await self._for_each(range(count), self._create, create_seconds)
-        await self._check_list()
-        await self._for_each(self._in_known_state(), self._update, UPDATE_SECONDS)
-        await self._check_list()
-        await self._for_each(self._in_known_state(), self._delete, DELETE_SECONDS)
+        self._run_id = run_id
+        self._reporter = reporter
+        self._own_cluster = own_cluster
+        self.writer = Writer(reporter)
+        self.readings = readings.Readings(cluster, leader, self.writer)
+        self.names: dict[int, str] = {}  # of the canaries whose script can go on, by number
+        self.foreign_ids: set[str] = set()  # ids under which Warren has also returned another name
+        self.errors: list[WarrenError] = []
+        self.counts: Counter[str] = Counter()
+        self._changed: set[int] = set()
 
-    def _in_known_state(self) -> list[_Canary]:
-        return [canary for canary in self.canaries if canary.known]
+    async def run(self, scripts: list[Script], create_seconds: float) -> None:
+        """Raises WarrenError if a list fails."""
+        await self._for_each(scripts, self._begin, create_seconds)
+        self.counts["listed"] = await self._check_list()
+        await self._for_each(
+            (script for script in scripts if script.number in self.names), self._change, UPDATE_SECONDS
+        )
+        await self._check_list()
+        await self._for_each((script for script in scripts if script.number in self.names), self._end, DELETE_SECONDS)
 
-    async def _for_each(self, items: Iterable[T], act: Callable[[T], Awaitable[None]], seconds: float) -> None:
-        waiting, end = iter(items), time.monotonic() + seconds
+    async def _for_each(
+        self, scripts: Iterable[Script], act: Callable[[Script], Awaitable[None]], seconds: float
+    ) -> None:
+        waiting, end = iter(scripts), time.monotonic() + seconds
 
         async def send_until_end() -> None:
-            for item in waiting:
+            for script in waiting:
                 if time.monotonic() >= end or self._reporter.stopped():
                     return
                 try:
-                    await act(item)
-                except WarrenError as error:
-                    self.errors.append(error)
+                    await act(script)
+                except (WarrenError, _Abandoned) as error:
+                    self.names.pop(script.number, None)
+                    if isinstance(error, WarrenError):
+                        self.errors.append(error)
 
         await asyncio.gather(*(send_until_end() for _sender in range(CONCURRENCY)))
 
-    async def _create(self, number: int) -> None:
-        name = new_canary_name(self._run_id)
-        fields = canary_fields.initial(name, number, self._leader.dialect, own_cluster=self._own_cluster)
-        record = (await self._leader.call(CREATE, message("CreateServiceRequest")(**fields))).service
-        self.canaries.append(canary := _Canary(number, record.id, fields))
-        is_found = await self._read(canary)
-        self.creates, self.missed = self.creates + 1, self.missed + (not is_found)
-        self._compare("its reply", canary, record)
+    def _service(self, script: Script) -> Service:
+        return self.writer.ledger.by_name[self.names[script.number]]
 
-    async def _update(self, canary: _Canary) -> None:
-        for change in canary_fields.updates(canary.number):
-            canary.known, canary.last_write = False, f"{UPDATE} of the {next(iter(change))}"
-            try:
-                request = message("UpdateServiceRequest")(id=canary.id, **change)
-                record = (await self._cluster.write(UPDATE, request, CALL_TIMEOUT)).response.service
-            except Unimplemented:
+    async def _begin(self, script: Script) -> None:
+        self.names[script.number] = new_canary_name(self._run_id)
+        record = await self._write(script, CREATE)
+        self.counts.update(creates=1, missed=record is None)
+
+    async def _change(self, script: Script) -> None:
+        for change in script.changes:
+            if change == RECREATE:
+                await self._write(script, DELETE)
+                await self._write(script, CREATE)
+            else:
+                await self._write(script, UPDATE, change)
+        self._changed.add(script.number)
+
+    async def _end(self, script: Script) -> None:
+        is_gone = script.race is not None and await self._race(script) is None
+        if not is_gone:
+            await self._write(script, DELETE)
+        self.counts["lives"] += script.number in self._changed
+
+    async def _write(self, script: Script, kind: str, field: str = "") -> ServiceRecord | None:
+        """Send a write, and return the record that is read back."""
+        reply = await self._send(script, kind, field)
+        if isinstance(reply.error, NotFound) and kind == UPDATE:
+            service, now = self._service(script), self.writer.now()
+            self.readings.add(RPCS[kind], service, None, service.contradiction(None, now, now))
+            raise _Abandoned
+        if reply.error:
+            raise reply.error
+        return await self._read(script)
+
+    async def _race(self, script: Script) -> ServiceRecord | None:
+        """Send two writes at once, and return the record that is read back. Warren may refuse one of them."""
+        field, other_field = script.random.sample([NEW_IMAGE, NEW_ENV], 2)
+        rivals = [(UPDATE, field), (UPDATE, other_field) if script.race == TWO_UPDATES else (DELETE, "")]
+        script.random.shuffle(rivals)
+        with call_times.recording():
+            replies = await asyncio.gather(*(self._send(script, *rival) for rival in rivals))
+        if ACKNOWLEDGED not in (reply.outcome for reply in replies):
+            errors = [reply.error for reply in replies if reply.error]
+            error = next((error for error in errors if not isinstance(error, NotFound)), errors[0])
+            call_times.current().add_failure(error.method, error)
+            raise error
+        record = await self._read(script)
+        self.counts[str(script.race)] += 1
+        return record
+
+    async def _send(self, script: Script, kind: str, field: str) -> Reply:
+        """Send a write, and check the record in its reply."""
+        name, sent = self.names[script.number], self.writer.now()
+        fields = self._fields(script, kind, field)
+        service_id = "" if kind == CREATE else self._service(script).id
+        reply = await self.writer.send(self._leader.call, kind, name, fields, service_id)
+        if reply.record is not None:
+            service = self._service(script)
+            wrong = service.contradiction(reply.record, sent, self.writer.now())
+            if unwritten := list(differences(reply.record, fields)):
+                write = next(write for write in service.writes if write.fields is fields)
+                wrong = Contradiction(-math.inf, math.inf, write, unwritten)
+            self.readings.add("its reply", service, reply.record, wrong)
+            self._require_ours(service, reply.record)
+        return reply
+
+    def _fields(self, script: Script, kind: str, field: str) -> Fields:
+        if kind == CREATE:
+            name = self.names[script.number]
+            return canaries.all_fields(name, script, self._leader.dialect, own_cluster=self._own_cluster)
+        if kind == DELETE:
+            return {}
+        current = self._service(script).fields_at(math.inf)[field]
+        versions = (canaries.value(field, script.variant, version) for version in range(canaries.VERSIONS))
+        return {field: script.random.choice([value for value in versions if value != current])}
+
+    async def _read(self, script: Script) -> ServiceRecord | None:
+        service = self._service(script)
+        record = await self.readings.get(service)
+        self._require_ours(service, record)
+        if script.number % BY_NAME == 0:
+            await self.readings.get(service, "name")
+        return record
+
+    def _require_ours(self, service: Service, record: ServiceRecord | None) -> None:
+        if record is not None and record.name != service.name and record.id == service.id:
+            self.foreign_ids.add(service.id)
+        if not service.id or service.id in self.foreign_ids:
+            raise _Abandoned
+
+    async def _check_list(self) -> int:
+        """Check every canary against one list, which counts as one reply. Return how many it must have."""
+        if not self.names or self._reporter.stopped():
+            return 0
+        sent = self.writer.now()
+        records = {record.id: record for record in (await self._leader.call("ListServices")).services}
+        method, answered = f"ListServices, with {pluralize(len(records), 'service')},", self.writer.now()
+        for service in self.writer.ledger.by_id.values():
+            record = records.get(service.id)
+            if wrong := service.contradiction(record, sent, answered):
+                self.readings.add(method, service, record, wrong)
                 break
-            except NotFound:
-                self._compare(UPDATE, dataclasses.replace(canary, last_write=CREATE), None)
-                return
-            canary.known, canary.fields = True, canary.fields | change
-            await self._read(canary)
-            self._compare("its reply", canary, record)
-        canary.known = canary.updated = True
+        else:
+            self.readings.count += 1
+        return len(self.names)
 
-    async def _delete(self, canary: _Canary) -> None:
-        canary.known, canary.last_write = False, DELETE
-        await self._cluster.write(DELETE, message("DeleteServiceRequest")(id=canary.id), CALL_TIMEOUT)
-        await self._read(canary)
-        canary.deleted = True
-
-    async def _read(self, canary: _Canary) -> bool:
-        """Read a canary back on the connection that wrote it. Return whether its id was found."""
-        record = await self._get(id=canary.id)
-        self._compare("GetService", canary, record)
-        if canary.number % BY_NAME == 0:
-            self._compare("GetService by name", canary, await self._get(name=canary.fields["name"]))
-        return record is not None
-
-    async def _get(self, **key: str) -> ServiceRecord | None:
-        try:
-            return (await self._leader.call("GetService", message("GetServiceRequest")(**key))).service
-        except NotFound:
-            return None
-
-    async def _check_list(self) -> None:
-        if not (expected := self._in_known_state()) or self._reporter.stopped():
-            return
-        records_by_id = {record.id: record for record in (await self._leader.call("ListServices")).services}
-        method = f"ListServices, with {pluralize(len(records_by_id), 'service')},"
-        mismatches = (_mismatch(method, canary, records_by_id.get(canary.id)) for canary in expected)
-        self._count(next(filter(None, mismatches), None))
-        self.list_lengths.append(len(expected))
-
-    def _compare(self, method: str, canary: _Canary, record: ServiceRecord | None) -> None:
-        self._count(_mismatch(method, canary, record))
-
-    def _count(self, mismatch: _Mismatch | None) -> None:
-        self.replies += 1
-        if mismatch:
-            self.mismatches.append(mismatch)
+    def undeleted(self) -> dict[str, str]:
+        """Return the names of our canaries that may still exist, by id."""
+        services = self.writer.ledger.by_id.values()
+        return {
+            service.id: service.name
+            for service in services
+            if service.deleted == math.inf and service.id not in self.foreign_ids
+        }
 
 
-def _mismatch(method: str, canary: _Canary, record: ServiceRecord | None) -> _Mismatch | None:
-    """Return how a reply contradicts the canary's last write, or None. ``record`` is None if it was not found."""
-    if (record is None) != (canary.last_write == DELETE):
-        return _Mismatch(method, canary.last_write)
-    if record is None:
-        return None
-    if record.id != canary.id:  # the fields of another service may be secret
-        return _Mismatch(method, canary.last_write, [Difference("id", record.id, canary.id)])
-    differences = list(canary_fields.differences(record, canary.fields))
-    return _Mismatch(method, canary.last_write, differences) if differences else None
+class _Attempt(t.NamedTuple):
+    lifecycles: _Lifecycles
+    led_throughout: bool
+    deposed: bool  # whether the manager led at first, but not at the end
 
 
 async def check(
-    cluster: Cluster, run_id: str, reporter: Reporter, count: int, *, own_cluster: bool = True, long_list: bool = False
+    cluster: Cluster,
+    run_id: str,
+    reporter: Reporter,
+    count: int,
+    seed: int,
+    *,
+    own_cluster: bool = True,
+    long_list: bool = False,
 ) -> Summary:
-    """Create, update and delete up to ``count`` canaries on the leader, and return what the reads showed.
+    """Take up to ``count`` canaries through their scripts on the leader. With ``long_list``, all must be created.
 
-    With ``long_list``, all must be created.
+    If the leader changes meanwhile, stale replies prove nothing, so the check is repeated once.
     """
-    lifecycles, manager, led_throughout = _Lifecycles(cluster, run_id, reporter, own_cluster=own_cluster), "", False
-    with call_times.recording():  # keeps these calls out of the run's counts
-        try:
-            manager, leader = await cluster.leader(LEADER_TIMEOUT)
-            led_before = await _is_leader(cluster, leader)
+    attempts: list[_Attempt] = []
+    removed = True
+    while not attempts or (len(attempts) == 1 and attempts[0].deposed):
+        with call_times.unmeasured():
             try:
-                await lifecycles.run(leader, count, LONG_LIST_SECONDS if long_list else CREATE_SECONDS)
+                _name, leader = await cluster.leader(LEADER_TIMEOUT)
             except WarrenError as error:
-                lifecycles.errors.append(error)
-            led_throughout = led_before and await _is_leader(cluster, leader)
-        except WarrenError as error:
-            lifecycles.errors.append(error)
-    list_length, examples = next(iter(lifecycles.list_lengths), 0), _examples(lifecycles.mismatches)
-    completed = sum(canary.updated and canary.deleted for canary in lifecycles.canaries)
-    if long_list and list_length < count:
-        completed, shortfall = 0, f"the list had to have {count} canaries, but only {list_length} could be checked"
-    else:
-        shortfall = (
-            "no canary was read back after each of its writes" if lifecycles.creates else "no create was read back"
-        )
-    if not completed and (lifecycles.errors or lifecycles.creates):
-        reporter.problems.append(f"{shortfall} ({lifecycles.errors[0]})" if lifecycles.errors else shortfall)
-    if examples and not led_throughout:
-        reporter.problems.append(f"{examples[0]}; that is not judged, because a follower may have answered")
-    wrong_count = len(lifecycles.mismatches) if led_throughout else 0
-    checked = lifecycles.replies - len(lifecycles.mismatches) + wrong_count
-    undeleted_ids = [canary.id for canary in lifecycles.canaries if not canary.deleted]
+                reporter.problems.append(f"no create was read back ({error})")
+                break
+            lifecycles = _Lifecycles(cluster, leader, run_id, reporter, own_cluster=own_cluster)
+            scripts = list(canaries.scripts(count, seed))
+            attempts.append(await _attempt(lifecycles, scripts, LONG_LIST_SECONDS if long_list else CREATE_SECONDS))
+        removed = await canaries.remove(cluster, run_id, reporter, lifecycles.undeleted())
+    return _summary(attempts, count if long_list else 0, reporter, removed=removed)
+
+
+async def _attempt(lifecycles: _Lifecycles, scripts: list[Script], create_seconds: float) -> _Attempt:
+    led_before = led_after = False
+    try:
+        led_before = await lifecycles.readings.reach_the_leader()
+        await lifecycles.run(scripts, create_seconds)
+    except WarrenError as error:
+        lifecycles.errors.append(error)
+    try:
+        led_after = led_before and await lifecycles.readings.reach_the_leader()
+    except WarrenError as error:
+        lifecycles.errors.append(error)
+    return _Attempt(lifecycles, led_after, led_before and not led_after)
+
+
+def _summary(attempts: list[_Attempt], min_listed: int, reporter: Reporter, *, removed: bool) -> Summary:
+    """Return the counts of the last attempt, with the wrong replies of all."""
+    wrong = [reply for last, led, _deposed in attempts for reply in last.readings.judged(led_throughout=led)]
+    answered = sum(attempt.lifecycles.readings.count for attempt in attempts)
+    unjudged = sum(len(attempt.lifecycles.readings.wrong) for attempt in attempts) - len(wrong)
+    counts: Counter[str] = Counter()
+    races: dict[str, object] = {}
+    led_throughout = bool(attempts) and attempts[-1].led_throughout
+    if attempts:
+        last = attempts[-1].lifecycles
+        counts = last.counts
+        if counts["listed"] < min_listed:
+            counts["lives"] = 0
+        reporter.problems += _gaps(last, min_listed, led_throughout=led_throughout)
+        races = _races(last) if led_throughout else {}
     return {
-        "creates": lifecycles.creates,
-        "missed": lifecycles.missed,
-        "listed": list_length,
-        "lives": completed,
-        "removed": not manager or await canaries.remove(cluster, run_id, reporter, undeleted_ids),
+        "creates": counts["creates"],
+        "missed": counts["missed"],
+        "listed": counts["listed"],
+        "lives": counts["lives"],
+        "removed": removed,
+        "races": races,
         "replies": {
-            "answered": lifecycles.replies,
-            "checked": checked,
-            "wrong": wrong_count if checked else None,
+            "answered": answered,
+            "checked": answered - unjudged,
+            "wrong": len(wrong) if answered > unjudged else None,
             "lag_allowed": 0.0 if led_throughout else None,
-            "examples": examples if wrong_count else [],
+            "examples": readings.examples(wrong),
         },
     }
 
 
-def _examples(mismatches: Sequence[_Mismatch]) -> list[str]:
-    """Describe the first mismatch of each RPC after each write, the most frequent first."""
-    first_by_kind = {(mismatch.method, mismatch.write): mismatch for mismatch in reversed(mismatches)}
-    counts = Counter((mismatch.method, mismatch.write) for mismatch in mismatches)
-    return [first_by_kind[kind].describe() for kind, _count in counts.most_common(MAX_EXAMPLES)]
+def _gaps(lifecycles: _Lifecycles, min_listed: int, *, led_throughout: bool) -> Iterable[str]:
+    """Yield what the read-back could not check."""
+    counts = lifecycles.counts
+    cause = f" ({lifecycles.errors[0]})" if lifecycles.errors else ""
+    if counts["listed"] < min_listed:
+        yield f"the list had to have {min_listed} canaries, but only {counts['listed']} could be checked{cause}"
+    elif counts["creates"] and not counts["lives"]:
+        yield f"no canary was read back after each of its writes{cause}"
+    elif cause and not counts["creates"]:
+        yield f"no create was read back{cause}"
+    stale = [reply for reply in lifecycles.readings.wrong if reply.contradiction.stale]
+    if stale and not led_throughout:
+        yield f"{readings.examples(stale)[0]}; that is not judged, because a follower may have answered"
 
 
-async def _is_leader(cluster: Cluster, client: Client) -> bool:
-    """Return whether every call of ``client`` reaches the leader. A single address may be a load balancer's."""
-    cluster_info, manager = await client.call("GetClusterInfo"), cluster.managers[client.name]
-    servers = {server.id: server.address for server in cluster_info.servers}
-    if len(servers) == 1:
-        return True
-    if len(cluster.managers) > 1:
-        return bool(manager.raft_address == cluster_info.leader_addr)
-    candidate = members.Listed(manager.name, manager.api_address, None, cluster.resolved[manager.name].certificate)
-    identified = members.match([candidate], servers).get(manager.name) == cluster_info.leader_id
-    return identified and members.on_one_host(manager.api_address, cluster_info.leader_addr)
+def _races(lifecycles: _Lifecycles) -> dict[str, object]:
+    lost = {reply.service: reply for reply in lifecycles.readings.raced}.values()
+    first_by_kind = {reply.contradiction.race[0].kind: reply for reply in reversed(lost) if reply.contradiction.race}
+    counts = {kind: lifecycles.counts[kind] for kind in (TWO_UPDATES, canaries.UPDATE_AND_DELETE)}
+    return {**counts, "lost": len(lost), "examples": [reply.race_example() for reply in first_by_kind.values()]}

@@ -8,7 +8,7 @@
     await checks.apply(recording)  # before any statistics: marks the calls with wrong replies
     measurements["replies"] = checks.summary()
 
-Replies are checked in two ways. First, they must match the journal, which records the acknowledged creates and deletes.
+Replies are checked in two ways. First, they must have only records that the ledger allows.
 Second, an item that appears in an earlier and a later list reply must appear in every one in between, because ids are
 never reused. A write that was in flight during a call may or may not show in its reply.
 """
@@ -25,12 +25,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import WRON
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists import is_revivable, must_stay
 from ansible_collections.warren.load.plugins.module_utils.common.fault_marks import read_episodes
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG_REPLY_PREFIX
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from . import lost_writes
-from .expected_services import EDITABLE, ExpectedServices, Service
+from .fields import describe, differences
+from .ledger import Ledger
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -40,6 +40,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
     from ansible_collections.warren.load.plugins.module_utils.engine.reply_store import Reply
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+    from .writes import Service
 
 CLOCK_SLACK = 0.05  # allowed difference between the journal's timestamps and the calls' timestamps, in seconds
 FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader
@@ -100,7 +102,7 @@ class ReplyTally:
         self._examples: dict[str, str] = {}
         self._lag = 0.0
 
-    def check(self, recording: Recording, expected: ExpectedServices, lag: float) -> None:
+    def check(self, recording: Recording, ledger: Ledger, lag: float) -> None:
         """Mark calls that got a wrong reply as failed. The manager may trail the leader by up to ``lag`` seconds."""
         self._lag = max(self._lag, lag)
         self._answered += len(recording) - recording.failed
@@ -108,7 +110,7 @@ class ReplyTally:
         self._checked += sum(len(reply.calls) for reply in replies)
         times = _CallTimes(recording)
         errors_by_row: dict[int, str] = {}
-        for reply, defects in _find_defects(replies, times, expected, lag):
+        for reply, defects in _find_defects(replies, times, ledger, lag):
             for row in times.rows(reply) if defects else ():
                 sent, done = times.of(row)
                 applicable = [defect for defect in defects if defect.after < sent and done < defect.before]
@@ -151,7 +153,7 @@ class ReplyChecks(ReplyTally):
         """
         if any(reply.method == "ListServices" for reply in recording.replies.kept):
             await lost_writes.check_leader(self._cluster, self._reporter)
-        expected = ExpectedServices(journal.read(self._reporter.journal.path))
+        ledger = Ledger.read(self._reporter.journal.path)
         recording.clock_error += self._reporter.journal.clock_step()  # the calls are timed by the monotonic clock
         managers = self._cluster.managers.keys()
         # A single manager cannot lag, so ignore faults on it.
@@ -166,7 +168,7 @@ class ReplyChecks(ReplyTally):
             lag = math.inf
         else:
             lag = await self._allowed_lag()
-        self.check(recording, expected, math.inf if manager_faults and lag else lag)
+        self.check(recording, ledger, math.inf if manager_faults and lag else lag)
 
     async def _allowed_lag(self) -> float:
         """Return how many seconds this manager may trail the leader."""
@@ -209,10 +211,11 @@ class _CallTimes:
 
 
 def _find_defects(
-    replies: Sequence[Reply], times: _CallTimes, expected: ExpectedServices, lag: float
+    replies: Sequence[Reply], times: _CallTimes, ledger: Ledger, lag: float
 ) -> Iterator[tuple[Reply, list[Defect]]]:
     """Check the replies, and yield each with its list of defects."""
     lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
+    records = _RecordChecks(ledger, lag + CLOCK_SLACK)
     retired: set[str] = set()
     purged: set[str] = set()
     interned: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
@@ -227,13 +230,13 @@ def _find_defects(
             continue
         if reply.method in LISTS:
             items = getattr(content, f"{LISTS[reply.method]}s")
-            defects = list(_list_defects(reply.method, items, expected, lag + CLOCK_SLACK))
+            defects = list(records.of_list(reply.method, items))
             listed_keys = {interned.setdefault(key, key) for key in (_key(reply.method, item) for item in items)}
             for item in (item for item in items if not must_stay(item)):
                 (retired if is_revivable(item) else purged).add(_key(reply.method, item))
             lists.setdefault((reply.method, reply.request), []).append((reply, defects, listed_keys))
         elif reply.method in ("GetService", "UpdateService"):
-            yield reply, list(_single_defects(reply, content.service, expected, lag + CLOCK_SLACK))
+            yield reply, list(records.of_single(reply, content.service))
     for (method, _request), versions in lists.items():
         spans: dict[str, tuple[float, float]] = {}
         if math.isfinite(lag) and len(versions) > 1:
@@ -263,58 +266,73 @@ def _key(method: str, item: t.Any) -> str:
     return str(item.id)
 
 
-def _list_defects(method: str, items: Sequence[t.Any], expected: ExpectedServices, lag: float) -> Iterator[Defect]:
-    noun, id_counts = LISTS[method], Counter(item.id for item in items)
-    for item_id, count in id_counts.items():
-        if count > 1:
-            yield Defect(f"repeats a {noun}", f"returned {noun} {item_id} {count} times")
-    if method == "ListContainers":
-        for item in items:
-            service = expected.services.get(item.service_id)
-            if service is not None:
-                inherited = {key: service.fields[key] for key in {"image"} & set(service.fields)}
-                expected_fields = {"service_name": service.name} | inherited
-                yield from _field_defects(f"container {item.id}", item, expected_fields, expected)
-    elif method == "ListServices":
-        for service in expected.services.values():
+class _RecordChecks:
+    """Compares the records in replies with the ledger. A stale one may be ``lag`` seconds old."""
+
+    def __init__(self, ledger: Ledger, lag: float) -> None:
+        self._ledger = ledger
+        self._lag = lag
+        self._defects_by_record: dict[bytes, list[Defect]] = {}  # most records are the same in many replies
+
+    def of_list(self, method: str, items: Sequence[t.Any]) -> Iterator[Defect]:
+        noun, id_counts = LISTS[method], Counter(item.id for item in items)
+        for item_id, count in id_counts.items():
+            if count > 1:
+                repeated = f"the {noun} {item_id}" if item_id else f"a {noun} without an id"
+                yield Defect(f"repeats a {noun}", f"returned {repeated} {count} times in a list of {len(items)}")
+        if method == "ListContainers":
+            yield from filter(None, map(self._of_container, items))
+        if method != "ListServices":
+            return
+        for service in self._ledger.services.values():
             if service.id not in id_counts:
                 detail = f"returned {pluralize(len(items), 'service')} without {service.name}, which was acknowledged"
-                yield Defect("lacks a service", detail, service.acknowledged + lag, service.delete_sent - CLOCK_SLACK)
+                after, before = service.create.applied + self._lag, service.delete_sent - CLOCK_SLACK
+                yield Defect("lacks a service", detail, after, before)
         for item in items:
-            service = expected.services.get(item.id) or expected.by_name.get(item.name)
-            if service is not None:
-                yield from _service_defects(item, service, expected, lag)
+            yield from self._of_service(item)
 
+    def of_single(self, reply: Reply, item: ServiceRecord) -> list[Defect]:
+        request = message(METHODS[reply.method].request).FromString(reply.request)
+        field = "id" if request.id else "name"
+        requested, returned = getattr(request, field), getattr(item, field)
+        if returned != requested:
+            return [
+                Defect("returns another service", f"returned {returned or 'no service'} when asked for {requested}")
+            ]
+        return self._of_service(item)
 
-def _single_defects(reply: Reply, item: ServiceRecord, expected: ExpectedServices, lag: float) -> Iterator[Defect]:
-    request = message(METHODS[reply.method].request).FromString(reply.request)
-    field = "id" if request.id else "name"
-    requested, returned = getattr(request, field), getattr(item, field)
-    if returned != requested:
-        yield Defect("returns another service", f"returned {returned or 'no service'} when asked for {requested}")
-    elif service := expected.services.get(item.id) or expected.by_name.get(item.name):
-        yield from _service_defects(item, service, expected, lag)
+    def _of_container(self, item: t.Any) -> Defect | None:
+        service = self._ledger.services.get(item.service_id)
+        if service is None:
+            return None
+        expected = {"service_name": service.name}
+        if not service.may_have_had(item, "image"):
+            expected["image"] = service.fields_at(math.inf)["image"]
+        if wrong := list(differences(item, expected)):
+            return Defect(f"has a wrong {wrong[0].field} field", f"returned container {item.id} with {describe(wrong)}")
+        return None
 
+    def _of_service(self, item: t.Any) -> list[Defect]:
+        key = item.SerializeToString()
+        if key not in self._defects_by_record:
+            namesake = self._ledger.by_name.get(item.name)
+            service = self._ledger.services.get(item.id) or self._ledger.services.get(namesake.id if namesake else "")
+            self._defects_by_record[key] = list(self._compare(item, service)) if service else []
+        return self._defects_by_record[key]
 
-def _service_defects(item: ServiceRecord, service: Service, expected: ExpectedServices, lag: float) -> Iterator[Defect]:
-    if item.id != service.id:
-        if not service.resent:
-            yield Defect("has a wrong id", f"returned {service.name} with id {item.id!r}, not {service.id!r}")
-        return
-    if service.deleted < math.inf:
-        yield Defect("has a deleted service", f"returned {service.name}, which was deleted", service.deleted + lag)
-    yield from _field_defects(service.name, item, {"name": service.name, **service.fields}, expected)
-
-
-def _field_defects(
-    subject: str, item: t.Any, expected_fields: dict[str, object], expected: ExpectedServices
-) -> Iterator[Defect]:
-    for field, value in expected_fields.items():
-        returned = sorted(item.env) if field == "env" else getattr(item, field)
-        if returned != value:
-            before = expected.updates_began - CLOCK_SLACK if field in EDITABLE else math.inf
-            yield Defect(
-                f"has a wrong {field} field",
-                f"returned {subject} with {field} {returned!r}, not {value!r}",
-                before=before,
-            )
+    def _compare(self, item: ServiceRecord, service: Service) -> Iterator[Defect]:
+        if item.id != service.id:
+            if not service.create.retried:
+                yield Defect("has a wrong id", f"returned {service.name} with id {item.id!r}, not {service.id!r}")
+            return
+        for wrong in service.contradictions(item):
+            after = wrong.after + self._lag if wrong.stale else wrong.after
+            if wrong.race:
+                continue
+            if wrong.differences:
+                kind = f"has a wrong {wrong.differences[0].field.partition('.')[0]} field"
+                detail = f"returned {service.name} with {describe(wrong.differences)}"
+                yield Defect(kind, detail, after, wrong.before - CLOCK_SLACK)
+            else:
+                yield Defect("has a deleted service", f"returned {service.name}, which was deleted", after)

@@ -10,7 +10,7 @@ step. That must wait until then, because a concurrent fault journals the changes
 
 from __future__ import annotations
 
-import contextlib
+import math
 import time
 import typing as t
 
@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.retries import 
 from .container_history import History
 from .events import COMPARED
 from .invariants import MOST_EXAMPLES, extra_containers
+from .ledger import Ledger
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -30,7 +31,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-DELETED = "deleted"  # in place of a field, for a step that deletes its services
+    from .writes import Service
+
 _TIMESTAMPS = ("created_at", "updated_at")
 
 
@@ -51,37 +53,35 @@ class SideEffects(t.TypedDict):
 
 
 class Baseline:
-    """The run's services just before a step writes ``field`` of those with the ids ``written``."""
+    """The run's services just before a step writes to those with the ids ``written``."""
 
-    def __init__(self, services: Sequence[ServiceRecord], written: Collection[str], field: str = "") -> None:
-        self._services, self._written, self._field = services, set(written), field
+    def __init__(self, services: Sequence[ServiceRecord], written: Collection[str]) -> None:
+        self._services = services
+        self._written = sorted(written)
         self.since = time.time()
 
     async def compare(self, leader: Observer, reporter: Reporter) -> None:
-        """List the services again, and journal the differences. Without a list, the step's effects are not judged."""
-        with contextlib.suppress(WarrenError):
+        """List the services again, and journal the changes that no write explains. Without a list, none is judged."""
+        try:
             current_by_id = {service.id: service for service in await Retries(reporter)(leader.services)}
-            deleted_ids = self._written if self._field == DELETED else set()
-            must_remain = [service for service in self._services if service.id not in deleted_ids]
-            changes = {
-                old.id: self._changed_fields(old, current_by_id[old.id])
-                for old in must_remain
-                if old.id in current_by_id
-            }
-            reporter.event(
-                COMPARED,
-                step=reporter.step,
-                since=self.since,
-                ids=sorted(self._written),
-                altered={service_id: fields for service_id, fields in changes.items() if fields},
-                gone=[service.id for service in must_remain if service.id not in current_by_id],
-            )
+        except WarrenError:
+            return
+        known = Ledger.read(reporter.journal.path).services
+        altered, gone = {}, []
+        for old in self._services:
+            if old.id not in known or known[old.id].delete_sent < math.inf:
+                continue
+            if old.id not in current_by_id:
+                gone.append(old.id)
+            elif fields := self._unwritten_changes(known[old.id], old, current_by_id[old.id]):
+                altered[old.id] = fields
+        reporter.event(COMPARED, step=reporter.step, since=self.since, ids=self._written, altered=altered, gone=gone)
 
-    def _changed_fields(self, old: ServiceRecord, new: ServiceRecord) -> list[str]:
-        """Return the changed fields. Those that were unset are ignored, except env, as Warren may fill them in."""
-        names = {"env", *(field.name for field, _value in t.cast("Message", old).ListFields())}
-        names -= {*_TIMESTAMPS, self._field if old.id in self._written else ""}
-        return sorted(name for name in names if getattr(old, name) != getattr(new, name))
+    def _unwritten_changes(self, service: Service, old: ServiceRecord, new: ServiceRecord) -> list[str]:
+        """Fields that were unset are ignored, except env, as Warren may fill them in."""
+        names = {"env", *(field.name for field, _value in t.cast("Message", old).ListFields())} - {*_TIMESTAMPS}
+        changed = sorted(name for name in names if getattr(old, name) != getattr(new, name))
+        return [name for name in changed if all(write.answered < self.since for write in service.writes_of(name))]
 
 
 def by_step(events: Sequence[Mapping[str, t.Any]], nodes: Collection[str] | None) -> dict[str, SideEffects]:

@@ -49,6 +49,10 @@ class NodeRecord(t.Protocol):
     created_at: Timestamp
 
 
+class RestartPolicy(t.Protocol):
+    condition: str
+
+
 class ServiceRecord(t.Protocol):
     """A Service message."""
 
@@ -59,6 +63,7 @@ class ServiceRecord(t.Protocol):
     mode: str
     env: Mapping[str, str]
     command: t.Sequence[str]
+    restart_policy: RestartPolicy
     stop_timeout: int
     created_at: Timestamp
     updated_at: Timestamp

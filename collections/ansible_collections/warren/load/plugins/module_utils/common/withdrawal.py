@@ -68,7 +68,7 @@ async def note(cluster: Cluster, reporter: Reporter) -> None:
 
 
 async def _list_nodes(cluster: Cluster, role: str) -> list[t.Any]:
-    with call_times.recording():  # these calls are not part of the load
+    with call_times.unmeasured():
         return list((await cluster.read("ListNodes", message("ListNodesRequest")(role_filter=role))).nodes)
 
 

@@ -22,6 +22,22 @@ if t.TYPE_CHECKING:
 REPLICATED, GLOBAL = "replicated", "global"
 CAP = "warren_load_create_rate"
 CAPPED = "capped"  # journal event: the create rate was limited by the user's setting, not by Warren
+_MIB = 2**20
+
+
+def limit_fields(variant: int) -> dict[str, t.Any]:
+    """Return resources and a restart policy whose values depend on ``variant``.
+
+    Warren's API and its types agree on no restart condition but this one.
+    """
+    return {
+        "resources": {
+            "cpu_shares": 100 + variant,
+            "memory_bytes": (128 + variant) * _MIB,
+            "memory_reservation_bytes": (16 + variant) * _MIB,
+        },
+        "restart_policy": {"condition": "on-failure", "max_attempts": 10 + variant, "delay_seconds": 1 + variant % 3},
+    }
 
 
 @dataclasses.dataclass(frozen=True)
@@ -30,7 +46,7 @@ class Kind:
 
     A global service has one container on each ready node, and its ``replicas`` is 1. The containers of a ``failing``
     kind are expected to exit. The steps `scale` and `rolling_update` leave a ``bystander`` alone, and the step `delete`
-    deletes a ``temporary`` service.
+    deletes a ``temporary`` service. With ``_limits`` other than 0, a service gets that variant of limit_fields().
     """
 
     image: str
@@ -42,6 +58,7 @@ class Kind:
     failing: bool = False
     bystander: bool = False
     temporary: bool = False
+    _limits: int = 0
 
     def name(self, run_id: str, number: int) -> str:
         """Return the name of the run's service number ``number``, if it is of this kind."""
@@ -51,12 +68,17 @@ class Kind:
         """Return how many containers a service of this kind has on a cluster with ``nodes`` ready workers."""
         return nodes if self.mode == GLOBAL else self.replicas
 
+    def limit_fields(self) -> dict[str, t.Any]:
+        """Return the resources, and for odd variants the restart policy, which need not restart after code 0."""
+        fields = limit_fields(self._limits) if self._limits else {}
+        return {name: value for name, value in fields.items() if name == "resources" or self._limits % 2}
+
     def journaled(self) -> dict[str, t.Any]:
         """Return the fields to record in the journal. Environment values are omitted, since any may be a secret."""
         command = json.loads(masked(json.dumps(self.command)))
         fields = {**dataclasses.asdict(self), "env": sorted(self.env), "command": command}
         # Omit these defaults, so that a workload has the same digest as in the results of earlier releases.
-        omitted = (("mode", REPLICATED), ("failing", False), ("bystander", False), ("temporary", False))
+        omitted = (("mode", REPLICATED), ("failing", False), ("bystander", False), ("temporary", False), ("_limits", 0))
         return {key: value for key, value in fields.items() if (key, value) not in omitted}
 
     def request(self, name: str) -> t.Any:
@@ -68,6 +90,7 @@ class Kind:
             mode=self.mode,
             env=self.env,
             command=self.command,
+            **self.limit_fields(),
         )
 
 

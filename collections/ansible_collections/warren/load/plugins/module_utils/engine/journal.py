@@ -16,7 +16,6 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 BEGINS, ENDED = "phase-begins", "phase-ended"  # the journal events that mark the start and end of a phase
-CANARY = "canary"  # the event for a write around a fault; see canary_writes.py
 # When a fault affects a node, a marker file named "hit-<node>" is created next to the journal.
 FAULT_MARKER_PREFIX = "hit-"
 FAULT_STAYS = "fault-stays"  # marker file, created next to the journal if a fault could not be undone

@@ -72,6 +72,9 @@ _REPLIES = Fields(
         "examples": Items(Leaf()),
     }
 )
+_RACES = Fields(
+    {**dict.fromkeys(("updates", "deletes", "lost", "wrong_replies"), Leaf("1")), "examples": Items(Leaf())}
+)
 _CAPACITY = Fields(
     {
         **dict.fromkeys(("dimension", "summary", "gave_out", "cause", "ended", "capped_by"), Leaf()),
@@ -546,7 +549,11 @@ _AGREEMENT = Fields(
     }
 )
 _DEFECT_SIGNS = Fields(
-    {**dict.fromkeys(("placement", "first_replicas", "commands", "heartbeats"), _COUNTS), "revived": Leaf("records")}
+    {
+        **dict.fromkeys(("placement", "first_replicas", "commands", "heartbeats"), _COUNTS),
+        "revived": Leaf("records"),
+        "races": _RACES,
+    }
 )
 _FAILING = Fields(
     {
@@ -887,6 +894,7 @@ MEASUREMENTS = Fields(
                     {
                         **dict.fromkeys(("creates", "missed", "listed", "lives"), Leaf("creations")),
                         "removed": Leaf(),
+                        "races": _RACES,
                         "replies": _REPLIES,
                     }
                 ),

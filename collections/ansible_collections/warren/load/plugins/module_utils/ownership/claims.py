@@ -34,7 +34,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.common.messages import NodeRecord, ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 
-IMAGE = "warren-load/claim"  # never pulled, because a claim's service has no replicas
+IMAGE = "claim.invalid/warren-load:1"  # never pulled, because a claim's service has no replicas
 DEADLINE = 10.0  # timeout in seconds for creating or deleting a claim, including any leader changes
 RENEWAL_DEADLINE = 3.0  # timeout in seconds for a renewal call; short, because a phase waits for it before ending
 MAX_TIMESTAMP = 1e11  # the largest Unix time accepted in a claim; some platforms cannot format larger ones

@@ -14,6 +14,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
+from ansible_collections.warren.load.plugins.module_utils.api.cluster import require_name
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
@@ -110,8 +111,9 @@ class Load:
 
     def _record_created(self, side: Side, reply: bytes) -> None:
         with blaming(side):
-            service = decode_reply("CreateService", reply).service
-        side.reporter.event("created", service=self._next_service(side)[1], id=service.id, attempts=1)
+            name = self._next_service(side)[1]
+            service = require_name(decode_reply("CreateService", reply).service, name, "CreateService")
+        side.reporter.event("created", service=name, id=service.id, attempts=1)
         side.services.append(service)
 
     async def call_until(self, end: float) -> None:
@@ -225,7 +227,9 @@ class Load:
     async def read_back(self, side: Side) -> None:
         """Read some writes back. A faster side gets more of them, so nothing may be measured meanwhile."""
         if count := self._spec.get("read_back"):
-            self._read_back[side.name] = await read_back.check(side.cluster, side.run_id, side.reporter, count)
+            self._read_back[side.name] = await read_back.check(
+                side.cluster, side.run_id, side.reporter, count, self._spec["seed"]
+            )
 
     async def check(self, side: Side) -> Tree:
         """Check a side's writes, replies and invariants, as far as the round got. Return a step's record of that."""

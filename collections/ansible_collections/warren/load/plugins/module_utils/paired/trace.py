@@ -18,6 +18,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
+from ansible_collections.warren.load.plugins.module_utils.api.cluster import require_name
 
 from .round_load import NEED_CONTAINERS, Load, blaming, delete_request
 from .round_profiler import Profiler
@@ -67,9 +68,10 @@ async def _call(side: Side, load: Load, turns: Turns, methods: list[str], end: f
     kind = load.work.of(1)
     for cycle in itertools.count(1):
         if set(methods) & set(_WRITES):
-            request = kind.request(kind.name(side.run_id, len(side.services) + cycle)).SerializeToString()
+            name = kind.name(side.run_id, len(side.services) + cycle)
             with blaming(side):
-                service = decode_reply("CreateService", await turns.call(side, "CreateService", request)).service
+                reply = await turns.call(side, "CreateService", kind.request(name).SerializeToString())
+                service = require_name(decode_reply("CreateService", reply).service, name, "CreateService")
             await turns.call(side, "DeleteService", delete_request(service))
         for method in (method for method in methods if method not in _WRITES):
             await turns.call(side, method, load.request(method)(side))

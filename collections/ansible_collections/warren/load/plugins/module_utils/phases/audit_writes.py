@@ -11,20 +11,15 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_canary
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.checks.events import intact
+from ansible_collections.warren.load.plugins.module_utils.checks import write_audit
+from ansible_collections.warren.load.plugins.module_utils.checks.events import read_intact
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
+from ansible_collections.warren.load.plugins.module_utils.checks.writes import AMBIGUOUS
 from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists import ConfirmedList
 from ansible_collections.warren.load.plugins.module_utils.common.observing import check_run_id
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import (
-    AMBIGUOUS,
-    audit,
-    measurements,
-    sentences,
-    writes,
-)
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 if t.TYPE_CHECKING:
@@ -50,15 +45,20 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Compare the journal with the leader's service list. Return the ``audit_writes`` module's measurements."""
     damaged = Tally()
-    events = list(journal.read(reporter.run_dir / "journal.jsonl", damaged.callback_for("journal.jsonl")))
-    journaled = {name: write for name, write in writes(events).items() if owning_run(name) == options.run_id}
+    ledger = Ledger(read_intact(reporter.run_dir / "journal.jsonl", damaged))
+
+    def is_of_load(name: str) -> bool:  # the steps that create probes and canaries check those
+        return options.run_id in (run_id_of(name), run_id_of_failing(name))
+
+    journaled = [service for name, service in ledger.by_name.items() if is_of_load(name)]
     if not journaled:
         raise ValueError(
             f"the journal in {reporter.run_dir} has no creates of run {options.run_id}: run the create phase first"
         )
     reporter.progress(0, len(journaled), "writes", f"{len(journaled)} creates to check", now=True)
     # Wait until the last unanswered create can no longer take effect.
-    last_ambiguous_at = max((write.time for write in journaled.values() if write.said == AMBIGUOUS), default=0.0)
+    ambiguous = [service.create for service in journaled if service.create.outcome == AMBIGUOUS]
+    last_ambiguous_at = max((write.last_heard for write in ambiguous), default=0.0)
     await reporter.pause(last_ambiguous_at + SETTLE_SECONDS - time.time())
     # Send a no-op write as a barrier: once it is acknowledged, the leader has applied all earlier writes.
     barrier = message("DeleteServiceRequest")(id=f"barrier-audit-{options.run_id}")
@@ -70,23 +70,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         return list((await retries(lambda: cluster.read("ListServices", manager=answer.manager))).services)
 
     services = await ConfirmedList().read(fetch)
-    run_services = [(service.name, service.id) for service in services if owning_run(service.name) == options.run_id]
-    # The probe step has checked its canaries, and the final checks cover the deletes of the other steps.
-    deleted_ids = {service_id for event in intact(events) if event["event"] == "delete" for service_id in event["ids"]}
-    write_audit = audit(
-        journaled, [service for service in run_services if not run_id_of_canary(service[0])], SETTLE_SECONDS
-    )
-    write_audit = dataclasses.replace(
-        write_audit, lost=[name for name in write_audit.lost if journaled[name].id not in deleted_ids]
-    )
-    reporter.problems.extend(sentences(write_audit))
-    verdict = (
-        "all as acknowledged" if write_audit.kept else f"{measurements(write_audit)['broken']} are not as acknowledged"
-    )
+    listed = [(service.name, service.id) for service in services if is_of_load(service.name)]
+    outcome = write_audit.compare(journaled, listed, SETTLE_SECONDS)
+    reporter.problems.extend(write_audit.sentences(outcome))
+    measured = {"manager": answer.manager, "listed": len(services), **write_audit.measurements(outcome)}
+    verdict = "all as acknowledged" if outcome.kept else f"{measured['broken']} are not as acknowledged"
     reporter.progress(
         len(journaled), len(journaled), "writes", f"{len(journaled)} creates checked, {verdict}", now=True
     )
-    measured = {"manager": answer.manager, "listed": len(services), **measurements(write_audit)}
     if damaged.rows():
         # An unreadable journal line may have recorded a create that was later lost, so mark the count as incomplete.
         broken = {"value": measured["broken"], "unit": "creations", "low": None, "high": None, "n": 1}

@@ -16,7 +16,7 @@ from collections import Counter, defaultdict
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import deleted_services
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import (
     Sizes,
     Slot,
@@ -316,7 +316,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     events = list(journal.read(reporter.journal.path))
     lost = set(lost_writes.lost_creates(events).values()) & awaited.sizes.keys()
     lost_replicas = sum(awaited.sizes.pop(name) or 0 for name in lost)
-    deleted = deleted_services(events)
+    deleted = Ledger(events).deleted()
     for name in deleted.values():
         awaited.sizes.pop(name, None)
     for service in (service for service in services if options.owns(service.name)):

@@ -21,11 +21,11 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     run_id_of_claim,
     run_id_of_node,
 )
-from ansible_collections.warren.load.plugins.module_utils.checks import read_back
+from ansible_collections.warren.load.plugins.module_utils.checks import canaries, read_back
 from ansible_collections.warren.load.plugins.module_utils.checks.container_history import History
 from ansible_collections.warren.load.plugins.module_utils.checks.events import read_intact
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
-from ansible_collections.warren.load.plugins.module_utils.common import canaries, withdrawal
+from ansible_collections.warren.load.plugins.module_utils.common import withdrawal
 from ansible_collections.warren.load.plugins.module_utils.common.container_ids import service_histories
 from ansible_collections.warren.load.plugins.module_utils.common.observing import (
     check_positive,
@@ -106,6 +106,7 @@ class Options:
     _read_back: int = 0
     _own_cluster: bool = False
     _long_list: bool = False
+    _seed: int = 0
 
     def __post_init__(self) -> None:
         check_positive(outstanding=self.outstanding, interval=self.interval)
@@ -129,8 +130,8 @@ class Options:
         return self._read_back if self.one_run and not self.check_mode else 0
 
     @property
-    def canary_options(self) -> dict[str, bool]:
-        return {"own_cluster": self._own_cluster, "long_list": self._long_list}
+    def canary_options(self) -> dict[str, t.Any]:
+        return {"seed": self._seed, "own_cluster": self._own_cluster, "long_list": self._long_list}
 
     def owns(self, name: str) -> bool:
         """Return whether the service or node with this name belongs to a run that is being cleaned up."""
@@ -229,10 +230,10 @@ async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, repor
 async def _prepare_cleanup(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
     """Return a polled Cleanup. Delete leftover canaries first, so that they affect no check or timing."""
     cleanup = await _new_polled_cleanup(cluster, options, reporter)
-    canary_ids = [service.id for service in cleanup.services.values() if run_id_of_canary(service.name)]
-    if not (canary_ids and options.one_run and options.run_id) or options.check_mode:
+    names_by_id = {key: service.name for key, service in cleanup.services.items() if run_id_of_canary(service.name)}
+    if not (names_by_id and options.one_run and options.run_id) or options.check_mode:
         return cleanup
-    await canaries.remove(cluster, options.run_id, reporter, canary_ids)
+    await canaries.remove(cluster, options.run_id, reporter, names_by_id)
     return await _new_polled_cleanup(cluster, options, reporter)
 
 

@@ -13,12 +13,11 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
-from ansible_collections.warren.load.plugins.module_utils.checks.side_effects import DELETED, Baseline
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
+from ansible_collections.warren.load.plugins.module_utils.checks.side_effects import Baseline
 from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, check_positive, check_run_id
 from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watched_records
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 if t.TYPE_CHECKING:
@@ -50,12 +49,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         changes.take(watched_records(await leader.containers(), options.run_id), time.time())
 
     services = [service for service in await retries(leader.services) if run_id_of(service.name) == options.run_id]
-    temporary_ids = ExpectedServices(journal.read(reporter.journal.path)).ids_of(lambda kind: kind.temporary)
+    temporary_ids = Ledger.read(reporter.journal.path).ids_of(lambda kind: kind.temporary)
     ids = [service.id for service in services if service.id in temporary_ids]
     if not ids:
         raise ValueError("the cluster lists no temporary service of the run, so there is nothing to delete")
     await retries(poll)  # so that earlier changes are not blamed on the deletes
-    baseline, began = Baseline(services, ids, DELETED), time.monotonic()
+    baseline, began = Baseline(services, ids), time.monotonic()
     for service_id in ids:
         reporter.event("delete", ids=[service_id])
         request = message("DeleteServiceRequest")(id=service_id)

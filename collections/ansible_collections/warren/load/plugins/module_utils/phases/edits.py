@@ -15,7 +15,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks.events import EDITED
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import USER_TASKS_PHASE
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import USER_TASKS_PHASE
 from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, nanoseconds
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Query, Retries
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import Journal

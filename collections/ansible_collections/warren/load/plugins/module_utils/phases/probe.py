@@ -92,7 +92,7 @@ class Options:
     shares_host_with: list[str] = dataclasses.field(default_factory=list)
     _fault_markers: str | None = None
     _fault_after: float = 0.0
-    _fault_final: bool = False
+    _creates_only: bool = False
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -112,7 +112,7 @@ class Options:
         if not self._fault_markers:
             return None
         markers = Path(self._fault_markers)
-        return WritesAtRisk(cluster, self.run_id, reporter, markers, self._fault_after, final=self._fault_final)
+        return WritesAtRisk(cluster, self.run_id, reporter, markers, self._fault_after, creates_only=self._creates_only)
 
 
 class ManagerConnection:

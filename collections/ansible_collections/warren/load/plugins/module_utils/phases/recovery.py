@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 )
 from ansible_collections.warren.load.plugins.module_utils.checks.events import BACK
 from ansible_collections.warren.load.plugins.module_utils.checks.events import HIT as HIT_EVENT
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import deleted_services
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import (
     Sizes,
     Slot,
@@ -343,7 +343,7 @@ async def _watch(
     started = last_poll_at = time.time()
     longest_gap, poll_count = 0.0, 0
     sizes: Sizes = {}
-    deleted = deleted_services(journal.read(reporter.run_dir / "journal.jsonl"))
+    deleted = Ledger.read(reporter.run_dir / "journal.jsonl").deleted()
     retries = Retries(reporter)
     settled, give_up_reason, connected = False, "", True
     while True:

@@ -11,9 +11,9 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import OutcomeUnknown, Unimplemented, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import SCALE, unsupported_message
+from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import size_of
 from ansible_collections.warren.load.plugins.module_utils.checks.side_effects import Baseline
 from ansible_collections.warren.load.plugins.module_utils.common.observing import (
@@ -24,12 +24,13 @@ from ansible_collections.warren.load.plugins.module_utils.common.observing impor
 )
 from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watched_records
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
-from ansible_collections.warren.load.plugins.module_utils.engine import journal, samples
+from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from .await_pace import STANDSTILL
 from .convergence import Target, availability, by_service, time_to_converge
+from .rollout_writes import RolloutWrites
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -41,7 +42,6 @@ if t.TYPE_CHECKING:
 COLUMNS = ("origin_unix_s", "time_s", "desired", "running", "updated", "stopping", "fewest_of_a_service")
 CONCURRENCY = 16  # maximum number of requests in flight
 POLL_INTERVAL_FACTOR = 10  # the poll interval is at least this multiple of the duration of the last poll
-REQUEST_TIMEOUT = 30.0
 
 
 class Rollout:
@@ -83,7 +83,7 @@ class Rollout:
                 f"run_id: run {self._run_id} has no services on the cluster; create them first, under the same run id"
             )
         self._services = services
-        bystanders = ExpectedServices(journal.read(self._reporter.journal.path)).ids_of(lambda kind: kind.bystander)
+        bystanders = Ledger.read(self._reporter.journal.path).ids_of(lambda kind: kind.bystander)
         if bystanders.issuperset(service.id for service in services):
             raise ValueError("every service of the run is a bystander, so there is nothing to change")
         while True:
@@ -111,13 +111,13 @@ class Rollout:
         """
         for target in targets:
             target.start(self._records[target.id])
-        field = "replicas" if method == SCALE else "image"
-        baseline = Baseline(self._services, [target.id for target in targets], field)
-        self._reporter.event("rollout", replicas={target.id: target.replicas for target in targets})
+        writes = await RolloutWrites.begin(self._cluster, self._reporter, method)
+        baseline = Baseline(self._services, [target.id for target in targets])
+        self._reporter.event("rollout", replicas={target.id: target.replicas for target in targets}, writes_follow=True)
         self._origin, started, self._resolution = time.monotonic(), time.time(), 0.0
         self._busy_at = self._origin
         pending = iter(targets)
-        sending = asyncio.gather(*(self._send(pending, method, request) for _sender in range(CONCURRENCY)))
+        sending = asyncio.gather(*(self._send(pending, writes, request) for _sender in range(CONCURRENCY)))
         try:
             await self._watch(targets, sending, started, stop_timeout)
         finally:
@@ -128,6 +128,7 @@ class Rollout:
         if any(isinstance(error, Unimplemented) for error in self._refused.values()):
             raise ValueError(unsupported_message(method))
         duration = time.monotonic() - self._origin
+        await writes.finish(targets, self._observer)
         await baseline.compare(self._observer, self._reporter)
         return {
             "services": len(targets),
@@ -148,11 +149,13 @@ class Rollout:
             "duration": duration,
         }
 
-    async def _send(self, pending: t.Iterator[Target], method: str, request: Callable[[Target], t.Any]) -> None:
+    async def _send(
+        self, pending: t.Iterator[Target], writes: RolloutWrites, request: Callable[[Target], t.Any]
+    ) -> None:
         for target in pending:
             sent = time.monotonic()
             try:
-                await self._cluster.write(method, request(target), REQUEST_TIMEOUT)
+                await writes.send(target, request(target))
             except OutcomeUnknown as error:
                 # Do not retry a failed request, because a second update would replace the new containers.
                 # Later polls show whether a failed request took effect anyway.
@@ -161,6 +164,7 @@ class Rollout:
                 self._refused[target.id] = error
             else:
                 self._request_times.append(1e3 * (time.monotonic() - sent))
+                await writes.read_back(target)
 
     async def _watch(
         self, targets: Sequence[Target], sending: asyncio.Future[t.Any], started: float, stop_timeout: float

@@ -77,7 +77,8 @@ def choose(
 ) -> list[Victim]:
     """Return one container from each of a few fully running services, on as many of ``nodes`` as possible.
 
-    One belongs to a global service, if there is any. If there are several victims, the last gets SIGTERM.
+    One belongs to a global service, if there is any. If there are several victims, the last gets SIGTERM, and if
+    possible it has no restart condition, which might rule out its replacement.
     """
     records_by_service = by_service(records)
     reachable: dict[str, list[ContainerRecord]] = {}
@@ -96,8 +97,10 @@ def choose(
     def least_hit(service: ServiceRecord) -> ContainerRecord:
         return min(reachable[service.id], key=lambda record: (hits[record.node_id], record.id))
 
-    def rank(service: ServiceRecord) -> tuple[bool, bool, int]:
-        return service is not first_global, size_of(service) is None, hits[least_hit(service).node_id]
+    def rank(service: ServiceRecord) -> tuple[bool, bool, bool, int]:
+        is_last = len(victims) == COUNT - 1
+        may_stay_down = is_last and bool(service.restart_policy.condition)
+        return may_stay_down, service is not first_global, size_of(service) is None, hits[least_hit(service).node_id]
 
     while candidates and len(victims) < COUNT:
         candidates.remove(service := min(candidates, key=rank))

@@ -18,25 +18,20 @@ from collections import deque
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.channel import GRPC_IMPORT_ERROR
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
-from ansible_collections.warren.load.plugins.module_utils.api.errors import (
-    AlreadyExists,
-    NotFound,
-    WarrenError,
-    from_rpc,
-    outcome_is_unknown,
-)
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, from_rpc
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_canary_name
-from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.common import canaries, fault_marks
-from ansible_collections.warren.load.plugins.module_utils.engine import canary_writes
-from ansible_collections.warren.load.plugins.module_utils.engine.canary_writes import (
+from ansible_collections.warren.load.plugins.module_utils.checks import canaries, write_audit
+from ansible_collections.warren.load.plugins.module_utils.checks.canaries import MAX_AT_RISK
+from ansible_collections.warren.load.plugins.module_utils.checks.writer import Writer
+from ansible_collections.warren.load.plugins.module_utils.checks.writes import (
+    ACKNOWLEDGED,
     CREATE,
     DELETE,
-    MAX_CANARIES,
-    CanaryWrite,
+    REFUSED,
+    Service,
 )
-from ansible_collections.warren.load.plugins.module_utils.engine.journal import CANARY, FAULT_OVER
-from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import ACKNOWLEDGED, AMBIGUOUS, REFUSED
+from ansible_collections.warren.load.plugins.module_utils.common import fault_marks
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER
 
 from .audit_writes import LEADER_PATIENCE, SETTLE_SECONDS
 
@@ -62,7 +57,6 @@ RATE_PER_MANAGER, TOTAL_RATE = 50.0, 120.0
 # the slowest, but wait at most this many seconds, so that writes stay at risk.
 MAX_INTERVAL = 0.25
 MIN_AGE = 1.0  # seconds before a canary may be deleted, so that the creates nearest to the fault stay for the check
-SPARE_CANARIES = 20  # a burst of deletes begins this far below MAX_CANARIES, so that the creates go on
 LIST_INTERVAL = 0.25
 MARKER_INTERVAL = 0.05
 PAUSE_AFTER_ERROR = 0.1
@@ -72,19 +66,31 @@ TIMEOUT = 5.0
 class WritesAtRisk:
     """The canaries of one fault step. Its markers are in ``markers``, and it is due ``after`` seconds into the load.
 
-    After a ``final`` fault the only manager stays down, so only the creates can be checked, in its files.
+    With ``creates_only``, no delete is sent, because one can flush the creates that a build acknowledged early.
     """
 
     def __init__(
-        self, cluster: Cluster, run_id: str, reporter: Reporter, markers: Path, after: float, *, final: bool = False
+        self,
+        cluster: Cluster,
+        run_id: str,
+        reporter: Reporter,
+        markers: Path,
+        after: float,
+        *,
+        creates_only: bool = False,
     ) -> None:
-        self._cluster, self._run_id, self._reporter = cluster, run_id, reporter
-        self._markers, self._after, self._final = markers, after, final
-        self._writes: dict[tuple[str, str], CanaryWrite] = {}
+        self._cluster = cluster
+        self._run_id = run_id
+        self._reporter = reporter
+        self._markers = markers
+        # Without deletes the canaries are scarce, so they wait for the marker. A power cut follows it by over a second.
+        self._after = math.inf if creates_only else after
+        self._creates_only = creates_only
+        self._writer = Writer(reporter)
         self._max_existing = 0
         self._durations: dict[tuple[str, str], float] = {}  # of each sender's last write
-        self._unlisted: dict[str, CanaryWrite] = {}  # acknowledged creates that the leader has not listed yet, by id
-        self._deletable: deque[CanaryWrite] = deque()
+        self._unlisted: dict[str, Service] = {}  # acknowledged canaries that the leader has not listed yet, by id
+        self._deletable: deque[Service] = deque()
         self._hit_at = math.inf  # when the fault that the writes are now sent for was injected
         self._sending = asyncio.Event()
 
@@ -96,10 +102,11 @@ class WritesAtRisk:
         """Send writes around each fault that is injected during the block."""
         managers = list(self._cluster.clients)
         interval = max(1 / RATE_PER_MANAGER, len(managers) / TOTAL_RATE)
-        delete = self._make_room if self._final else self._delete
-        senders = [self._repeat(write, name, interval) for write in (self._create, delete) for name in managers]
-        with call_times.recording():  # keeps these calls out of the run's counts
-            tasks = [asyncio.create_task(job) for job in (self._follow_markers(), self._follow_leader(), *senders)]
+        senders = [self._repeat(self._create, name, interval) for name in managers]
+        if not self._creates_only:
+            senders += [self._follow_leader(), *(self._repeat(self._delete, name, interval) for name in managers)]
+        with call_times.recording():  # a fault excuses the refusals
+            tasks = [asyncio.create_task(job) for job in (self._follow_markers(), *senders)]
         try:
             yield
         finally:
@@ -123,7 +130,7 @@ class WritesAtRisk:
             elif self._sending.is_set():
                 self._sending.clear()
                 # This fault may have lost them, so the leader must list them again before the next one.
-                self._unlisted |= {create.id: create for create in self._deletable}
+                self._unlisted |= {canary.id: canary for canary in self._deletable}
                 self._deletable.clear()
             await asyncio.sleep(MARKER_INTERVAL)
 
@@ -134,97 +141,94 @@ class WritesAtRisk:
                 _name, leader = await self._cluster.leader(LIST_INTERVAL)
                 # Taking only those that are nearly old enough makes the list recent when the delete is sent.
                 cutoff = min(time.time(), self._hit_at) - MIN_AGE + 2 * LIST_INTERVAL
-                listed_ids = {service.id for service in (await leader.call("ListServices", timeout=TIMEOUT)).services}
-                for create in sorted(self._unlisted.values(), key=lambda write: write.time):
-                    if create.id in listed_ids and create.time <= cutoff:
-                        self._deletable.append(self._unlisted.pop(create.id))
+                services = (await leader.call("ListServices", timeout=TIMEOUT)).services
+                listed = {(service.id, service.name) for service in services}
+                for canary in sorted(self._unlisted.values(), key=lambda canary: canary.create.answered):
+                    if (canary.id, canary.name) in listed and canary.create.answered <= cutoff:
+                        self._deletable.append(self._unlisted.pop(canary.id))
             await asyncio.sleep(LIST_INTERVAL)
 
     async def _repeat(self, write: Callable[[str], Awaitable[None]], manager: str, interval: float) -> None:
         while await self._sending.wait():
-            next_write_at = time.monotonic() + min(MAX_INTERVAL, max([interval, *self._durations.values()]))
+            # Slow down as the canaries run out, so that the creates last until a fault that comes late.
+            free_share = 1 - self._max_existing / (MAX_AT_RISK + 1) if self._creates_only else 1.0
+            pace = max([interval / free_share, *self._durations.values()])
+            next_write_at = time.monotonic() + min(MAX_INTERVAL, pace)
             await write(manager)
             await asyncio.sleep(next_write_at - time.monotonic())
 
     async def _create(self, manager: str) -> None:
-        if self._max_existing >= MAX_CANARIES:
+        if self._max_existing >= MAX_AT_RISK:
             return
         self._max_existing += 1
         name = new_canary_name(self._run_id)
-        create = await self._send(CREATE, name, "", manager, canaries.create_request(name))
-        if create.outcome == ACKNOWLEDGED:
-            self._unlisted[create.id] = create
-        elif create.outcome == REFUSED:
+        outcome = await self._send(CREATE, name, "", manager)
+        canary = self._writer.ledger.by_name[name]
+        if canary.id:
+            self._unlisted[canary.id] = canary
+        elif outcome == REFUSED:
             self._max_existing -= 1
-
-    async def _make_room(self, manager: str) -> None:
-        """Delete in rare bursts, because a delete can make a build commit the creates that it acknowledged early."""
-        if self._max_existing >= MAX_CANARIES - SPARE_CANARIES:
-            while self.is_sending() and self._can_delete():
-                await self._delete(manager)
-
-    def _can_delete(self) -> bool:
-        return bool(self._deletable) and self._deletable[0].time <= min(time.time(), self._hit_at) - MIN_AGE
 
     async def _delete(self, manager: str) -> None:
-        if not self._can_delete():
+        if not self._deletable or self._deletable[0].create.answered > min(time.time(), self._hit_at) - MIN_AGE:
             return
-        create = self._deletable.popleft()
-        delete = await self._send(
-            DELETE, create.name, create.id, manager, message("DeleteServiceRequest")(id=create.id)
-        )
-        if delete.outcome == ACKNOWLEDGED:
+        canary = self._deletable.popleft()
+        outcome = await self._send(DELETE, canary.name, canary.id, manager)
+        if outcome == ACKNOWLEDGED:
             self._max_existing -= 1
-        elif delete.outcome == REFUSED:
-            self._unlisted[create.id] = create
+        elif outcome == REFUSED:
+            self._unlisted[canary.id] = canary
 
-    async def _send(self, kind: str, name: str, service_id: str, manager: str, request: Message) -> CanaryWrite:
-        """Send one write through ``manager``, journal it before and after, and return it with its outcome."""
+    async def _send(self, kind: str, name: str, service_id: str, manager: str) -> str:
+        """Send one write through ``manager``, and return its outcome."""
 
-        def record(outcome: str) -> CanaryWrite:
-            write = CanaryWrite(self._reporter.step, kind, name, service_id, manager, outcome, round(time.time(), 4))
-            self._writes[kind, name] = write
-            self._reporter.event(CANARY, **write._asdict())
-            return write
-
-        method = "CreateService" if kind == CREATE else "DeleteService"
-        record(AMBIGUOUS)
-        sent = time.monotonic()
-        try:
+        async def call(method: str, request: Message) -> object:
             # Client.call() would take "not found" for an acknowledged delete, but a lagging follower may say that.
-            reply = await self._cluster.clients[manager].raw(method)(request.SerializeToString(), timeout=TIMEOUT)
-            service_id = service_id or decode_reply(method, reply).service.id
-        except (grpc.RpcError, WarrenError) as failure:
-            error = failure if isinstance(failure, WarrenError) else from_rpc(failure, method)
-            # A follower that forwards a write twice reports the effect of its first attempt as an error.
-            unknown = outcome_is_unknown(error) or isinstance(error, (NotFound, AlreadyExists))
-            write = record(AMBIGUOUS if unknown else REFUSED)
-            self._durations[kind, manager] = time.monotonic() - sent
-            await asyncio.sleep(PAUSE_AFTER_ERROR)
-            return write
+            try:
+                reply = await self._cluster.clients[manager].raw(method)(request.SerializeToString(), timeout=TIMEOUT)
+            except grpc.RpcError as error:
+                raise from_rpc(error, method) from error
+            return decode_reply(method, reply)
+
+        sent = time.monotonic()
+        fields = canaries.bare_fields(name) if kind == CREATE else {}
+        reply = await self._writer.send(call, kind, name, fields, service_id, manager)
         self._durations[kind, manager] = time.monotonic() - sent
-        return record(ACKNOWLEDGED)
+        if reply.error:
+            await asyncio.sleep(PAUSE_AFTER_ERROR)
+        return reply.outcome
 
     def acknowledgement_times(self) -> list[float]:
-        return [write.time for write in self._writes.values() if write.outcome == ACKNOWLEDGED]
+        writes = (write for canary in self._writer.ledger.by_name.values() for write in canary.writes)
+        return [round(write.answered, 4) for write in writes if write.outcome == ACKNOWLEDGED]
 
     async def check(self) -> dict[str, object]:
         """Compare the writes with the leader's list, and delete the canaries. Return the counts.
 
         The counts omit ``broken`` if no leader could be reached. The cleanup then deletes the canaries.
         """
-        cluster, reporter, writes = self._cluster, self._reporter, list(self._writes.values())
+        cluster, reporter, by_name = self._cluster, self._reporter, self._writer.ledger.by_name
         episode = fault_marks.read_episode(self._markers)
-        if not writes or reporter.stopped() or (episode and episode.lost >= cluster.managers.keys()):
-            return canary_writes.measurements(writes, None if writes else {})
+        if not by_name:
+            return self._measurements({})
+        if reporter.stopped() or (episode and episode.lost >= cluster.managers.keys()):
+            return self._measurements(None)
         # A manager that was paused or cut off gets the unanswered writes only when the fault ends.
         fault_ended_at = episode.ended if episode and math.isfinite(episode.ended) else 0.0
-        await reporter.pause(max(fault_ended_at, *(write.time for write in writes)) + SETTLE_SECONDS - time.time())
+        last_write_at = max(canary.writes[-1].last_heard for canary in by_name.values())
+        await reporter.pause(max(fault_ended_at, last_write_at) + SETTLE_SECONDS - time.time())
         try:
             await cluster.reconnect(TIMEOUT)
             names_by_id = await canaries.on_leader(cluster, self._run_id, min(LEADER_PATIENCE, reporter.time_left()))
         except WarrenError as error:
             reporter.problems.append(f"the writes around the fault were not checked ({error})")
-            return canary_writes.measurements(writes, None)
+            return self._measurements(None)
         await canaries.remove(cluster, self._run_id, reporter, names_by_id)
-        return canary_writes.measurements(writes, names_by_id)
+        return self._measurements(names_by_id)
+
+    def _measurements(self, names_by_id: dict[str, str] | None) -> dict[str, object]:
+        by_name = self._writer.ledger.by_name
+        if names_by_id is None:
+            return write_audit.of_canaries(by_name.values(), None)
+        listed = [(name, service_id) for service_id, name in names_by_id.items() if name in by_name]
+        return write_audit.of_canaries(by_name.values(), write_audit.compare(by_name.values(), listed, 0.0))

@@ -235,7 +235,8 @@ class Cleanup:
             self.progress()
 
     async def _read(self, observer: Observer) -> None:
-        services = [service for service in await observer.services() if self._options.owns(service.name)]
+        listed = await observer.services()
+        services = [service for service in listed if self._options.owns(service.name)]
         # A stale list still has services that are gone. That is a wrong reply, and not a delete that failed.
         deleted_but_listed = {service.id for service in services} & self._acknowledged - self._confirmed_gone
         self._confirmed_gone |= await lost_writes.find_gone(self._cluster, self._reporter, deleted_but_listed)
@@ -246,7 +247,8 @@ class Cleanup:
         services = [service for service in services if service.id not in self.claims]
         self.services.update((service.id, service) for service in services)
         self.services_left = {service.id for service in services}
-        our_service_ids = self._created_ids | self.services.keys()
+        foreign_ids = {service.id for service in listed if service.name and not self._options.owns(service.name)}
+        our_service_ids = (self._created_ids - foreign_ids) | self.services.keys()
         records, foreign = [], Counter[str]()
         for record in await observer.containers():
             if record.service_id in our_service_ids or self._options.owns(record.service_name):

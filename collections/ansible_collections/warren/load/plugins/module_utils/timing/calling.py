@@ -15,7 +15,6 @@ import itertools
 import math
 import statistics
 import typing as t
-import zlib
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
@@ -27,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     is_transient,
     text_of,
 )
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, seed_of
 from ansible_collections.warren.load.plugins.module_utils.api.timers import periods
 from ansible_collections.warren.load.plugins.module_utils.common.observing import (
     check_positive,
@@ -126,7 +125,7 @@ class CallOptions:
     @property
     def drawn_from(self) -> int:
         """The random seed for the calls' timing and order: ``seed`` if given, else a hash of the run id."""
-        return zlib.crc32(self.run_id.encode()) if self.seed is None else self.seed
+        return seed_of(self.run_id, self.seed)
 
 
 async def find_manager(cluster: Cluster, name: str | None) -> tuple[str, Client]:

@@ -19,7 +19,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, Unreachable, WarrenError, text_of
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, run_id_of_probe
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_foreign, probe_name, run_id_of_probe
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
 from ansible_collections.warren.load.plugins.module_utils.common.container_ids import ContainerRecorder
@@ -162,7 +162,7 @@ class ProbeServices:
         self._pending.clear()
         first_index = len(self._probes)
         probe_limit = first_index + MAX_PROFILING_PROBES
-        with call_times.recording():  # exclude these calls from the run's RPC statistics
+        with call_times.unmeasured():
             polling = asyncio.create_task(self._poll_during_window())
             try:
                 while (
@@ -285,6 +285,9 @@ class ProbeServices:
         return read_seconds
 
     async def _delete_if_placed(self, probe: Probe, records: list[ContainerRecord]) -> None:
+        if any(record.service_name and is_foreign(record.service_name) for record in records):
+            self._pending.remove(probe)  # its id is that of the user's service, so the cleanup deletes it by name
+            return
         self._recorder.take(records)
         if stamps := [nanoseconds(record.created_at) / 1e9 for record in records if record.node_id]:
             probe.placed, probe.polled = min(stamps), time.monotonic()

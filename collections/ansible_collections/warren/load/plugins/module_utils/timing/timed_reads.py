@@ -19,10 +19,9 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks
 from ansible_collections.warren.load.plugins.module_utils.common.observing import LEADER_PATIENCE, most_frequent
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Stalls
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
@@ -143,7 +142,7 @@ class TimedReads:
         if self._checks is None or not self._recording:
             return None
         measured = summarize(self._recording, self._audit.stalls, self._rate, self._skipped)
-        if ExpectedServices(journal.read(self._reporter.journal.path)).faults:
+        if Ledger.read(self._reporter.journal.path).faults:
             for figure in measured["response_time"].values():
                 figure["unjudged"] = "the run injects faults, but the limit is for a run without faults"
         return measured | {"manager": self._manager, "mix": {METHOD: 1}, "replies": self._checks.summary()}

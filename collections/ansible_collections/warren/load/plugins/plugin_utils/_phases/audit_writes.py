@@ -76,5 +76,7 @@ def write_entries(check: Measurements) -> Iterator[Entry]:
         if check.get("resent_doubled"):
             outcome += f", {check['resent_doubled']} duplicated by a retry"
         yield main_fact("Creates", f"{sent_text}: {outcome}")
-    if "undeleted" in canaries:
+    if write_check.met_deletes(check):
         yield main_fact("Deletes", f"{canaries['deletes']} acknowledged: {canaries['undeleted']} lost")
+    elif "lost" in check and check.get("last_second"):
+        yield main_fact("Deletes", "not tested")

@@ -39,7 +39,7 @@ class OutagePolls(FaultPhase):
             arguments |= {
                 "_fault_markers": options["run_dir"] + own_folder,
                 "_fault_after": options["fault"]["after"],
-                "_fault_final": bool(options["fault"].get("final")),
+                "_creates_only": options["step"]["key"] == options.get("first_cut"),
             }
         return arguments
 

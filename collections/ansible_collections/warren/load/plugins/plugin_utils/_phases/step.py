@@ -93,4 +93,5 @@ class Options(RunOptions):  # pylint: disable=duplicate-bases
     phases: list[str]  # all phases of the scenario, in order
     # The next step's phase. It is "" if either this step or the next one runs in parallel with another step.
     followed_by: str
+    first_cut: t.NotRequired[str]  # the key of the `probe` step of the run's first power cut, if it has one
     shared: bool  # whether the step's calls are split among the load generators, if there are several

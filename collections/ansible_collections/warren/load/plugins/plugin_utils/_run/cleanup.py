@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import seed_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.rollout import stop_timeout
 
 from . import after_power_cut, capture_requests, faults
@@ -35,6 +36,7 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
         "_read_back": run.schedule.creates_read_back if state.plan and not faults.still_active(run) else None,
         "_own_cluster": settings["ours"],
         "_long_list": run.schedule.run["long_list"],
+        "_seed": seed_of(run.id, settings["seed"]),
     }
     try:
         if state.plan and not settings["keep"]:

@@ -9,6 +9,7 @@ import contextlib
 import datetime
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import seed_of
 from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
@@ -105,7 +106,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
             "started": state.started,
             "finished": datetime.datetime.now(datetime.UTC).isoformat(),
             "fail_at": settings["fail_at"],
-            "seed": outcome.measurements.get("latency", {}).get("seed", settings["seed"]),
+            "seed": outcome.measurements.get("latency", {}).get("seed", seed_of(run.id, settings["seed"])),
             "fixed": settings["judged_fixed"],
             "keep": settings["keep"],
             "profiling": settings["profile"],

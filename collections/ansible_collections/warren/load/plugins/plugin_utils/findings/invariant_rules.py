@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import LOST_UPDATES
+from ansible_collections.warren.load.plugins.module_utils.checks.writer import RPCS
 from ansible_collections.warren.load.plugins.module_utils.units import (
     all_of,
     number,
@@ -29,7 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
-from ansible_collections.warren.load.plugins.plugin_utils.results.rpcs import GENERATOR
+from ansible_collections.warren.load.plugins.plugin_utils.results.rpcs import CHECKS, GENERATOR
 
 from . import fault_rules
 from .evidence import (
@@ -152,13 +154,37 @@ def writes(evidence: Evidence) -> Iterator[Finding]:
             )
 
 
+def lost_updates(evidence: Evidence) -> Iterator[Finding]:
+    """Show the writes behind the known defect, if it is listed as fixed."""
+    races = evidence.table("defect_signs.races.examples")
+    if races and f"fixed-{LOST_UPDATES.id}" in evidence.missed:
+        note = text_at(evidence.measurements, f"defects.{LOST_UPDATES.id}.note")
+        details = [line for race in races[:1] for line in _describe_race(race)]
+        sentence = f"{note}, such as these two writes to {races[0]['service']}"
+        yield Finding("lost-updates", "problem", sentence, defects=[LOST_UPDATES.id], details=details)
+
+
+def _describe_race(race: Measurements) -> Iterator[str]:
+    def fields_text(fields: Measurements) -> str:
+        env = " ".join(f"{key}={value}" for key, value in sorted(tree_at(fields, "env").items()))
+        return " and ".join(f"{name} {env if name == 'env' else value}" for name, value in fields.items())
+
+    writes = [
+        f"{RPCS[text_at(write, 'kind')]} {fields_text(tree_at(write, 'fields'))}".strip()
+        + f" ({write['outcome']}, {write['sent']} to {write['answered']} ms)"
+        for write in rows_at(race, "writes")
+    ]
+    yield f"{' and '.join(writes)}."
+    yield f"GetService then returned {fields_text(tree_at(race, 'record'))}."
+
+
 def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
     """Report the RPCs that refused calls or were slow, except those that an objective already covers."""
     timed = evidence.timed_methods()
     overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # overload and faults make calls slow
     for row in evidence.table("rpcs.rows"):
         method, from_generator = text_at(row, "method"), row["caller"] == GENERATOR
-        caller = "" if from_generator else " from hollow workers"
+        caller = "" if from_generator else f" from {row['caller']}"
         calls = pluralize(count_at(row, "calls") or 0, "call") + caller
         unreported = from_generator and row["failed"] and not overloaded and method not in (*timed, "CreateService")
         if row["refused"] or unreported:
@@ -179,7 +205,9 @@ def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
         covered = (
             method in timed if from_generator else method == "Heartbeat" and evidence.count("hollow.missed_deadlines")
         )
-        if not covered and (latency_text := _describe_slow_latency(row, tail=not overloaded)):
+        if not (covered or row["caller"] == CHECKS) and (
+            latency_text := _describe_slow_latency(row, tail=not overloaded)
+        ):
             answered = pluralize((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
             sentence = f"{method} took {latency_text} of {answered + caller if row['failed'] else calls}"
             yield Finding(f"rpc-slow-{method}", "warning", sentence, families=("calls", "containers"))

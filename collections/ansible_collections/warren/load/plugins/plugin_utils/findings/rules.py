@@ -124,6 +124,7 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     unreadable_records,
     resource_rules.processes_not_found,
     invariant_rules.writes,
+    invariant_rules.lost_updates,
     invariant_rules.disagreements,
     invariant_rules.lost_workers,
     invariant_rules.harmed_services,

@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up imp
 
 from .excuses import excuse
 from .scores import (
+    CREATES_ONLY,
     FAILED,
     NOT_TESTED,
     PASSED,
@@ -146,6 +147,8 @@ def _reason(
             yield f"There were too few samples to be sure in {all_of(names)}."
     if plan.only:
         yield f"Only the part {plan.only} ran."
+    if any(row.reason == CREATES_ONLY for row in rows):
+        yield "The power cut tested creates, but no deletes."
     if untested := labels(NOT_TESTED):
         yield f"Not tested: {', '.join(untested)}."
     if (ids := untested_ids(plan, parts)) and not plan.only:

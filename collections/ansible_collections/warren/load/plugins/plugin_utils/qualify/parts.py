@@ -61,7 +61,7 @@ MAX_AT_ONCE = 4  # parts side by side. They mostly wait for Warren's timers, so 
 ALONE = (LOAD, LEADER_LOSS, RESTART)
 # The defects that each part can find absent.
 _DEFECTS_BY_PART = {
-    LOAD: (known.PLACEMENT, known.HEARTBEATS, known.RECORDS, known.ORPHANS),
+    LOAD: (known.PLACEMENT, known.HEARTBEATS, known.RECORDS, known.ORPHANS, known.LOST_UPDATES),
     SERVICES: (known.ROLLING_UPDATE, known.FORGOTTEN_CONTAINERS),
     LEADER_LOSS: (known.MANAGER_JOIN, known.FAILOVER),
     OUTAGE: (known.MANAGER_OUTAGE,),
@@ -142,6 +142,7 @@ class Planner:
         services = one_manager if cluster["simulated"] else replicated  # simulated managers that can update cannot join
         if UPDATE in obstacles:
             services = services | {"scenario_file": _scenario_file("services-without-update")}
+        cuts = {"scenario_file": _scenario_file("power-cut-twice")} if _can_restart(cluster) else {}
         settings = {
             LOAD: load,
             SERVICES: services,
@@ -150,7 +151,7 @@ class Planner:
             OUTAGE: one_manager,
             # Restarting the leader would also test the failover.
             RESTART: replicated | {"fault_target": "follower" if self._managers > 1 else "leader"},
-            POWER_CUT: one_manager,
+            POWER_CUT: one_manager | cuts,
         }
         if not self._has_real_workers and self._managers > 1:
             self._common_overrides["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], known.FAILOVER.id]))
@@ -177,7 +178,7 @@ class Planner:
         if cluster["simulated"]:
             yield from ((name, "the simulator stores nothing") for name in (RESTART, POWER_CUT))
             return
-        if known.MANAGER_RESTART.id not in cluster["fixed"]:
+        if not _can_restart(cluster):
             yield RESTART, _not_listed(known.MANAGER_RESTART)
         if obstacle := power_loss.obstacle(cluster):
             yield POWER_CUT, f"it needs {obstacle.need}"
@@ -227,6 +228,10 @@ def _scenario_file(name: str) -> str:
     return str(FILES / "qualify" / f"{name}.yml")
 
 
+def _can_restart(settings: Settings) -> bool:
+    return known.MANAGER_RESTART.id in settings["fixed"]
+
+
 def _not_listed(defect: known.Defect) -> str:
     return f"{defect.id} is not listed as fixed"
 
@@ -253,7 +258,7 @@ def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> st
         LEADER_LOSS: f"kills the leader of {len(settings['manager_hosts'])} managers",
         OUTAGE: "cuts the only manager off",
         RESTART: "restarts a manager on its data",
-        POWER_CUT: "cuts the only manager's power",
+        POWER_CUT: "cuts the only manager's power" + (" twice" if _can_restart(settings) else ""),
     }[name]
 
 

@@ -13,7 +13,14 @@ from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs impor
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, rows_at, value_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    rows_at,
+    text_at,
+    tree_at,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.write_check import met_deletes
 
 from .excuses import TARGETS, Excused
 from .parts import LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER_LOSS, Qualification
@@ -24,12 +31,14 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
     from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 RowState = t.Literal["passed", "failed", "known defect", "not tested"]
 PASSED: t.Final = "passed"
 FAILED: t.Final = "failed"
 KNOWN_DEFECT: t.Final = "known defect"
 NOT_TESTED: t.Final = "not tested"
+CREATES_ONLY = "creates only"
 
 
 class Check(t.NamedTuple):
@@ -65,17 +74,19 @@ DELETES = Check(
     ("delete",),
 )
 WRITES = Check("writes", "Acknowledged writes survive", (LEADER_LOSS, OUTAGE, RESTART), ("lost-writes",))
+RACES = Check("races", "Overlapping writes both take effect", (LOAD, SERVICES), (), (known.LOST_UPDATES,))
 OTHERS = Check("others", "All other checks pass", NAMES, ("process-stability",))
 _RECOVERY = ("writes-recovered", "replicas-missing", "containers-stable")
 CHECKS = (
     REPLIES,
+    RACES,
     Check(
         "scale",
         "Services scale up and down",
         (SERVICES,),
         ("scale-converged",),
         also=("containers-stopped",),
-        steps=("up", "down"),
+        steps=("up", "down", "up_again"),
     ),
     UPDATES,
     DELETES,
@@ -225,9 +236,21 @@ def _score(
     }
     if defects := [name for name in known.DEFECTS if name in part_by_defect]:
         return Score(check, KNOWN_DEFECT, ", ".join(defects), part_by_defect[defects[0]], defects)
+    if check is RACES and not any(_ruled_out(known.LOST_UPDATES, part) for part in check_parts):
+        return Score(check, NOT_TESTED, "no part checked enough overlapping writes", proving_part)
+    if check.id == POWER_CUT and not met_deletes(tree_at(_measurements(proving_part), "audit_writes")):
+        return Score(check, PASSED, CREATES_ONLY, proving_part)
     if check.id == OUTAGE and (reason := outage_too_short(parts)):
         return Score(check, NOT_TESTED, reason, proving_part)
     return Score(check, PASSED, "", proving_part, judgement=target)
+
+
+def _measurements(part: PartResult) -> Measurements:
+    return part.run.document["measurements"] if part.run else {}
+
+
+def _ruled_out(defect: known.Defect, part: PartResult) -> bool:
+    return text_at(_measurements(part), f"defects.{defect.id}.state") == known.ABSENT
 
 
 def outage_too_short(parts: Sequence[PartResult]) -> str:

@@ -42,7 +42,14 @@ def signs(records: Collection[Record]) -> Measurements:
         (tree_at(check, "commands") for check in checks), key=lambda check: count_at(check, "dropped") or 0, default={}
     )
     revived = sum(count_at(record, "rpcs.ListContainers.revived") or 0 for record in records)
-    return (checks[-1] | {"commands": commands} if checks else {}) | ({"revived": revived} if revived else {})
+    combined = checks[-1] | {"commands": commands} if checks else {}
+    if revived:
+        combined["revived"] = revived
+    for record in records:
+        if races := tree_at(record, "measurements.read_back.races"):
+            wrong_replies = count_at(record, "measurements.read_back.replies.wrong") or 0
+            combined["races"] = {**races, "wrong_replies": wrong_replies}
+    return combined
 
 
 def observe(measurements: Measurements, environment: Measurements, marks: Collection[str]) -> dict[str, DefectRow]:

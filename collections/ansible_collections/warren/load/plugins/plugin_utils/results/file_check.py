@@ -11,9 +11,10 @@ from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import deleted_services
-from ansible_collections.warren.load.plugins.module_utils.engine import canary_writes, write_audit
-from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import ACKNOWLEDGED, SHOWN
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_probe
+from ansible_collections.warren.load.plugins.module_utils.checks import write_audit
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
+from ansible_collections.warren.load.plugins.module_utils.checks.write_audit import SHOWN
 from ansible_collections.warren.load.plugins.module_utils.faults.power_cut import LIVE, SURVIVED
 
 from .model import Measurements
@@ -34,27 +35,28 @@ def check(folder: Path, events: Sequence[Mapping[str, t.Any]], probe: str, at_ri
     If the files show any id, they must have every acknowledged create whose delete was not sent. The kernel has had
     time to write the older ids, so the check passes only if one of them was acknowledged since ``at_risk_since``.
     """
-    writes, canaries = write_audit.writes(events).values(), canary_writes.from_journal(events, probe)
-    creates, _deletes, kept_creates = canary_writes.acknowledged(canaries)
-    service_names = {write.id: write.service for write in writes if write.said == ACKNOWLEDGED}
-    searchable_ids = {key for key in (*service_names, *(create.id for create in creates)) if len(key) >= MIN_ID_LENGTH}
-    expected_ids = {*service_names, *(create.id for create in kept_creates)} - deleted_services(events).keys()
+    ledger = Ledger(events)
+    canaries = ledger.canaries(probe)
+    load = [service for name, service in ledger.by_name.items() if not (service.is_canary or run_id_of_probe(name))]
+    expected = [service for service in (*load, *canaries) if service.id and service.must_exist]
+    searchable_ids = {service.id for service in (*load, *canaries) if len(service.id) >= MIN_ID_LENGTH}
     live_ids, surviving_ids = (_ids_in_file(folder / name, searchable_ids) for name in (LIVE, SURVIVED))
-    due_ids = expected_ids & searchable_ids if live_ids | surviving_ids else set()
-    lost_ids = due_ids - surviving_ids
-    tested = bool(lost_ids) or any(create.id in due_ids and create.time >= at_risk_since for create in kept_creates)
-    load: Measurements = {
-        **Counter(write.said for write in writes),
-        "files": {"ids": len(expected_ids), "shown": len(expected_ids & live_ids), "tested": tested},
+    due = {service for service in expected if service.id in searchable_ids} if live_ids | surviving_ids else set()
+    lost = {service for service in due if service.id not in surviving_ids}
+    tested = bool(lost) or any(canary in due and canary.create.answered >= at_risk_since for canary in canaries)
+    shown = sum(service.id in live_ids for service in expected)
+    load_figures: Measurements = {
+        **Counter(service.create.outcome for service in load),
+        "files": {"ids": len(expected), "shown": shown, "tested": tested},
     }
-    canary_figures = canary_writes.measurements(canaries, None)
+    canary_figures = write_audit.of_canaries(canaries, None)
     if not tested:
-        return FileCheck(load, canary_figures)
-    lost_canaries = [create for create in creates if create.id in lost_ids]
-    lost_by = {"lost_by": dict(Counter(create.manager for create in lost_canaries))}
+        return FileCheck(load_figures, canary_figures)
+    lost_canaries = [canary for canary in canaries if canary in lost]
+    canary_figures["lost_by"] = dict(Counter(canary.create.manager for canary in lost_canaries))
     return FileCheck(
-        load | _losses([name for service_id, name in service_names.items() if service_id in lost_ids]),
-        canary_figures | _losses([create.name for create in lost_canaries]) | lost_by,
+        load_figures | _losses([service.name for service in load if service in lost]),
+        canary_figures | _losses([canary.name for canary in lost_canaries]),
     )
 
 

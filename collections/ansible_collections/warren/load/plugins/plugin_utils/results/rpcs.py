@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from .measurement import counts_at, tree_at
 from .model import Measurements
 
-GENERATOR, WORKERS = "generator", "hollow workers"
+GENERATOR, WORKERS, CHECKS = "generator", "hollow workers", "checks"
 
 
 class RpcRow(t.TypedDict):
@@ -42,6 +42,7 @@ def rpc_totals(
     """Return a row for each RPC and caller, and the number of refused calls. Return {} if no call was counted.
 
     With ``strict``, the statuses INTERNAL and UNAVAILABLE also count as refusals, except for transport failures.
+    The checks make their calls outside of faults, so ``strict`` always applies to those.
     """
     callers = {GENERATOR: [tree_at(record, "rpcs") for record in records], WORKERS: [tree_at(hollow, "rpcs")]}
     rows = [row for caller, tables in callers.items() for row in _rows(caller, tables, strict=strict)]
@@ -49,6 +50,10 @@ def rpc_totals(
         # In a run without faults, do not count refused creates here, because another objective already covers them.
         if row["method"] == "CreateService" and not faults:
             row["refused"] = 0
+    of_checks = [
+        {method: tree_at(counts, "checks") for method, counts in table.items()} for table in callers[GENERATOR]
+    ]
+    rows += _rows(CHECKS, t.cast("list[Measurements]", of_checks), strict=True)
     refused_rows = [row for row in rows if row["refused"]]
     refused: Measurements = {"value": sum(row["refused"] for row in refused_rows), "unit": "calls"}
     if refused_rows:

@@ -39,6 +39,8 @@ CROWDED, EVEN = 0.001, 0.01
 # A worker has about nine heartbeats to report a stop, so losing one in ten does not keep a record from being removed.
 MAX_FAILED_HEARTBEATS = 0.1
 MIN_REPORTS = 10
+# v1.6.0 loses one of two updates nearly always, and a delete beside an update in four races of ten.
+MIN_UPDATE_RACES, MIN_DELETE_RACES = 3, 10
 # v1.6.0 replaces a container that exits at once every 15 to 20 s. Any back-off shows within this many replacements.
 # docs/known-defects.md quotes SLOW_CYCLE, because a repair with a shorter back-off is not recognised.
 PROMPT_CYCLE, SLOW_CYCLE, MIN_REPLACEMENTS = 25.0, 35.0, 10
@@ -215,6 +217,19 @@ def _revived_records(run: Run) -> Sighting | None:
     return _share(revived, max(revived, retired), "retired record", "came back")
 
 
+def _lost_updates(run: Run) -> Sighting | None:
+    """Seen if one of two overlapping writes to a canary had no effect. Absent if enough races lost none.
+
+    A manager with stale reads or early replies can look the same.
+    """
+    updates, deletes = run.total("defect_signs.races.updates"), run.total("defect_signs.races.deletes")
+    lost = run.total("defect_signs.races.lost")
+    sighting = _share(lost, max(lost, updates + deletes), "race", "lost a write")
+    if sighting and lost and run.total("defect_signs.races.wrong_replies"):
+        return sighting._replace(doubt="other replies were wrong")
+    return sighting if lost or (updates >= MIN_UPDATE_RACES and deletes >= MIN_DELETE_RACES) else None
+
+
 def _back_off(run: Run) -> Sighting | None:
     """Judge the mean time between two replacements of a failing replica.
 
@@ -384,6 +399,7 @@ RULES: dict[known.Defect, Callable[[Run], Sighting | None]] = {
     known.ORPHANS: _orphans,
     known.RECORDS: _records,
     known.REVIVED_RECORDS: _revived_records,
+    known.LOST_UPDATES: _lost_updates,
     known.REMOVED_NODES: lambda run: _only_seen(run.total("cleanup.stuck"), "record", "stayed on a removed node"),
     known.BACK_OFF: _back_off,
     known.STOP_REPORTS: _stop_reports,

@@ -9,7 +9,7 @@ import typing as t
 from collections import Counter
 from collections.abc import Sequence
 
-from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import SHOWN
+from ansible_collections.warren.load.plugins.module_utils.checks.write_audit import SHOWN
 
 from .measurement import count_at, counts_at, text_at, texts_at, tree_at
 from .model import Measurements
@@ -24,7 +24,7 @@ class AtRisk(t.NamedTuple):
 
     starts: Sequence[float]  # of its faults
     acknowledged_at: Sequence[float]
-    canaries: Measurements  # see module_utils/engine/canary_writes.py
+    canaries: Measurements  # see of_canaries() in module_utils/checks/write_audit.py
 
 
 def combine(load: Measurements | None, faults: Sequence[AtRisk]) -> Measurements:
@@ -55,6 +55,11 @@ def combine(load: Measurements | None, faults: Sequence[AtRisk]) -> Measurements
     if gap and "broken" in combined:
         combined["broken"] = {"value": combined["broken"], "unit": "writes", "complete": False, "coverage": gap}
     return combined
+
+
+def met_deletes(check: Measurements) -> bool:
+    """Return whether a delete was acknowledged around a fault, and was then checked."""
+    return bool(count_at(check, "canaries.deletes")) and "undeleted" in tree_at(check, "canaries")
 
 
 def _totals(parts: Sequence[Measurements], names: Sequence[str]) -> Measurements:

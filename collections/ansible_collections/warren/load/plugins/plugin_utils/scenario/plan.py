@@ -22,8 +22,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
     WORKER_POLL,
 )
+from ansible_collections.warren.load.plugins.module_utils.checks.canaries import MAX_AT_RISK
 from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory import holder
-from ansible_collections.warren.load.plugins.module_utils.engine.canary_writes import MAX_CANARIES
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import samples_needed
 from ansible_collections.warren.load.plugins.module_utils.timing.methods import WRITES, parse_mix
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
@@ -300,7 +300,7 @@ def _describe_canaries(schedule: Schedule) -> str:
     if not schedule.creates_read_back:
         return ""
     text = f"up to {schedule.creates_read_back} services without replicas, updated, read back and deleted"
-    at_risk_text = f"; up to {MAX_CANARIES} at a time through every manager, around each fault on one"
+    at_risk_text = f"; up to {MAX_AT_RISK} at a time through every manager, around each fault on one"
     return text + (at_risk_text if schedule.has_writes_at_risk else "")
 
 

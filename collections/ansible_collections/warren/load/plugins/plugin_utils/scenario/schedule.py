@@ -13,10 +13,12 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.checks import read_back
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.planned_load import Demand
 from ansible_collections.warren.load.plugins.plugin_utils._phases.probe import puts_writes_at_risk
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options, RunOptions, Step
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan
 
 CONTAINER_COUNTS = ("containers", "containers_before", "containers_created")
 
@@ -35,6 +37,7 @@ class Schedule:
     def _options(self, step: Step, *, shared: bool = False) -> Options:
         context = {"step": step, "phases": self.phases, "followed_by": self._next_phases.get(step["key"], "")}
         options = t.cast("Options", {**self.run, **step["settings"], **context, "shared": shared})
+        options["first_cut"] = self._first_cut
         options["containers"] = options["containers"] or options["services"] * options["replicas"]
         # The settings know only the inventory's workers, but global services follow those that are ready.
         extra_nodes = options["ready_workers"] - options["nodes"] if options.get("ready_workers") else 0
@@ -52,6 +55,14 @@ class Schedule:
             for step, following in pairs
             if not (step["companions"] or following["companions"])
         }
+
+    @functools.cached_property
+    def _first_cut(self) -> str:
+        for step in self.steps:
+            fault = t.cast("FaultPlan", step["settings"].get("fault") or self.run["fault"]) if "fault" in step else None
+            if fault and fault["kind"] == POWER_LOSS:
+                return step["fault"]["keys"]["probe"]
+        return ""
 
     def step(self, key: str) -> Step:
         return next(step for step in self.steps if step["key"] == key)

@@ -24,8 +24,8 @@ from ansible_collections.warren.load.plugins.module_utils.spelling import correc
 
 from . import user_yaml
 
-KEYS = tuple(field.name for field in dataclasses.fields(Kind))
-MOST = {"replicas": 10_000, "weight": 1000}
+KEYS = tuple(field.name for field in dataclasses.fields(Kind) if not field.name.startswith("_"))
+MOST = {"replicas": 10_000, "weight": 1000, "_limits": 100}
 MAX_KINDS = 1000
 IMAGE = "docker.io/library/nginx:alpine"
 EXAMPLE = f"{{image: {IMAGE}, replicas: 3}}"
@@ -47,6 +47,7 @@ class _KindArguments(t.TypedDict, total=False):
     failing: bool
     bystander: bool
     temporary: bool
+    _limits: int
 
 
 class ServicesFileError(Exception):
@@ -188,7 +189,7 @@ def _validate_entry(entry: Entry, path: str) -> _KindArguments:
                     "the key `name` is not allowed: the run names its services itself so that the cleanup can find "
                     "them; remove the key."
                 )
-            if key not in KEYS:
+            if key not in (*KEYS, "_limits"):
                 suggestion = correction(key.lower(), KEYS)
                 hint = f"did you mean {suggestion}?" if suggestion else f"the valid keys are {', '.join(KEYS)}."
                 raise ValueError(f"there is no key {_describe(key)}: {hint}")

@@ -375,7 +375,7 @@ argument_specs:
         type: raw
       warren_load_seed:
         description: >-
-          Random seed for the times of the calls, by default new for each run. The results record it. Integer, 0 to
+          Random seed for the times of the calls and the canaries' writes, by default new for each run. The results record it. Integer, 0 to
           4294967295.
         type: raw
       # Permissions
@@ -609,8 +609,9 @@ argument_specs:
         description: >-
           Known defects that the simulator and the hollow workers stop imitating. For a real build, use C(warren_load_fixed).
           In the simulator, V(orphans) stops the containers of deleted services, V(records) removes their records, V(placement)
-          spreads replicas, V(register-crash) survives a malformed registration, and V(rolling-update) waits for each
-          replacement. In hollow workers, V(reply-size), V(stop-reports), V(reconnect) and V(failover). List, or separated by commas.
+          spreads replicas, V(lost-updates) serializes the writes to a service, V(register-crash) survives a malformed
+          registration, and V(rolling-update) waits for each replacement.
+          In hollow workers, V(reply-size), V(stop-reports), V(reconnect) and V(failover). List, or separated by commas.
         type: raw
       warren_load_defects:
         description: >-

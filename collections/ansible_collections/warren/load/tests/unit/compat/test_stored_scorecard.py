@@ -4,6 +4,7 @@
 """A scorecard of Warren v1.6.0, as a release wrote it, gives the same rows when it is resumed."""
 
 import hashlib
+import json
 import shutil
 from unittest.mock import Mock
 
@@ -36,9 +37,10 @@ def series(stored, tmp_path, monkeypatch):
     folder = shutil.copytree(stored, tmp_path / "results" / stored.name, ignore=shutil.ignore_patterns(*REPORTS))
     (tmp_path / "warren").write_bytes(PROGRAM)
     record = folder / "series.json"
-    digest = read_json(record)["identity"]["the content of warren_load_binary"]
-    text = record.read_text().replace(digest, hashlib.sha256(PROGRAM).hexdigest())
-    record.write_text(text.replace("/var/lib/warren-load", str(tmp_path / "state")))
+    saved = read_json(record)
+    saved["identity"]["the content of warren_load_binary"] = hashlib.sha256(PROGRAM).hexdigest()
+    saved["identity"]["warren_load_state_dir"] = str(tmp_path / "state")
+    record.write_text(json.dumps(saved))
     return folder
 
 
@@ -53,5 +55,9 @@ def test_resuming_it_starts_no_part_and_gives_the_same_rows(series, stored, tmp_
 
     assert act(_series, variables, kind="qualify")["green"]
     summary, stored_summary = (read_json(folder / "summary.json") for folder in (series, stored))
-    assert {key: summary[key] for key in stored_summary} == stored_summary
-    assert outcomes(series) == outcomes(stored)
+    for key in ("verdict", "green", "known_defects", "warnings", "parts"):
+        assert key not in stored_summary or summary[key] == stored_summary[key]
+    states = {row["id"]: row["state"] for row in summary["rows"]}
+    assert {row["id"]: row["state"] for row in stored_summary["rows"]}.items() <= states.items()
+    assert states["races"] == "not tested"
+    assert set(outcomes(stored)) <= set(outcomes(series))

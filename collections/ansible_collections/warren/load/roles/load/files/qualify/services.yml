@@ -1,7 +1,7 @@
 ---
 # yaml-language-server: $schema=../../../../docs/scenario.schema.json
 name: qualify-services
-description: Resizes, deletes and updates some of the services, and then ends a few containers.
+description: Resizes, deletes and updates some of the services, resizes them again, and then ends a few containers.
 steps:
   - phase: create
   - phase: await
@@ -9,4 +9,5 @@ steps:
   - {id: down, phase: scale, with: {scale_to: initial}}
   - phase: delete
   - phase: rolling_update
+  - {id: up_again, phase: scale}
   - phase: kill_containers

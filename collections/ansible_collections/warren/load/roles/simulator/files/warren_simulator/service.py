@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import hashlib
 import re
 import secrets as random_bytes
@@ -18,6 +19,7 @@ import grpc
 import grpc.aio
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import LOST_UPDATES
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, SERVICE, message
 
 from .raft import CommitError
@@ -32,6 +34,7 @@ MAX_STATES_PER_ENTRY = 400  # maximum container states per Raft log entry
 HEALTHY_GRACE = 30.0  # seconds before the first health check of a new version
 HEALTHY_DEADLINE = 300.0  # seconds that Warren's deployer waits for a new version to become healthy
 NO_SPACE = "no space left on device"  # the error text with which simulated bugs reject a write
+RACE_WINDOW = 0.002  # seconds between the read and the commit of a change, in which Warren's other writes get lost
 REAPPEAR_DELAY = 1.0  # seconds until the simulated bug `undead` brings a deleted service back
 
 
@@ -61,6 +64,7 @@ class Service:
         self.noun = "task" if manager.dialect is Dialect.TASKS else "container"
         self.creates = self.updates = self.deletes = self.delete_calls = self.lists = self.heartbeats = 0
         self._lock = asyncio.Lock()  # blocks ListServices in the simulated bugs `list-lock` and `delete-lock`
+        self._service_lock = asyncio.Lock()
         self._undead: set[str] = set()
         self._background: set[asyncio.Task[None]] = set()
 
@@ -241,7 +245,15 @@ class Service:
             self.manager.metrics.observe("warren_service_create_duration_seconds", time.perf_counter() - start)
         return wrap_as_field_one(encoded)
 
+    def _service_turn(self) -> contextlib.AbstractAsyncContextManager[None]:
+        """Warren reads, changes and commits a service without a lock, unless `lost-updates` is repaired."""
+        return self._service_lock if LOST_UPDATES.id in self.manager.defects.repairs else contextlib.nullcontext()
+
     async def update_service(self, request: t.Any) -> bytes:
+        async with self._service_turn():
+            return await self._update_service(request)
+
+    async def _update_service(self, request: t.Any) -> bytes:
         start = time.perf_counter()
         try:
             self._require_leader()
@@ -256,6 +268,8 @@ class Service:
             if request.env:
                 service.env.clear()
                 service.env.update(request.env)
+            if service != self.store.services.get(request.id):
+                await asyncio.sleep(RACE_WINDOW)
             set_time(service.updated_at, time.time_ns())
             encoded = service.SerializeToString()
             await self._commit(("put", "services", encoded), "update service")
@@ -274,7 +288,8 @@ class Service:
             if self.manager.defects.triggers("lost-delete", self.delete_calls):
                 return _status_response("ok")
             service = self.store.services.get(request.id)
-            await self._commit(("delete", "services", request.id), "delete service")
+            async with self._service_turn():
+                await self._commit(("delete", "services", request.id), "delete service")
             if service is not None:
                 self.manager.leaks.on_service_deleted()
                 self._maybe_resurrect(service)

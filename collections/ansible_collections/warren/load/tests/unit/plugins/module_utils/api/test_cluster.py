@@ -12,6 +12,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api import cluster as cluster_module
 from ansible_collections.warren.load.plugins.module_utils.api.channel import Security
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Created, Manager
@@ -282,9 +283,26 @@ def test_a_name_that_is_taken_is_looked_up(status: str) -> None:
     async def scenario(cluster: Cluster, _follower: ScriptedManager, leader: ScriptedManager) -> None:
         leader.handlers["CreateService"] = _refuse("taken", "ALREADY_EXISTS")
         if status == "found":
-            leader.handlers["GetService"] = lambda _request: message("GetServiceResponse")(service={"id": "9"})
+            leader.handlers["GetService"] = lambda _request: message("GetServiceResponse")(
+                service={"id": "9", "name": "x"}
+            )
         assert (await cluster.create_service(_request())).status == status
         assert _count(leader, "CreateService") == 1
+
+    _two_managers(scenario)
+
+
+@pytest.mark.parametrize(("looked_up", "status", "service_id"), [("x", "found", "9"), ("shop", "ambiguous", None)])
+def test_an_id_that_comes_with_another_name_is_not_taken(looked_up: str, status: str, service_id: str | None) -> None:
+    async def scenario(cluster: Cluster, _follower: ScriptedManager, leader: ScriptedManager) -> None:
+        shop = {"id": "1", "name": "shop"}
+        leader.handlers["CreateService"] = lambda _request: message("CreateServiceResponse")(service=shop)
+        record = {"id": "9", "name": looked_up}
+        leader.handlers["GetService"] = lambda _request: message("GetServiceResponse")(service=record)
+        with call_times.recording() as calls:
+            created = await cluster.create_service(_request())
+        assert (created.status, created.service and created.service.id) == (status, service_id)
+        assert calls.counts()["CreateService"]["wrong"] == {"CreateService returned shop instead of x": 1}
 
     _two_managers(scenario)
 

@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.checks import container_history, expected_services
+from ansible_collections.warren.load.plugins.module_utils.checks import container_history, ledger
 from ansible_collections.warren.load.plugins.module_utils.checks.events import intact
 from ansible_collections.warren.load.plugins.module_utils.phases import create, hold, settle
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
@@ -33,7 +33,7 @@ EVENTS = [
     ]
 ]
 LATER = [{**EVENTS[1], "service": "b"}, {**EVENTS[2], "service": "b", "id": "b"}]
-REPLAYS = [container_history.History, expected_services.ExpectedServices]
+REPLAYS = [container_history.History, ledger.Ledger]
 
 
 @pytest.mark.parametrize("replay", REPLAYS)
@@ -43,7 +43,7 @@ def test_a_programming_error_is_not_swallowed(monkeypatch, replay, error):
         raise error
 
     monkeypatch.setattr(container_history, "Service", broken)
-    monkeypatch.setattr(expected_services, "Service", broken)
+    monkeypatch.setattr(ledger, "Service", broken)
     with pytest.raises(error):
         replay(EVENTS)
 

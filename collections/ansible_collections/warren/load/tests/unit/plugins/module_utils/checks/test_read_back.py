@@ -4,6 +4,9 @@
 from __future__ import annotations
 
 import asyncio
+import itertools
+import re
+from collections import Counter, defaultdict
 
 import pytest
 
@@ -13,6 +16,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import n
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
+from ansible_collections.warren.load.plugins.plugin_utils.results.defects import observe, signs
+from ansible_collections.warren.load.plugins.plugin_utils.results.rpcs import rpc_totals
 from ansible_collections.warren.load.tests.support import replicated_warren
 from ansible_collections.warren.load.tests.support.replicated_warren import Managers, status
 from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
@@ -41,7 +46,9 @@ def clean_up(tmp_path, monkeypatch):
                 client.dialect = dialect
             with Reporter(tmp_path, "cleanup", 120, stop) as reporter, call_times.recording() as calls:
                 found = await cleanup.run(cluster, cleanup.Options(RUN_ID, **{"_read_back": 200} | options), reporter)
-            assert "CreateService" not in calls.counts()
+            assert not calls.counts().get("CreateService", {}).get("answered")
+            found["refused"] = rpc_totals([{"rpcs": calls.counts()}], {})["refused"]["value"]
+            found["defect"] = observe({"defect_signs": signs([{"measurements": found}])}, {}, [])["lost-updates"]
             return found, reporter.problems
 
         return loop.run(main)
@@ -79,14 +86,55 @@ def test_a_miss_is_wrong_unless_a_balancer_may_have_asked_a_follower(clean_up, c
     assert (len(problems), managers.services) == (0 if wrong else 1, {})
 
 
-def test_a_miss_is_not_wrong_if_the_leader_changed(clean_up):
-    class Deposed(AnswersFirst):
-        def apply(self, service_id, service):
-            super().apply(service_id, service)
-            self.leader = "m2"
+class Deposed(Managers):
+    """Another manager becomes the leader at the first delete, and the old one stops applying updates."""
 
-    found = clean_up(Deposed())[0]["read_back"]
-    assert (found["missed"], found["replies"]["wrong"]) == (20, 0)
+    def __init__(self):
+        super().__init__()
+        self.frozen = None
+
+    async def answer(self, manager, method, request):
+        if method == "DeleteService" and self.frozen is None:
+            self.leader, self.frozen = "m2", dict(self.services)
+        if method == "GetService" and manager == "m1" and request.id in (self.frozen or ()):
+            return {"service": self.frozen[request.id]}
+        return await super().answer(manager, method, request)
+
+
+def test_an_election_excuses_stale_replies_and_the_check_is_repeated(clean_up):
+    found, problems = clean_up(Deposed(), _read_back=12)
+    replies = found["read_back"]["replies"]
+    assert (replies["wrong"], replies["lag_allowed"], found["read_back"]["lives"], problems) == (0, 0.0, 12, [])
+    assert replies["checked"] < replies["answered"]
+
+
+@pytest.mark.parametrize("endpoint", [None, "127.0.0.9:80"])
+def test_neither_an_election_nor_a_balancer_excuses_a_record_that_no_write_produced(clean_up, endpoint):
+    class Dropping(Deposed):
+        def apply(self, service_id, service):
+            is_first_leader = service and self.leader == "m1"
+            super().apply(service_id, without(service, "resources") if is_first_leader else service)
+
+    assert clean_up(Dropping(), endpoint, _read_back=12)[0]["read_back"]["replies"]["wrong"] >= 12
+
+
+SHOP = {"id": "shop", "name": "shop", "image": "shop:1", "env": {"PASSWORD": "secret"}}
+
+
+@pytest.mark.parametrize("mixed_up", [SHOP, {"id": "shop"}])
+def test_a_service_of_the_user_that_a_create_returns_is_left_alone(clean_up, mixed_up):
+    class Confused(Managers):
+        async def answer(self, manager, method, request):
+            reply = await super().answer(manager, method, request)
+            is_mixed_up = method == "CreateService" and reply["service"]["id"] == "s3"
+            return {"service": reply["service"] | mixed_up} if is_mixed_up else reply
+
+    managers = Confused()
+    managers.apply("shop", SHOP)
+    replies = clean_up(managers, _read_back=12)[0]["read_back"]["replies"]
+    assert managers.services == {"shop": SHOP}
+    assert replies["wrong"] > 0
+    assert "secret" not in str(replies)
 
 
 def test_a_slow_manager_gets_fewer_creates(clean_up):
@@ -172,47 +220,177 @@ def without(service, *names):
     return {name: value for name, value in service.items() if name not in names}
 
 
+def resetting_the_image(old, new):
+    is_env_update = old and old["env"] != new["env"]
+    return new | {"image": re.sub("v.$", "v0", new["image"])} if is_env_update else new
+
+
 @pytest.mark.parametrize(
     ("mistaken", "example"),
     [
-        (
-            StaleCache,
-            "After UpdateService of the image of a canary, GetService returned image 'warren-load/canary:0' instead of "
-            "'warren-load/canary:0-next'",
-        ),
-        (StaleNames, "After UpdateService of the image of a canary, GetService by name returned image"),
-        (DeletesLater, "After DeleteService of a canary, GetService still found it"),
+        (StaleCache, r"After an update of the \w+ of wl-.*, GetService returned (image|env)\S* .* instead of"),
+        (StaleNames, "After an update of the .*, GetService by name returned"),
+        (DeletesLater, "After DeleteService of wl-.*, GetService still found it"),
         (
             storing(lambda _old, new: without(new, "resources", "health_check", "ports")),
-            "After CreateService of a canary, GetService returned resources.cpu_shares 0 instead of 100, and also a "
-            "wrong health_check, ports",
+            r"After CreateService of .*, GetService returned resources.cpu_shares 0 instead of 1\d\d, and "
+            "health_check.type 0 instead of 2, and ports.length 0 instead of 2",
         ),
         (
             storing(lambda old, new: without(new, "env") if old and old["image"] != new["image"] else new),
-            "After UpdateService of the image of a canary, GetService returned env.KEPT unset instead of 'n=0'",
+            r"After an update of the image of .*, GetService returned env.\w+ unset instead of",
         ),
         (
             storing(lambda old, new: new | {"env": {**old["env"], **new["env"]}} if old else new),
-            "After UpdateService of the env of a canary, GetService returned env.REMOVED '",
+            r"After an update of the env of .*, GetService returned env.REMOVED '\d+' instead of unset",
         ),
+        (storing(resetting_the_image), "After an update of the env of .*, GetService returned image .*v0' instead of"),
         (
             storing(lambda _old, new: new | {"env": {**new["env"], "PASSWORD": "of another service"}}),
-            "After CreateService of a canary, GetService returned env.PASSWORD '…' instead of unset",
+            "After CreateService of .*, GetService returned env.PASSWORD set instead of unset",
         ),
-        (
-            listing(lambda services: services[:10]),
-            "After CreateService of a canary, ListServices, with 10 services, did not find it",
-        ),
+        (listing(lambda services: services[:10]), ".*, ListServices, with 10 services, did not find it"),
         (
             listing(lambda services: [without(service, "networks") for service in services]),
-            "After CreateService of a canary, ListServices, with 12 services, returned networks [] instead of",
+            r"After CreateService of .*, ListServices, with 12 services, returned networks \[\] instead of",
         ),
     ],
 )
 def test_a_reply_that_contradicts_a_write_is_wrong(clean_up, mistaken, example):
-    replies = clean_up(mistaken(), _read_back=12, _own_cluster=True, discard=True)[0]["read_back"]["replies"]
-    assert replies["wrong"] > 0
-    assert replies["examples"][0].startswith(example)
+    found = clean_up(mistaken(), _read_back=12, _own_cluster=True, discard=True)[0]
+    assert any(re.match(example, text) for text in found["read_back"]["replies"]["examples"])
+    assert found["defect"]["state"] != "seen"
+
+
+def test_ports_and_networks_may_be_in_any_order(clean_up):
+    managers = storing(lambda _old, new: new | {name: list(new[name])[::-1] for name in ("ports", "networks")})()
+    assert clean_up(managers, _read_back=12, _own_cluster=True)[0]["read_back"]["replies"]["wrong"] == 0
+
+
+class Recording(Managers):
+    def __init__(self):
+        super().__init__()
+        self.calls = Counter()
+        self.creates = []
+        self.changes = defaultdict(list)
+
+    async def answer(self, manager, method, request):
+        self.calls[method] += 1
+        if method == "CreateService":
+            self.creates.append(request)
+            self.changes[request.name].append("create")
+        elif method == "UpdateService" and request.id in self.services:
+            self.changes[self.services[request.id]["name"]].append("image" if request.image else "env")
+        return await super().answer(manager, method, request)
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_every_kind_of_write_follows_every_other_even_with_few_canaries(clean_up, seed):
+    managers = Recording()
+    clean_up(managers, _read_back=3, _seed=seed)
+    pairs = {pair for changes in managers.changes.values() for pair in itertools.pairwise(changes[1:4])}
+    assert pairs == set(itertools.permutations(["create", "image", "env"], 2))
+
+
+def test_the_seed_decides_the_histories(clean_up):
+    def histories(seed):
+        managers = Recording()
+        clean_up(managers, _read_back=12, _seed=seed)
+        return list(managers.changes.values())
+
+    assert histories(1) == histories(1) != histories(2)
+
+
+def test_canaries_are_valid_partly_equal_and_take_at_most_18_calls(clean_up, monkeypatch):
+    monkeypatch.setattr(replicated_warren, "COMMIT", 0.001)
+    managers = Recording()
+    assert clean_up(managers, _own_cluster=True)[0]["read_back"]["lives"] == 200
+    assert managers.calls.total() <= 18 * 200
+    assert {request.restart_policy.condition for request in managers.creates} == {"on-failure"}
+    assert all(request.image.partition("/")[0].endswith(".invalid") for request in managers.creates)
+    images = Counter(request.image for request in managers.creates[:200])
+    assert 20 < max(images.values()) < len(images)
+
+
+class Locked(Managers):
+    """Writes to one service take turns. With ``code``, the second is refused instead."""
+
+    def __init__(self, code=""):
+        super().__init__()
+        self.code = code
+        self.locks = defaultdict(asyncio.Lock)
+
+    async def answer(self, manager, method, request):
+        if method not in ("UpdateService", "DeleteService"):
+            return await super().answer(manager, method, request)
+        if self.code and self.locks[request.id].locked():
+            raise status(self.code, "conflict")
+        async with self.locks[request.id]:
+            return await super().answer(manager, method, request)
+
+
+class LockedUpdates(Locked):
+    async def answer(self, manager, method, request):
+        return await (Managers if method == "DeleteService" else Locked).answer(self, manager, method, request)
+
+
+@pytest.mark.parametrize("code", ["", "ABORTED", "FAILED_PRECONDITION", "UNKNOWN"])
+def test_a_build_may_serialize_overlapping_writes_or_refuse_one(clean_up, code):
+    found, problems = clean_up(Locked(code), _read_back=20)
+    assert (found["defect"]["state"], found["defect"]["of"]) == ("absent", 15)
+    assert (found["read_back"]["replies"]["wrong"], found["refused"], problems) == (0, 0, [])
+
+
+@pytest.mark.parametrize(("build", "lost_kinds"), [(Managers, 2), (LockedUpdates, 1)])
+def test_a_lost_update_is_the_known_defect_and_its_service_is_deleted_again(clean_up, build, lost_kinds):
+    managers = build()
+    found, problems = clean_up(managers, _read_back=20)
+    assert (found["defect"]["state"], found["read_back"]["replies"]["wrong"], problems) == ("seen", 0, [])
+    assert (found["read_back"]["lives"], managers.services) == (20, {})
+    examples = found["read_back"]["races"]["examples"]
+    assert len(examples) == lost_kinds
+    assert all(len(example["writes"]) == 2 and example["record"]["image"] for example in examples)
+
+
+def test_the_defect_does_not_excuse_the_loss_of_both_writes(clean_up):
+    class LosingBoth(Managers):
+        def __init__(self):
+            super().__init__()
+            self.writers = Counter()
+            self.collided = set()
+
+        async def write(self, manager, service_id, service):
+            self.writers[service_id] += 1
+            await asyncio.sleep(0.01)
+            if self.writers[service_id] > 1:
+                self.collided.add(service_id)
+            self.writers[service_id] -= 1
+            if service_id not in self.collided:
+                self.apply(service_id, service)
+            elif not self.writers[service_id]:
+                self.collided.remove(service_id)
+
+    found = clean_up(LosingBoth(), _read_back=20)[0]["read_back"]
+    assert (found["races"]["lost"], found["replies"]["wrong"] >= 15) == (0, True)
+
+
+def test_a_build_may_not_refuse_both_of_two_overlapping_writes(clean_up):
+    class RefusingBoth(Managers):
+        def __init__(self):
+            super().__init__()
+            self.writers = Counter()
+
+        async def write(self, manager, service_id, service):
+            self.writers[service_id] += 1
+            await asyncio.sleep(0.01)
+            is_contended = self.writers[service_id] > 1
+            await asyncio.sleep(0.01)
+            self.writers[service_id] -= 1
+            if is_contended:
+                raise status("UNKNOWN", "conflict")
+            self.apply(service_id, service)
+
+    assert clean_up(RefusingBoth(), _read_back=20)[0]["refused"] == 15
 
 
 def test_fields_that_were_not_sent_may_have_any_value(clean_up):
@@ -238,19 +416,32 @@ def test_a_canary_has_only_the_fields_that_the_cluster_can_take(clean_up, dialec
     assert {(service["replicas"], service["mode"]) for service in stored} == {(0, "replicated")}
 
 
-@pytest.mark.parametrize(("code", "lives"), [("UNKNOWN", 0), ("UNIMPLEMENTED", 12)])
-def test_refused_updates_are_no_evidence_unless_the_api_has_none(clean_up, code, lives):
-    class Refusing(Managers):
+@pytest.mark.parametrize("code", ["UNKNOWN", "INTERNAL", "UNIMPLEMENTED"])
+@pytest.mark.parametrize("refused", ["CreateService", "UpdateService", "GetService", "DeleteService"])
+def test_a_refused_call_counts_even_if_other_canaries_finish(clean_up, refused, code):
+    class Refusing(Locked):
+        calls = 0
+
         async def answer(self, manager, method, request):
-            if method == "UpdateService":
+            self.calls += method == refused
+            if method == refused and self.calls in (2, 3):
                 raise status(code, "no")
             return await super().answer(manager, method, request)
 
+    found, _problems = clean_up(Refusing(), _read_back=12)
+    assert (found["refused"], found["read_back"]["lives"], found["read_back"]["replies"]["wrong"]) == (2, 10, 0)
+
+
+def test_refused_updates_are_no_evidence(clean_up):
+    class Refusing(Managers):
+        async def answer(self, manager, method, request):
+            if method == "UpdateService":
+                raise status("UNKNOWN", "no")
+            return await super().answer(manager, method, request)
+
     found, problems = clean_up(Refusing(), _read_back=12)
-    assert (found["read_back"]["lives"], found["read_back"]["replies"]["wrong"]) == (lives, 0)
-    assert problems == (
-        [] if lives else ["no canary was read back after each of its writes (UpdateService: no (UNKNOWN))"]
-    )
+    assert found["read_back"]["lives"] == 0
+    assert problems == ["no canary was read back after each of its writes (UpdateService: no (UNKNOWN))"]
 
 
 @pytest.mark.parametrize(("commit", "listed"), [(0.1, 300), (2.0, 180)])

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
-from ansible_collections.warren.load.plugins.module_utils.checks.expected_services import ExpectedServices
+from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplyChecks, ReplyTally
 from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists import ConfirmedList
 from ansible_collections.warren.load.plugins.module_utils.engine import loop, reply_store
@@ -50,7 +50,7 @@ def checked(method, answers, lag=0.0, events=tuple(JOURNAL), request=b""):
         recording.add(index, sent, sent, sent + 0.1)
         recording.replies.keep(index, call(method, reply, request))
     checks = ReplyTally()
-    checks.check(recording, ExpectedServices(events), lag)
+    checks.check(recording, Ledger(events), lag)
     assert checks.summary()["wrong"] == recording.failed
     return [row[3].removeprefix(f"wrong reply: {method} ") for row in recording.rows()]
 
@@ -87,10 +87,44 @@ def test_equal_replies_are_judged_each_at_its_own_time():
     assert checked("ListServices", dict.fromkeys((5, 20, 40), b"")) == ["", "lacks a service", ""]
 
 
-def test_fields_may_change_once_an_update_has_begun():
-    events = [*JOURNAL, {"t": 20, "phase": "scale", "event": "phase-begins"}]
+def test_fields_may_change_after_a_rollout_whose_writes_an_earlier_release_did_not_journal():
+    events = [*JOURNAL[:3], {"t": 20, "phase": "scale", "event": "rollout", "replicas": {"s1": 9}}]
     answers = {sent: {"services": [SERVICE | {"replicas": 9}]} for sent in (15, 25)}
     assert checked("ListServices", answers, events=events) == ["has a wrong replicas field", ""]
+
+
+def updates(*writes):
+    """The journal with these acknowledged updates: (sent, answered, fields)."""
+    events = []
+    for key, (sent, answered, fields) in enumerate(writes):
+        about = {"key": str(key), "step": "up", "kind": "update", "name": "", "id": "s1", "manager": ""}
+        events.append({"t": sent, "event": "write", **about, "fields": fields})
+        events.append({"t": answered, "event": "answer", "key": str(key), "outcome": "acknowledged", "id": ""})
+    return [*JOURNAL[:3], *sorted(events, key=lambda event: event["t"])]
+
+
+@pytest.mark.parametrize(
+    ("record", "lag", "error"),
+    [
+        ({"replicas": 6, "image": "next"}, 0, ""),
+        ({"replicas": 6}, 0, "has a wrong image field"),
+        ({"replicas": 6}, 10, ""),
+        ({}, 10, "has a wrong replicas field"),
+        ({}, math.inf, ""),
+        ({"image": "next"}, math.inf, "has a wrong replicas field"),
+        ({"replicas": 7}, math.inf, "has a wrong image field"),
+    ],
+)
+def test_lag_excuses_a_stale_record_but_none_that_no_write_produced(record, lag, error):
+    events = updates((14, 15, {"replicas": 6}), (20, 21, {"image": "next"}))
+    assert checked("ListServices", {28: {"services": [SERVICE | record]}}, lag, events) == [error]
+
+
+@pytest.mark.parametrize(("record", "is_wrong"), [({"replicas": 6}, False), ({"image": "next"}, False), ({}, True)])
+def test_one_of_two_overlapping_updates_may_be_lost(record, is_wrong):
+    events = updates((14, 16, {"replicas": 6}), (15, 17, {"image": "next"}))
+    (error,) = checked("ListServices", {28: {"services": [SERVICE | record]}}, 0, events)
+    assert bool(error) == is_wrong
 
 
 def test_get_service_returns_the_service_that_was_asked_for():
@@ -169,7 +203,7 @@ def test_one_wrong_list_does_not_get_into_the_requests(wrong, position):
 
 
 def test_a_users_step_may_update_a_service():
-    events = [*JOURNAL, {"t": 15, "phase": "tasks", "event": "phase-begins"}]
+    events = [*JOURNAL[:3], {"t": 15, "phase": "tasks", "event": "phase-begins"}]
     reply = {"services": [SERVICE | {"replicas": 5}]}
     assert checked("ListServices", {14: reply, 20: reply}, events=events) == ["has a wrong replicas field", ""]
 

@@ -5,11 +5,14 @@
 
 import functools
 import json
+import time
 from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Answer
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.checks.events import HIT
 from ansible_collections.warren.load.plugins.module_utils.common.observing import is_active
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, loop
@@ -24,6 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
 )
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import KINDS
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
+from ansible_collections.warren.load.tests.support.lookups import look_up
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID, DoubleCluster
 
 IMAGE = "registry.k8s.io/pause:3.9"
@@ -56,10 +60,13 @@ class Warren(DoubleCluster):
                 record = self.add_container(service)
                 record.image = service.image
                 record.env.update(service.env)
+                record.MergeFrom(type(record)(resources=service.resources, restart_policy=service.restart_policy))
 
     async def create_service(self, request, deadline_s=30.0):
         created = await super().create_service(request)
         created.service.image = request.image
+        limits = {"resources": request.resources, "restart_policy": request.restart_policy}
+        created.service.MergeFrom(type(created.service)(**limits))
         return created
 
     async def write(self, method, request=None, deadline_s=30.0):
@@ -178,3 +185,78 @@ def test_a_fault_beside_the_step_excuses_the_containers_that_it_hit(run_steps, t
             reporter.event(HIT, node="worker-1", since=1.0, back=None, until=None)
 
     assert harmed(run_steps(Warren(delete_stops_by_prefix), before_cleanup=journal_the_fault)) == {}
+
+
+def wrong_replies(run_steps, warren, **options):
+    with call_times.recording() as calls:
+        for method in ("GetService", "ListContainers"):  # the double counts no calls
+            calls.add(method, 0.001)
+        run_steps(warren, STEPS | {"up_again": STEPS["up"]}, **options)
+    return [text for counts in calls.counts().values() for text in counts["wrong"]]
+
+
+def test_a_correct_warren_gives_no_wrong_reply_although_a_container_has_an_earlier_image(run_steps):
+    warren = Warren()
+
+    def keep_the_first_image():
+        warren.active(list(warren.services.values())[-1])[0].image = IMAGE
+
+    assert wrong_replies(run_steps, warren, before_cleanup=keep_the_first_image) == []
+
+
+def test_a_scale_that_resets_the_image_is_read_back(run_steps):
+    def scale_resets_image(_warren, method, _before, service):
+        if method == "UpdateService":
+            service.image = IMAGE
+
+    texts = wrong_replies(run_steps, Warren(scale_resets_image))
+    assert len(texts) == 6
+    assert texts[0].endswith(f"GetService returned image '{IMAGE}' instead of '{IMAGE}-next'")
+
+
+@pytest.mark.parametrize(("delay", "wrong"), [(2, 0), (60, 6)])
+def test_an_image_update_may_write_a_little_after_its_containers_run(run_steps, delay, wrong):
+    class WritingLate(Warren):
+        def answer(self, method):
+            reply = super().answer(method)
+            for service in reply.services if method == "ListServices" else ():
+                if time.time() < service.updated_at.seconds + delay:
+                    service.image = IMAGE
+            return reply
+
+    warren = WritingLate()
+    warren.clients["manager-1"].call = functools.partial(stale_get, warren)
+    with call_times.recording() as calls:
+        calls.add("GetService", 0.001)
+        run_steps(warren, {"update": STEPS["update"]})
+    assert len(calls.counts()["GetService"]["wrong"]) == wrong
+
+
+async def stale_get(warren, method, request=None, timeout=10.0):
+    if method == "GetService":
+        listed = warren.answer("ListServices").services
+        return message("GetServiceResponse")(
+            service=next(s for s in listed if s.id == request.id or s.name == request.name)
+        )
+    return look_up(warren, method, request) or warren.answer(method)
+
+
+@pytest.mark.parametrize(
+    ("spoil", "text"),
+    [
+        (
+            lambda record: record.resources.ClearField("memory_reservation_bytes"),
+            "resources.memory_reservation_bytes 0",
+        ),
+        (lambda record: record.ClearField("restart_policy"), "restart_policy.condition ''"),
+        (lambda record: setattr(record, "image", "other"), "image 'other'"),
+    ],
+)
+def test_a_container_inherits_from_its_updated_service(run_steps, spoil, text):
+    warren = Warren()
+
+    def spoil_one():
+        spoil(warren.active(list(warren.services.values())[-2])[0])
+
+    (wrong,) = wrong_replies(run_steps, warren, before_cleanup=spoil_one)
+    assert f" with {text} instead of " in wrong

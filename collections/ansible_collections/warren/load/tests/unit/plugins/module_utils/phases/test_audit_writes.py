@@ -4,14 +4,15 @@
 
 from __future__ import annotations
 
+import json
 import time
 
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected
+from ansible_collections.warren.load.plugins.module_utils.checks.write_audit import AMBIGUOUS
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import ACKNOWLEDGED, AMBIGUOUS, Write
 from ansible_collections.warren.load.plugins.module_utils.phases import audit_writes, create
 
 from .conftest import OTHER_RUN_ID, RUN_ID
@@ -63,16 +64,17 @@ def test_a_lost_a_doubled_and_a_refused_one_that_is_there(run_phase, cluster, cr
     assert ran.status["text"] == "4 creates checked, 3 are not as acknowledged"
 
 
-def test_a_double_of_a_create_that_was_sent_twice_is_no_broken_word(run_phase, cluster, created, monkeypatch):
+def write_journal(folder, events):
+    (folder / "journal.jsonl").write_text("".join(json.dumps(event) + "\n" for event in events))
+
+
+def test_a_double_of_a_create_that_was_sent_twice_is_no_broken_word(run_phase, cluster, created, tmp_path):
     cluster.add_service(f"wl-{RUN_ID}-0002")
-    journaled = journal.read
-
-    def sent_twice(path, _unreadable):
-        for event in journaled(path):
-            again = event["event"] == "created"
-            yield {**event, "t": event["t"] + 6, "attempts": 2} if again else event
-
-    monkeypatch.setattr(journal, "read", sent_twice)
+    events = list(journal.read(tmp_path / "journal.jsonl"))
+    for event in events:
+        if event["event"] == "created":
+            event.update(t=event["t"] + 6, attempts=2)
+    write_journal(tmp_path, sorted(events, key=lambda event: event["t"]))
     ran = run_phase(audit_writes, OPTIONS)
     assert (ran.measurements["doubled"], ran.measurements["resent_doubled"], ran.measurements["broken"]) == (0, 1, 0)
     (sentence,) = ran.reporter.problems
@@ -93,14 +95,13 @@ def test_without_a_journal_there_is_nothing_to_say(run_phase, cluster):
         run_phase(audit_writes, OPTIONS)
 
 
-@pytest.mark.parametrize(("said", "waits"), [(AMBIGUOUS, True), (ACKNOWLEDGED, False)])
-def test_what_was_sent_last_without_an_answer_is_waited_for(run_phase, cluster, monkeypatch, said, waits):
+@pytest.mark.parametrize(("said", "waits"), [(AMBIGUOUS, True), ("created", False)])
+def test_what_was_sent_last_without_an_answer_is_waited_for(run_phase, cluster, monkeypatch, tmp_path, said, waits):
     """Warren may still propose it, and it would be there a moment after the audit said that it is not."""
     cluster.read = _read(cluster)
     sent = time.time() - 2.0
-    older = Write(f"wl-{RUN_ID}-0001", AMBIGUOUS, time=sent - 60.0)
-    last = Write(f"wl-{RUN_ID}-0002", said, time=sent)
-    monkeypatch.setattr(audit_writes, "writes", lambda _events: {write.service: write for write in (older, last)})
+    older = {"t": sent - 60.0, "event": AMBIGUOUS, "service": f"wl-{RUN_ID}-0001", "id": ""}
+    write_journal(tmp_path, [older, {"t": sent, "event": said, "service": f"wl-{RUN_ID}-0002", "id": ""}])
     pauses = []
 
     async def pause(seconds):

@@ -72,3 +72,11 @@ def test_the_time_ends_when_the_replacement_runs():
         found.take([failed, record("a2"), record("a3")], now)
     time = found.longest_time()
     assert (found.unreplaced, time["low"], time["value"]) == (0, 10.0, 12.0)
+
+
+def test_sigterm_spares_a_service_that_restarts_only_on_failure():
+    services = list(map(service, "abcd"))
+    services[2].restart_policy.condition = "on-failure"
+    records = [record(f"{name}{number}", f"w{number}") for name in "abcd" for number in (1, 2)]
+    last = victims.choose(services, records, ("w1", "w2"))[-1]
+    assert (last["service"], last["signal"]) == ("d", "SIGTERM")

@@ -54,10 +54,19 @@ def test_a_final_cut_follows_the_creates(power_run):
     assert main_steps(power_run(fixed="manager-restart")) == ["create", "audit_writes"]
 
 
-@pytest.mark.parametrize(("fixed", "is_final"), [("", True), ("manager-restart", False)])
-def test_the_canaries_are_told_whether_the_manager_stays_down(power_run, fixed, is_final):
-    run = power_run(fixed=fixed)
-    assert arguments(run, run.schedule.step("probe"))["_fault_final"] is is_final
+@pytest.mark.parametrize(
+    ("fixed", "steps", "creates_only"),
+    [
+        ("", [CUT], [True]),
+        ("manager-restart", [CUT], [True]),
+        ("manager-restart", [CUT, CUT.replace("id: cut", "id: again")], [True, False]),
+        ("manager-restart", [CUT.replace("power_loss", "restart"), CUT.replace("id: cut", "id: again")], [False, True]),
+    ],
+)
+def test_deletes_are_held_back_around_the_first_cut(power_run, fixed, steps, creates_only):
+    run = power_run(*steps, fixed=fixed)
+    probes = [step for step in run.schedule.steps if step["phase"] == "probe"]
+    assert [arguments(run, step)["_creates_only"] for step in probes] == creates_only
 
 
 def test_a_cut_brings_its_write_check(power_run):

@@ -292,3 +292,18 @@ def test_one_part_does_not_call_the_build_sound_or_count_defects_that_it_does_no
     assert [case.state for case in card.suite.cases if case.name == "The build is sound"] == ["skipped"]
     assert card.summary["known_defects"] == ["placement", "manager-outage"]
     assert {case.seconds for case in card.suite.cases} == {green.series.attempts[0].seconds}
+
+
+def test_a_power_cut_that_met_no_delete_says_so(green):
+    assert (green.row("power-cut").state, green.row("power-cut").reason) == ("passed", "creates only")
+    assert "The power cut tested creates, but no deletes." in green.card().sentence
+    green.runs["power-cut"]["measurements"]["audit_writes"]["canaries"] |= {"deletes": 9, "undeleted": 0}
+    assert green.row("power-cut").reason == ""
+
+
+@pytest.mark.parametrize(
+    ("state", "row"), [("seen", "known defect"), ("absent", "passed"), ("not tested", "not tested")]
+)
+def test_the_row_of_overlapping_writes_follows_the_defect(green, state, row):
+    green.runs["load"]["measurements"]["defects"]["lost-updates"] = {"state": state, "count": 1, "of": 9, "note": ""}
+    assert (green.row("races").state, green.outcome()) == (row, ("pass", []))

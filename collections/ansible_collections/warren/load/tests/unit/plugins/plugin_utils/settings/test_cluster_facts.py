@@ -149,5 +149,5 @@ def test_repairs_with_a_real_manager() -> None:
     assert "In warren_load_repairs, placement can have no effect: the managers are not simulated." in found["_notes"]
     (error,) = given("reply-sise")["errors"]
     assert error.startswith(
-        "warren_load_repairs is 'reply-sise': choose from failover, orphans, placement, reconnect, "
+        "warren_load_repairs is 'reply-sise': choose from failover, lost-updates, orphans, placement, "
     )

@@ -6,12 +6,13 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.engine import journal, write_audit
-from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import (
+from ansible_collections.warren.load.plugins.module_utils.checks import write_audit
+from ansible_collections.warren.load.plugins.module_utils.checks.write_audit import (
     measurements,
     sentences,
     writes,
 )
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 SETTLES = 5.5
 

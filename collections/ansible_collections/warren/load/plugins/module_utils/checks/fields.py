@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare a record with the fields that were written."""
+
+from __future__ import annotations
+
+import typing as t
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+Fields = dict[str, t.Any]  # the arguments of a protobuf message; None stands for a value that is not known
+
+CANARY_VARIABLES = ("KEPT", "CHANGED", "REMOVED", "ADDED")  # the value of any other variable may be a secret
+MAX_SHOWN = 3
+
+
+class Difference(t.NamedTuple):
+    field: str
+    returned: str
+    written: str
+
+
+def differences(record: object, written: Mapping[str, t.Any], prefix: str = "") -> Iterator[Difference]:
+    """Yield the written fields that the record has with another value. Ports and networks may be in any order."""
+    for name, value in written.items():
+        returned = getattr(record, name)
+        if value is None:
+            continue
+        if name == "env":
+            yield from _env_differences(returned, value)
+        elif name == "ports":
+            yield from _port_differences(returned, value)
+        elif isinstance(value, dict):
+            yield from differences(returned, value, f"{prefix}{name}.")
+        elif _comparable(name, returned) != _comparable(name, value):
+            yield Difference(prefix + name, repr(returned), repr(value))
+
+
+def describe(wrong_fields: Sequence[Difference]) -> str:
+    """Return a phrase such as "image 'a' instead of 'b'", with the first difference of each top-level field."""
+    if wrong_fields[0].field == "name":  # the other fields are those of another service
+        wrong_fields = wrong_fields[:1]
+    first_by_field: dict[str, Difference] = {}
+    for difference in wrong_fields:
+        first_by_field.setdefault(difference.field.partition(".")[0], difference)
+    shown = list(first_by_field.values())[:MAX_SHOWN]
+    return ", and ".join(f"{field} {returned} instead of {written}" for field, returned, written in shown)
+
+
+def _comparable(name: str, value: t.Any) -> object:
+    return sorted(value) if name == "networks" else value
+
+
+def _env_differences(returned: Mapping[str, str], written: Mapping[str, str | None]) -> Iterator[Difference]:
+    def text(env: Mapping[str, str | None], key: str) -> str:
+        if key not in env:
+            return "unset"
+        return repr(env[key]) if key in CANARY_VARIABLES else "set"
+
+    for key in sorted({*written, *returned}):
+        if key not in returned or key not in written or written[key] not in (None, returned[key]):
+            returned_text, written_text = text(returned, key), text(written, key)
+            if returned_text == written_text:
+                returned_text, written_text = "changed", "as written"
+            yield Difference(f"env.{key}", returned_text, written_text)
+
+
+def _port_differences(returned: Sequence[object], written: Sequence[Fields]) -> Iterator[Difference]:
+    if len(returned) != len(written):
+        yield Difference("ports.length", str(len(returned)), str(len(written)))
+    for fields in written:
+        candidates = [list(differences(port, fields, f"ports.{fields['name']}.")) for port in returned]
+        yield from min(candidates, key=len, default=[])
