@@ -92,7 +92,7 @@ def heap_sites(profile: Profile) -> list[Site]:
 def goroutine_leak_sites(dump: Profile) -> list[Site]:
     """Return the function with the most goroutines, or [] if it has too few of them to suggest a leak."""
     stacks = _stacks(dump)
-    largest = _largest("goroutines", stacks, stacks.total())[:1]
+    largest = _largest("goroutines", stacks, stacks.total(), min_share=0)[:1]
     return [site for site in largest if site["share"] * site["total"] / 100 >= LEAKED_GOROUTINES]
 
 
@@ -205,15 +205,13 @@ def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiter_counts: Sequence[
     return {"frames": _format_frames(groups[best]), "state": best[1], "share": _percent(presence(best, contended), 1)}
 
 
-def _largest(kind: str, stacks: Counter[_Stack], total: float) -> list[Site]:
-    """Return a site for each Warren function with at least MIN_SITE_SHARE of the samples' values, largest first."""
+def _largest(kind: str, stacks: Counter[_Stack], total: float, min_share: float = MIN_SITE_SHARE) -> list[Site]:
+    """Return a site for each Warren function with at least ``min_share`` of the samples' values, largest first."""
     groups = _group_stacks(
         Counter({stack: value for stack, value in stacks.items() if stack.warren_frames}), lambda stack: stack.function
     )
     return [
-        _site(kind, group, stacks.total(), total)
-        for group in groups
-        if group.total() >= MIN_SITE_SHARE * stacks.total()
+        _site(kind, group, stacks.total(), total) for group in groups if group.total() >= min_share * stacks.total()
     ]
 
 

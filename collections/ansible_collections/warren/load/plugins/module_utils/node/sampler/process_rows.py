@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     counters,
     disk_and_network,
     heartbeat_errors,
+    open_files,
     resource_sampling,
     rising_usage,
 )
@@ -56,7 +57,7 @@ def row_from_samples(
     instances = len(dict.fromkeys(series.identities))
     goroutines = metrics.get(resource_sampling.GOROUTINES)
     containers = summarise_containers(metrics)
-    open_files, open_files_peak = _last_and_peak(series.open_files)
+    file_count, file_count_peak = _last_and_peak(series.open_files)
     threads, threads_peak = _last_and_peak(series.threads)
     row: ProcessRow = {
         "name": target.name,
@@ -70,8 +71,8 @@ def row_from_samples(
         "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
         "cpu_share_peak": measurement(cpu_peak, "%", count, 1),
         "cpu_share_peak_at": cpu_peak_at,
-        "open_files": open_files,
-        "open_files_peak": open_files_peak,
+        "open_files": file_count,
+        "open_files_peak": file_count_peak,
         "threads": threads,
         "threads_peak": threads_peak,
         "goroutines": int(goroutines["end"]) if goroutines else None,
@@ -106,7 +107,7 @@ def row_from_samples(
                 resource_sampling.CPU_USED,
                 *disk_and_network.METRICS,
             )
-            and name not in (*resource_sampling.CONTAINERS, heartbeat_errors.METRIC)
+            and name not in (*resource_sampling.CONTAINERS, heartbeat_errors.METRIC, open_files.CONNECTIONS)
         }
     if target.kind == "worker" or containers:
         row["containers"] = containers

@@ -42,7 +42,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.targets import (
     serves_metrics_page,
 )
 
-from . import captures, data_folder, disk_and_network, heartbeat_errors, metrics_page
+from . import captures, data_folder, disk_and_network, heartbeat_errors, metrics_page, open_files
 
 if TYPE_CHECKING:
     from types import FrameType
@@ -126,6 +126,9 @@ class TargetState:
     owner: tuple[int, bool] | None = None
     last_metrics: dict[str, float] = field(default_factory=dict)  # empty if the last scrape failed
     rss: int = 0
+    file_count: int | None = None
+    # A manager's connections, and its number of open files when they were counted.
+    connections: tuple[int | None, int | None] = (None, None)
     data_files: dict[str, str] = field(default_factory=dict)  # the paths of a manager's databases
     growth: data_folder.Growth | None = None
     # The required metrics that this target has reported at least once.
@@ -182,7 +185,8 @@ class Sampler:
         self._start_captures()
         if pages:
             self.rounds += 1
-            lines = [self._scrape_target(state, now, clock) for state in self.states]
+            lines = [self._connections_line(state, now) for state in self.states]
+            lines += [self._scrape_target(state, now, clock) for state in self.states]
             lines += [self._disk_lines(state, now) for state in self.states]
             nodes = [
                 state for state in self.states if state.target.kind == "worker" or state.target.name in self.hybrids
@@ -279,6 +283,18 @@ class Sampler:
             if heap_capture_due:
                 self.captures.start_heap_capture(name, url)
 
+    def _connections_line(self, state: TargetState, now: float) -> str:
+        """Return the line for metrics.csv with the open connections of a manager without an embedded worker."""
+        if state.target.kind != "manager" or state.target.name in self.hybrids or state.pid is None:
+            return ""
+        count, counted_at = state.connections
+        if state.file_count != counted_at:  # reading the socket tables is expensive
+            count = open_files.count_connections(state.pid)
+            state.connections = (count, state.file_count)
+        if count is None:
+            return ""
+        return f"{now:.2f},{csv_cells.format_cell(state.target.name)},{open_files.CONNECTIONS},{count}\n"
+
     @staticmethod
     def _disk_lines(state: TargetState, now: float) -> str:
         """Return the lines for metrics.csv that record the disk usage of a manager or worker."""
@@ -322,6 +338,7 @@ class Sampler:
             state.absent = True
             return f"{now:.2f},{csv_cells.format_cell(state.target.name)},,,,,,,\n"
         state.absent, state.seen, state.rss = False, True, usage.rss
+        state.file_count = usage.open_files
         return self._usage_line(now, state.target.name, usage)
 
     def _scrape_target(self, state: TargetState, now: float, clock: float) -> str:

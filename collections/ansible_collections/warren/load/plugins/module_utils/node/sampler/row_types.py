@@ -44,6 +44,32 @@ class Containers(TypedDict):
     shims_peak: Measurement
 
 
+class FileGroup(TypedDict):
+    """A process's open files of one name."""
+
+    name: str
+    count: int
+
+
+class _RetainedFields(TypedDict):
+    """The fields that goroutines and open files share."""
+
+    first: int  # the count before the load
+    last: int  # the count after the load
+    new_connections: int
+    kept: int  # the part of the difference that the new connections do not explain
+    rises: int  # the number of intervals between readings in which the count rose for good
+    largest_rise: int
+    intervals: int
+    leaks: bool
+
+
+class Retained(_RetainedFields, total=False):
+    """The goroutines or open files that a manager gained under load and kept."""
+
+    most_common: FileGroup | None  # only if open files leak
+
+
 class _ProcessFields(TypedDict):
     """The fields that every process row has."""
 
@@ -83,6 +109,7 @@ class ProcessRow(_ProcessFields, total=False):
     containers: Containers | None
     counters: dict[str, str]
     rises: dict[str, dict[str, float]]
+    retained: dict[str, Retained]
     disk: dict[str, Measurement]
     grown_files: dict[str, Measurement]
     rewritten_files: dict[str, Measurement]

@@ -84,6 +84,7 @@ def test_the_heap_s_largest_owner_is_named():
 def test_only_many_goroutines_are_a_leak():
     assert sites.goroutine_leak_sites(dump(*[TICKING] * 5)) == []
     assert [site["share"] for site in sites.goroutine_leak_sites(dump(*[TICKING] * 30, *[LIST] * 10))] == [75.0]
+    assert [site["share"] for site in sites.goroutine_leak_sites(dump(*[TICKING] * 20, *[(PARKED,)] * 380))] == [5.0]
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Counts a process's open connections, and finds what most of its open files are.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+from collections import Counter
+from typing import TYPE_CHECKING
+
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+
+if TYPE_CHECKING:
+    from .row_types import FileGroup
+
+CONNECTIONS = "open_connections"  # the name of the metric
+POOLED_PER_PEER = 3  # Raft keeps this many idle connections to each peer
+
+
+def count_connections(pid: int) -> int | None:
+    """Return the number of connections that a process has reason to keep, or None if its sockets cannot be read.
+
+    Those are the ones that its clients hold open, and a pool for each address that it calls.
+    """
+    sockets, exact = process_table.tcp_sockets(pid)
+    if not exact:
+        return None
+    served_ports = {_port(sock.local) for sock in sockets if sock.listening}
+    connected = [sock for sock in sockets if not sock.listening]
+    dialed = Counter(sock.remote for sock in connected if _port(sock.local) not in served_ports)
+    surplus = sum(max(0, count - POOLED_PER_PEER) for count in dialed.values())
+    return len(connected) - surplus
+
+
+def most_common(pid: int) -> FileGroup | None:
+    """Return the most common name among a process's open files with its count, or None. ``*`` stands for a number."""
+    names = Counter[str]()
+    with contextlib.suppress(OSError), os.scandir(os.path.join(process_table.PROC, str(pid), "fd")) as links:
+        for link in links:
+            with contextlib.suppress(OSError):  # it was closed meanwhile
+                names[re.sub(r"\d+", "*", os.readlink(link.path))] += 1
+    if not names:
+        return None
+    name, count = names.most_common(1)[0]
+    return {"name": name, "count": count}
+
+
+def _port(address: str) -> str:
+    return address.rpartition(":")[2]
