@@ -97,13 +97,15 @@ class Trace(t.TypedDict):
     """One side's trace. Each RPC was called ``calls`` times.
 
     ``cpu`` names the CPU profile. ``stacks`` counts the goroutines in all dumps by stack, without the idle ones.
-    A stack has a line ``function file:line`` for each frame, innermost first.
+    A stack has a line ``function file:line`` for each frame, innermost first. ``longest`` has, for each stack, the most
+    dumps that showed it during one call. Traces of earlier releases lack it.
     """
 
     calls: int
     cpu: str
     seconds_per_dump: float
     stacks: dict[str, int]
+    longest: t.NotRequired[dict[str, int]]
 
 
 PAIRED = "paired"  # the `arrivals` of a round's latency phase

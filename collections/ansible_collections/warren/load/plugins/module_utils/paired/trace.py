@@ -45,22 +45,37 @@ async def trace(load: Load, turns: Turns, methods: list[str]) -> None:
 
 async def _trace_side(side: Side, load: Load, turns: Turns, methods: list[str]) -> None:
     profiler, stacks, dump_count = Profiler(side), Counter[str](), 0
+    dumps_by_call = Counter[tuple[int, str]]()
     idle_stacks = {stack for _dump in range(IDLE_DUMPS) for stack in _stacks(await profiler.page(_DUMP))}
     async with profiler.cpu():
         began = time.monotonic()
         calling = asyncio.ensure_future(_call(side, load, turns, methods, began + SECONDS))
         while not calling.done():
-            stacks.update(_stacks(await profiler.page(_DUMP)))
+            dump = _stacks(await profiler.page(_DUMP))
+            stacks.update(dump)
+            dumps_by_call.update((len(side.methods), stack) for stack in dump)
             dump_count += 1
             await asyncio.sleep(turns.random.uniform(0, 2 * DUMP_PAUSE))
         seconds = time.monotonic() - began
+    active = {stack: count for stack, count in stacks.items() if stack not in idle_stacks or _serves(stack, methods)}
     side_trace: Trace = {
         "calls": await calling,
         "cpu": next((str(capture["file"]) for capture in profiler.captures), ""),
         "seconds_per_dump": seconds / dump_count,
-        "stacks": {stack: count for stack, count in stacks.items() if stack not in idle_stacks},
+        "stacks": active,
+        "longest": {stack: count for stack, count in _longest(dumps_by_call).items() if stack in active},
     }
     side.files[TRACE_FILE] = json.dumps(side_trace).encode()
+
+
+def _longest(dumps_by_call: Counter[tuple[int, str]]) -> dict[str, int]:
+    """Return each stack's highest count, of the counts by (call number, stack)."""
+    return {stack: count for (_call_number, stack), count in reversed(dumps_by_call.most_common())}
+
+
+def _serves(stack: str, methods: list[str]) -> bool:
+    """Return whether a goroutine answers a call of ``methods``. Workers send such calls to an idle manager too."""
+    return any(f"_{method}_Handler" in stack for method in methods)
 
 
 async def _call(side: Side, load: Load, turns: Turns, methods: list[str], end: float) -> int:

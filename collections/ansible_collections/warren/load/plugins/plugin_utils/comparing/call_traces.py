@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
+import dataclasses
 import math
-import statistics
 import typing as t
 from collections import Counter
 
@@ -17,9 +17,10 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import F
 from ansible_collections.warren.load.plugins.module_utils.units import quantity
 
 from .changes import FASTER, SLOWER
+from .explanations import causes
 from .profile_gains import Gain, display_name
 from .profile_owners import Owner, owner, stable_name
-from .profile_usage import CPU, Stack, read_stacks
+from .profile_usage import CPU, WAITING, Stack, read_stacks
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -27,8 +28,10 @@ if t.TYPE_CHECKING:
 
     from .changes import Change
 
-WAITING = "waiting"
 MIN_DEVIATIONS = 3.5  # a gain must exceed the sampling error this many times
+_STALL_FACTOR = 10  # the longest wait is mentioned if it is this many times the mean gain
+_WRITES = ("CreateService", "DeleteService", "UpdateService", "Heartbeat")
+_STATE_MACHINE = "github.com/hashicorp/raft.(*Raft).runFSM"  # the goroutine in which Raft applies the writes
 _PHRASES = {CPU: "uses {} more CPU", WAITING: "takes {} longer"}
 _SAVING_PHRASES = {CPU: "uses {} less CPU", WAITING: "takes {} less"}
 
@@ -36,6 +39,15 @@ _SAVING_PHRASES = {CPU: "uses {} less CPU", WAITING: "takes {} less"}
 class _Samples(t.NamedTuple):
     stacks: dict[Stack, float]  # the number of samples
     weight: float  # the ms per call that one sample stands for
+    longest: dict[Stack, float]  # the most ms that one call spent in a stack
+
+
+@dataclasses.dataclass
+class _Place:
+    """The samples of a function or one of its callees by line, and the most ms that one call spent there."""
+
+    samples: Counter[str] = dataclasses.field(default_factory=Counter)
+    longest: float = 0.0
 
 
 def worth_tracing(changes: Sequence[Change]) -> list[Change]:
@@ -46,7 +58,7 @@ def worth_tracing(changes: Sequence[Change]) -> list[Change]:
 
 
 def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
-    """Return the functions whose gain is certain, and explains at least a third of an RPC's slowdown.
+    """Return the functions whose gain is certain, and can account for an RPC's slowdown.
 
     If the RPCs got faster, return the savings instead.
     The goroutine dumps are used only if the CPU profiles explain nothing, because a caller also waits for CPU work.
@@ -58,29 +70,41 @@ def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
         base, new = (_read(folder / side) for side in (("new", "base") if saving else ("base", "new")))
     except (OSError, ValueError, LookupError):
         return []
-    # Calls without pauses are faster than timed ones, because caches stay warm. So a true cause can explain only half.
-    # A slower tail says nothing about the mean, so any certain gain counts for it.
-    medians = [change for change in changes if change.measure.rpc and not change.measure.tail]
-    min_gain_ms = (
-        min((abs(statistics.median(change.new) - statistics.median(change.base)) for change in medians), default=0) / 3
-    )
-    for kind in (CPU, WAITING):
-        if gains := list(_gains(kind, base[kind], new[kind], min_gain_ms, saving=saving)):
-            return sorted(gains, key=lambda gain: -gain.share)
-    return []
+    gains: list[Gain] = []
+    for change in changes:
+        for kind in (CPU, WAITING):
+            candidates = list(_gains(kind, base[kind], new[kind], change.measure.rpc, saving=saving))
+            if explaining := _most_exact(causes(change, candidates)):
+                gains += explaining
+                break
+    return sorted(dict.fromkeys(gains), key=lambda gain: -gain.ms_per_call)
+
+
+def _most_exact(gains: Sequence[Gain]) -> list[Gain]:
+    """Return one gain for each function: that of a callee if it has most of the time, or else that of the whole."""
+    chosen: dict[str, Gain] = {}
+    for gain in gains:
+        earlier = chosen.setdefault(gain.function, gain)
+        if gain.ms_per_call > earlier.ms_per_call / 2:
+            chosen[gain.function] = gain
+    return list(chosen.values())
 
 
 def _read(folder: Path) -> dict[str, _Samples]:
     """Return one side's samples by kind: those of its CPU profile, and those of its goroutine dumps."""
     trace = t.cast(Trace, untrusted.load_json(untrusted.read_file(folder / TRACE_FILE)))
     stacks, period = read_stacks(folder / "profiles" / trace["cpu"], "cpu") if trace["cpu"] else ({}, 1.0)
-    dump_counts: dict[Stack, float] = {
-        tuple(map(_frame, reversed(text.splitlines()))): count for text, count in trace["stacks"].items()
-    }
+    dump_counts: dict[Stack, float] = {_stack(text): count for text, count in trace["stacks"].items()}
+    ms_per_dump = 1e3 * trace["seconds_per_dump"]
+    longest = {_stack(text): (count - 1) * ms_per_dump for text, count in trace.get("longest", {}).items()}
     return {
-        CPU: _Samples({stack: value / period for stack, value in stacks.items()}, period / 1e6 / trace["calls"]),
-        WAITING: _Samples(dump_counts, 1e3 * trace["seconds_per_dump"] / trace["calls"]),
+        CPU: _Samples({stack: value / period for stack, value in stacks.items()}, period / 1e6 / trace["calls"], {}),
+        WAITING: _Samples(dump_counts, ms_per_dump / trace["calls"], longest),
     }
+
+
+def _stack(text: str) -> Stack:
+    return tuple(map(_frame, reversed(text.splitlines())))
 
 
 def _frame(text: str) -> Frame:
@@ -89,31 +113,45 @@ def _frame(text: str) -> Frame:
     return Frame(function, file, int(line), 0)
 
 
-def _gains(kind: str, base: _Samples, new: _Samples, min_gain_ms: float, *, saving: bool) -> Iterator[Gain]:
-    """Yield the functions that gained at least ``min_gain_ms`` ms per call: in one callee, or else as a whole."""
+def _works_for(method: str, stack: Stack, stack_owner: Owner) -> bool:
+    """Return whether a call of ``method`` waits for this goroutine. Any other may sleep or work without delaying it."""
+    if stack_owner.method:
+        return stack_owner.method == method
+    return method in _WRITES and any(stable_name(frame.function) == _STATE_MACHINE for frame in stack)
+
+
+def _places(side: _Samples, common_functions: set[str], method: str) -> dict[tuple[str, str], _Place]:
+    """Return the samples in the calls of ``method`` by (function, callee). The callee "" is the whole function."""
+    places: dict[tuple[str, str], _Place] = {}
+    for stack, count in side.stacks.items():
+        stack_owner = owner(stack, common_functions)
+        if not (stack_owner.function and _works_for(method, stack, stack_owner)):
+            continue
+        for callee in {stack_owner.callee, ""}:
+            place = places.setdefault((stack_owner.function, callee), _Place())
+            place.samples[stack_owner.location] += round(count)
+            place.longest = max(place.longest, side.longest.get(stack, 0.0))
+    return places
+
+
+def _gains(kind: str, base: _Samples, new: _Samples, method: str, *, saving: bool) -> Iterator[Gain]:
+    """Yield the certain gains in the calls of ``method``: of each function as a whole, and then of its callees."""
     names = [{stable_name(frame.function) for stack in side.stacks for frame in stack} for side in (base, new)]
-    owners = {stack: owner(stack, names[0] & names[1]) for side in (base, new) for stack in side.stacks}
-    before: dict[tuple[str, str], Counter[Owner]] = {}
-    after = dict(before)
-    for counts, side in ((before, base), (after, new)):
-        for stack, count in side.stacks.items():
-            stack_owner = owners[stack]
-            for callee in {stack_owner.callee, ""} if stack_owner.function else ():
-                counts.setdefault((stack_owner.function, callee), Counter[Owner]())[stack_owner] += round(count)
+    before, after = (_places(side, names[0] & names[1], method) for side in (base, new))
     phrase = (_SAVING_PHRASES if saving else _PHRASES)[kind]
-    largest: dict[str, Gain] = {}
-    for (function, callee), by_owner in sorted(after.items()):
-        base_samples, new_samples = before.get((function, callee), Counter()).total(), by_owner.total()
+    for (function, callee), place in sorted(after.items()):
+        base_place = before.get((function, callee), _Place())
+        base_samples, new_samples = base_place.samples.total(), place.samples.total()
         gain = new_samples * new.weight - base_samples * base.weight
-        error = math.sqrt((base_samples + new_samples) * base.weight * new.weight)
-        if gain >= max(min_gain_ms, MIN_DEVIATIONS * error) and (
-            function not in largest or gain > largest[function].share / 2
-        ):
-            location = by_owner.most_common(1)[0][0].location if callee and not saving else ""
-            text = f"{display_name(function)} {phrase.format(quantity(gain, 'ms'))} per call"
-            if callee:
-                text += f", in {display_name(callee)}"
-            if location:
-                text += f" ({untrusted.sanitise_line(location)})"
-            largest[function] = Gain(kind, "managers", display_name(function), f"{text}.", gain)
-    yield from largest.values()
+        if gain <= MIN_DEVIATIONS * math.sqrt((base_samples + new_samples) * base.weight * new.weight):
+            continue
+        name, stall = display_name(function), place.longest - base_place.longest
+        text = f"{name} {phrase.format(quantity(gain, 'ms'))} per call"
+        if callee:
+            text += f", in {display_name(callee)}"
+        location = place.samples.most_common(1)[0][0]
+        if callee and location and not saving:
+            text += f" ({untrusted.sanitise_line(location)})"
+        if stall > _STALL_FACTOR * gain and not saving:
+            text += f". One call waited there for {quantity(place.longest, 'ms')}"
+        yield Gain(kind, "managers", name, f"{text}.", 0.0, method, ms_per_call=gain, ms_in_one_call=stall)

@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
+import itertools
 import math
 import statistics
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import (
     all_of,
-    convert,
     pluralize,
     quantity,
     truncate_list,
@@ -21,7 +21,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.model import Ch
 
 from .cause_blocks import Block, at_size
 from .changes import MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, is_ratio_comparable
-from .sizes import PROFILE_OF_MEASURE, improvements, main_loss
+from .explanations import causes, profile_kind
+from .profile_gains import distinct
+from .sizes import improvements, main_loss
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -32,41 +34,68 @@ MAX_FUNCTIONS = 2
 _MAX_USEFUL_BOUND = 100  # percent
 
 
+class Unexplained(t.NamedTuple):
+    """What to say if no function explains a loss. ``advice`` introduces ``command``."""
+
+    reason: str
+    advice: str = ""
+    command: str = ""
+
+
+NO_PROFILES = Unexplained("The runs have no profiles in which to find a function. -e profile=true takes them.")
+NO_CAUSE = Unexplained("The profiles do not show which function accounts for this.")
+
+
 def moved(
     changes: Sequence[Change],
     verdict: ChangeVerdict,
     functions: Sequence[Gain],
     size: str = "",
-    next_step: tuple[str, str] = ("", ""),
+    unexplained: Unexplained | None = None,
 ) -> list[Block]:
     """Return one block for the changes with this verdict, or [] if there are none.
 
-    ``next_step`` is the (advice, command) to give if no function explains a loss.
+    Of ``functions``, it names only those that can account for one of the changes.
     """
     worse, measure_ids = verdict == SLOWER, {change.measure.id for change in changes}
     matching = [change for change in changes if change.verdict == verdict and change.measure.part_of not in measure_ids]
     if not matching:
         return []
     main = (main_loss(matching) if worse else next(iter(improvements(matching)), None)) or matching[0]
-    if convert(1, main.measure.unit, "1") and not main.measure.primary:  # no profile explains a count of errors
-        functions, next_step = [], ("Compare the single runs, which the report links.", "")
-    suspects = sorted(functions, key=lambda gain: gain.kind != PROFILE_OF_MEASURE.get(main.measure.id, gain.kind))
-    headline = at_size(size, _movement(main))
     other_changes = [change for change in matching if change is not main]
-    advice, command = ("Review what changed in this code.", "") if suspects else next_step
+    culprits = distinct(causes(main, functions))
+    evidence = _evidence(culprits, other_changes, functions)[: MAX_FUNCTIONS if worse else 1]
+    advice, command = "", ""
+    if unexplained and not culprits and profile_kind(main.measure):
+        reason, advice, command = unexplained
+        evidence.insert(0, reason)
+    headline = at_size(size, _movement(main))
     return [
         Block(
             "fail" if worse else "pass",
             f"{headline}, from {mean_text(main, main.base)} to {mean_text(main, main.new)}.",
-            evidence=[gain.sentence for gain in suspects[: MAX_FUNCTIONS if worse else 1]],
+            evidence=evidence,
             effects=[f"Also {'worse' if worse else 'better'}: {listed(other_changes)}."] if other_changes else [],
-            advice=advice if worse else "",
-            command=command if worse else "",
-            brief=headline + "".join(f", in {gain.function}" for gain in suspects[:1]),
-            cause=suspects[0].function if suspects else None,
+            advice=advice,
+            command=command,
+            brief=headline + "".join(f", in {gain.function}" for gain in culprits[:1]),
+            cause=culprits[0].function if culprits else None,
             again=f"{headline}, in the same function.",
             objectives=[] if size else [change.measure.id for change in matching],
         )
+    ]
+
+
+def _evidence(culprits: Sequence[Gain], other_changes: Sequence[Change], functions: Sequence[Gain]) -> list[str]:
+    """Describe the causes of the main change, and then those of the others, each with the change that it explains."""
+    labels: dict[Gain, str] = {}
+    for gain, change in itertools.product(functions, other_changes):
+        if causes(change, [gain]):
+            labels.setdefault(gain, change.measure.label)
+    main_functions = {gain.function for gain in culprits}
+    return [
+        gain.sentence if gain.function in main_functions else f"{labels[gain]}: {gain.sentence}"
+        for gain in distinct([*culprits, *labels])
     ]
 
 
@@ -91,8 +120,7 @@ def undecided(changes: Sequence[Change], series: str) -> Block:
     if runs < MIN_RUNS:
         title = f"A verdict needs at least {MIN_RUNS} runs on each side."
     more_runs = max(change.more_runs or 0 for change in changes)
-    advice = f"Add about {more_runs} runs to each side." if more_runs else "Add runs to each side."
-    command, total = "", runs + (more_runs or runs)
+    advice, command, total = "", "", runs + (more_runs or runs)
     if series:
         advice = f"Repeat the command with -e resume={series} -e runs={total}"
         if command_line.typed().playbooks:
@@ -105,7 +133,10 @@ def undecided(changes: Sequence[Change], series: str) -> Block:
         for change in changes
         if change.low is not None and change.high is not None
     ]
-    return Block("inconclusive", title, evidence=evidence, advice=advice, command=command)
+    effects = (
+        [f"A verdict needs about {pluralize(more_runs, 'more run')} on each side."] if more_runs and not series else []
+    )
+    return Block("inconclusive", title, evidence=evidence, effects=effects, advice=advice, command=command)
 
 
 def ruled_out(changes: Sequence[Change]) -> str:

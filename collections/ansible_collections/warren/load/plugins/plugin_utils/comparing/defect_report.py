@@ -27,7 +27,6 @@ def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]
     for change in (change for change in changes if not change.green):
         defect, predicate = change.defect, _PREDICATES.get(change.verdict, f"is {change.verdict}")
         brief = at_size(size, f"{'the' if size else 'The'} defect {defect.id} {predicate}")
-        unlist_advice = f", or remove {defect.id} from warren_load_fixed" if change.verdict == NOT_FIXED else ""
         evidence = [f"It was {_counts(change)}."]
         if change.note:
             evidence.append(f"In the last such run: {change.note}.")
@@ -35,9 +34,7 @@ def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]
             "fail" if change.fails else "invalid",
             f"{brief}: {defect.symptom}.",
             evidence=evidence,
-            advice=f"Repair it ({defect.reference}){unlist_advice}."
-            if change.fails
-            else "Read the report of a new run to see what disturbed it.",
+            effects=[f"See {defect.reference}."] if change.fails else [],
             brief=brief,
             cause=defect,
             again=at_size(size, f"it was also {change.new.text('new')}."),
@@ -50,10 +47,12 @@ def repairs(changes: Sequence[DefectChange]) -> list[Block]:
         return []
     names = all_of([change.defect.id for change in repaired])
     ids = ",".join(change.defect.id for change in changes if change.listed or change in repaired)
-    advice = f"To fail any run that shows a relapse, set warren_load_fixed={ids}"
+    hint = f"To fail any run that shows a relapse, set warren_load_fixed={ids}"
     title = f"The defects {names} are repaired." if repaired[1:] else f"The defect {names} is repaired."
     evidence = [f"In the base, {change.defect.symptom} ({change.base.text('base')})." for change in repaired]
-    return [Block("pass", title, evidence=evidence, advice="" if all(change.listed for change in repaired) else advice)]
+    return [
+        Block("pass", title, evidence=evidence, effects=[] if all(change.listed for change in repaired) else [hint])
+    ]
 
 
 def most_telling(changes: Iterable[DefectChange]) -> list[DefectChange]:

@@ -165,7 +165,7 @@ def missing_values(measures: Sequence[Measure], size: str = "") -> list[Block]:
         return []
     labels = truncate_list([measure.label for measure in measures])
     title = at_size(size, f"{'new' if size else 'New'} runs lack values that the base runs have: {labels}.")
-    return [Block("invalid", title, advice="Read the report of a new run to see what it skipped.")]
+    return [Block("invalid", title)]
 
 
 def all_failures(runs: RunSet, side: str = "", size: str = "") -> list[Block]:

@@ -28,7 +28,7 @@ from .profile_shares import FunctionUsage, RunUsage, UsageBreakdown, mean_rates
 from .profile_usage import ALLOCATIONS, CPU, HEAP, Usage, read_usage
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Sequence
     from pathlib import Path
 
     from .profile_owners import Owner
@@ -52,7 +52,13 @@ class Gain(t.NamedTuple):
     process: str  # "managers" or "workers"
     function: str
     sentence: str
-    share: float  # the increase as a fraction of the processes' total usage
+    share: float  # the increase as a fraction of the processes' total usage under the load; 0 if it is from a trace
+    method: str | None = None  # the RPC in whose calls it lies; None for background work
+    timed: bool = False  # whether the runs measured the latency or throughput of that RPC
+    ms_per_call: float = 0.0
+    ms_per_second: float = 0.0
+    ms_in_one_call: float = 0.0  # how much longer the longest wait is, if goroutine dumps show it
+    held: float = 0.0  # bytes in use
 
 
 @dataclass(frozen=True)
@@ -69,13 +75,16 @@ class Gains:
     savings: list[Gain] = field(default_factory=list)
 
     def after(self, gains: Sequence[Gain], savings: Sequence[Gain]) -> Gains:
-        """Return a copy in which these gains and savings come first, and are not repeated."""
-        return replace(self, gains=_joined(gains, self.gains), savings=_joined(savings, self.savings))
+        """Return a copy in which these gains and savings come first."""
+        return replace(self, gains=[*gains, *self.gains], savings=[*savings, *self.savings])
 
 
-def _joined(leading: Sequence[Gain], trailing: Sequence[Gain]) -> list[Gain]:
-    leading_keys = {(gain.kind, gain.function) for gain in leading}
-    return [*leading, *(gain for gain in trailing if (gain.kind, gain.function) not in leading_keys)]
+def distinct(gains: Iterable[Gain]) -> list[Gain]:
+    """Return each function's first gain of each kind. It can have one for each RPC, and from traces and rounds."""
+    first: dict[tuple[str, str, str], Gain] = {}
+    for gain in gains:
+        first.setdefault((gain.kind, gain.process, gain.function), gain)
+    return list(first.values())
 
 
 class _Candidate(t.NamedTuple):
@@ -123,12 +132,9 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = Fal
 
 
 def _significant(candidates: Sequence[_Candidate], alpha: float, *, saving: bool) -> list[Gain]:
-    """Return each function's largest significant increase of each kind, CPU first and then by size."""
+    """Return the significant increases, CPU first and then by size."""
     gains = [gain for candidate in candidates if (gain := _gain(candidate, alpha, saving=saving))]
-    largest: dict[tuple[str, str, str], Gain] = {}
-    for gain in sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share)):
-        largest.setdefault((gain.kind, gain.process, gain.function), gain)
-    return list(largest.values())
+    return sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share))
 
 
 def _read(folders: Sequence[Path], side: str, notes: list[str], *, heap: bool) -> dict[Subject, list[Usage]]:
@@ -239,7 +245,16 @@ def _gain(candidate: _Candidate, alpha: float, *, saving: bool) -> Gain | None:
         if total_shift.estimate < MIN_SHARE_OF_TOTAL * total or total_shift.p > ALPHA:
             return None
     sentence = _sentence(kind, usage, base, new, saving=saving)
-    return Gain(kind, process, display_name(usage.function), sentence, shift.estimate * mean_work / total)
+    per_run = shift.estimate * mean_work
+    gain = Gain(
+        kind, process, display_name(usage.function), sentence, per_run / total, usage.method or None, usage.timed
+    )
+    if kind == HEAP:
+        return gain._replace(held=per_run)
+    if kind == CPU:
+        ms_per_call = shift.estimate / 1e6 if usage.method else 0.0
+        return gain._replace(ms_per_call=ms_per_call, ms_per_second=per_run / 1e6 / usage.seconds)
+    return gain
 
 
 def _main_contributor(usage: FunctionUsage, key: Callable[[Owner], str]) -> str:

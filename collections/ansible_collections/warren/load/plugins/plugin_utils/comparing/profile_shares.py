@@ -39,13 +39,16 @@ class RunUsage(t.NamedTuple):
 class FunctionUsage(t.NamedTuple):
     """One function's usage in each of the base runs and new runs.
 
-    The usage is measured per call of the API method ``method``, or per second if ``method`` is empty.
+    The usage is measured per call of the API method ``method``, or per second if ``method`` is empty. ``timed`` says
+    whether the runs measured the latency or throughput of that method, and ``seconds`` is the length of a profile.
     """
 
     function: str
     method: str
     base: list[RunUsage]
     new: list[RunUsage]
+    timed: bool = False
+    seconds: float = 1.0
 
 
 class UsageBreakdown:
@@ -84,6 +87,8 @@ class UsageBreakdown:
         A run is left out for a method if its profile covers too few calls of that method.
         """
         split = [[(run, self._amounts(run)) for run in side] for side in self.sides]
+        timed_methods = {method for run in self._runs for method in run.timed}
+        seconds = statistics.fmean(run.seconds for run in self._runs)
         usages = []
         for key in sorted({key for side in split for _run, amounts in side for key in amounts}):
             base, new = (
@@ -94,7 +99,7 @@ class UsageBreakdown:
                 ]
                 for side in split
             )
-            usages.append(FunctionUsage(*key, base, new))
+            usages.append(FunctionUsage(*key, base, new, key[1] in timed_methods, seconds))
         return usages
 
     def by_stack(self) -> list[list[dict[tuple[str, ...], float]]]:

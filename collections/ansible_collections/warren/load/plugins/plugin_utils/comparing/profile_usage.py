@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.loader import 
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
     rows_at,
+    tree_at,
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
@@ -33,11 +34,13 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame
 
 CPU, ALLOCATIONS, HEAP = "CPU", "allocations", "heap"
+WAITING = "waiting"  # the time that goroutine dumps show
 PROCESSES = {"manager": "managers", "worker": "workers"}
 MIN_OVERLAP_SECONDS = 10.0  # a CPU profile must overlap the latency step this long, or for half the step if less
 
 Stack = tuple["Frame", ...]  # the outermost call first
 
+_TIMED_STEPS = ("latency", "throughput")
 _MONITORING = re.compile(LOOKING)
 _DAMAGE = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError)
 
@@ -46,7 +49,8 @@ _DAMAGE = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError)
 class Usage:
     """The CPU time (ns) or allocations (bytes) of all managers or all workers in one run.
 
-    ``period`` is the number of nanoseconds or bytes that one sample represents.
+    ``period`` is the number of nanoseconds or bytes that one sample represents. ``timed`` has the API methods whose
+    latency or throughput the run measured.
     """
 
     stacks: dict[Stack, float]
@@ -55,6 +59,7 @@ class Usage:
     seconds: float
     calls: dict[str, float]
     misses_latency: bool
+    timed: frozenset[str]
 
 
 class _ProcessUsage(t.NamedTuple):
@@ -188,4 +193,5 @@ def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]]
         misses_latency=step_began is not None
         and step_ended is not None
         and min(ended, step_ended) - max(began, step_began) < min(MIN_OVERLAP_SECONDS, (step_ended - step_began) / 2),
+        timed=frozenset(method for step in _TIMED_STEPS for method in tree_at(document, f"measurements.{step}.mix")),
     )

@@ -20,23 +20,21 @@ from .sizes import SKIPPED, SizeOutcome
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
-TAKE_PROFILES = "To find the function, run both programs with -e profile=true.", ""
-
 
 def problems(size: SizeOutcome) -> list[Block]:
     """Return the blocks that say why a size did not pass, or [] if it did."""
-    rounds, next_step = size.rounds, TAKE_PROFILES
+    rounds, unexplained = size.rounds, change_text.NO_PROFILES
     if size.green:
         return []
     if any(document["run"].get("profiling") for document in rounds.new.documents):
         sides = {side: display_path(rounds.traces.parent / side) for side in ("base", "new")}
         command = follow_up("compare").setting(**sides).text()
-        next_step = "Draw the flame graphs of these rounds", command
+        unexplained = change_text.NO_CAUSE._replace(advice="Draw the flame graphs of these rounds", command=command)
     failures = failed_runs.all_failures(rounds.new, "new", rounds.label) if size.verdict == BROKEN else []
     if size.verdict == INVALID:
         failures += failed_runs.misses(rounds.new, rounds.unjudged, [], "new", rounds.label)
         failures += failed_runs.missing_values(missing_measures(rounds.base, rounds.new, size.changes), rounds.label)
-    losses = change_text.moved(size.changes, SLOWER, size.gains, rounds.label, next_step)
+    losses = change_text.moved(size.changes, SLOWER, size.gains, rounds.label, unexplained)
     return [*failures, *defect_report.relapses(rounds.defects, rounds.label), *losses]
 
 

@@ -13,10 +13,10 @@ from .changes import FASTER, NO_CHANGE, SLOWER, Change, compute_changes
 from .compared_measures import compared_objectives, derives_from
 from .crashes import crashed_at_start
 from .defects import DefectChange, compare_defects
+from .explanations import causes, needs_heap
 from .gate import BROKEN, INVALID
 from .outcomes import CERTAIN_FAILURES, Excess, lost_verdicts, missing_measures
 from .profile_gains import Gain, profile_gains
-from .profile_usage import ALLOCATIONS, CPU, HEAP
 from .sets import paired_values
 
 if t.TYPE_CHECKING:
@@ -35,7 +35,6 @@ TOLERANCE_FACTOR = 4  # a size has few rounds, and its managers are busy
 # A write waits for the disk and for the heartbeats' commits, so its median varies much more than that of a read.
 WRITE_FACTOR = 10
 _WRITES = ("create", "delete", "update-service", "heartbeat", "reads-during-create", "reads-during-delete")
-PROFILE_OF_MEASURE = {"allocated-per-call": ALLOCATIONS, "manager-memory": HEAP}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -127,19 +126,24 @@ def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
         return SizeOutcome(rounds, SKIPPED)
     if rounds.new_fails:
         return SizeOutcome(rounds, BROKEN)
-    # A masked loss has had its extra rounds, and the user cannot add more.
-    changes = [
-        dataclasses.replace(change, verdict=SLOWER) if is_masked(change) else change
-        for change in rounds.changes(threshold)
-    ]
+    changes = final_changes(rounds, threshold)
     if loss := main_loss(changes):
-        return SizeOutcome(rounds, SLOWER, changes, _gains(rounds, loss))
+        other_losses = [change for change in changes if change.verdict == SLOWER and change is not loss]
+        return SizeOutcome(rounds, SLOWER, changes, _gains(rounds, [loss, *other_losses]))
     defects_ruled_out = all(change.green for change in rounds.defects)
     if rounds.unjudged or missing_measures(rounds.base, rounds.new, changes) or not defects_ruled_out:
         return SizeOutcome(rounds, INVALID, changes)
     if better := improvements(changes):
-        return SizeOutcome(rounds, FASTER, changes, savings=_gains(rounds, better[0]))
+        return SizeOutcome(rounds, FASTER, changes, savings=_gains(rounds, better))
     return SizeOutcome(rounds, NO_CHANGE, changes)
+
+
+def final_changes(rounds: SizeRounds, threshold: float) -> list[Change]:
+    """Return the changes after the last round. A masked loss then counts, because the user cannot add rounds."""
+    return [
+        dataclasses.replace(change, verdict=SLOWER) if is_masked(change) else change
+        for change in rounds.changes(threshold)
+    ]
 
 
 def improvements(changes: Sequence[Change]) -> list[Change]:
@@ -178,15 +182,19 @@ def _percents(change: Change) -> list[float]:
     return [0.0] if change.percent is None else [100 * (new / base - 1) for base, new in pairs]
 
 
-def _gains(rounds: SizeRounds, change: Change) -> list[Gain]:
-    """Return the functions that explain a loss or an improvement, the likeliest first."""
-    if traced := trace_gains(rounds.traces, [change]) if change.measure.rpc else []:
+def _gains(rounds: SizeRounds, changes: Sequence[Change]) -> list[Gain]:
+    """Return the functions that explain some losses, or some improvements. The first change is the traced one.
+
+    So few rounds leave room for chance, so the profiles give only the likeliest function for each change.
+    """
+    traced = trace_gains(rounds.traces, changes[:1])
+    unexplained = [change for change in changes if not causes(change, traced)]
+    if not unexplained:
         return traced
-    kind = PROFILE_OF_MEASURE.get(change.measure.id, CPU)
-    profiles = profile_gains(rounds.base.folders, rounds.new.folders, heap=kind == HEAP, corrected=False)
-    return [gain for gain in (profiles.savings if change.verdict == FASTER else profiles.gains) if gain.kind == kind][
-        :1
-    ]
+    profiles = profile_gains(rounds.base.folders, rounds.new.folders, heap=needs_heap(unexplained), corrected=False)
+    candidates = profiles.savings if changes[0].verdict == FASTER else profiles.gains
+    likeliest = [gain for change in unexplained for gain in causes(change, candidates)[:1]]
+    return list(dict.fromkeys([*traced, *likeliest]))
 
 
 def _failure_count(runs: RunSet) -> int:

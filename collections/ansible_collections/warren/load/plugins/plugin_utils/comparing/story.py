@@ -56,12 +56,8 @@ def tell(
         problems = merged(problems + large_problems)
         return Story(f"{named(problems[:1])} {error}".strip(), problems, tolerated=tolerated)
 
-    next_step = size_report.TAKE_PROFILES
-    if profiles and profiles.pages:
-        next_step = "No function stands out, so look at the flame graphs in the report.", ""
-    elif profiles:
-        next_step = "The profiles could not be compared. The report's notes say why.", ""
-    problems += change_text.moved(gate.changes, SLOWER, profiles.gains if profiles else [], next_step=next_step)
+    functions = profiles.gains if profiles else []
+    problems += change_text.moved(gate.changes, SLOWER, functions, unexplained=_unexplained(profiles))
     problems += large_problems
     if not aborts:
         problems += failed_runs.missing_values(missing_measures(base, new, gate.changes))
@@ -89,6 +85,14 @@ def tell(
         tolerated,
         caveats,
     )
+
+
+def _unexplained(profiles: Gains | None) -> change_text.Unexplained:
+    if profiles is None:
+        return change_text.NO_PROFILES
+    if profiles.pages:
+        return change_text.NO_CAUSE
+    return change_text.Unexplained(" ".join(["The profiles could not be compared.", *profiles.notes[:1]]))
 
 
 def _unchanged(

@@ -37,8 +37,9 @@ from .changes import (
     is_speed,
 )
 from .conditions import changed_settings_error, hollow_worker_notes
+from .explanations import needs_heap
 from .gate import BROKEN, ERROR, INVALID, Gate, decide, is_likely_loss
-from .profile_gains import Gain, Gains, profile_gains
+from .profile_gains import Gain, Gains, distinct, profile_gains
 from .set_report import (
     GATE,
     SetReport,
@@ -68,6 +69,7 @@ METHOD = (
 _RED_WORST_FIRST: tuple[ComparisonVerdict, ...] = (BROKEN, SLOWER, INVALID)
 HOLLOW = "Changed worker code did not run, because the workers were hollow."
 UNLIKE = "These runs had different test conditions, so their values cannot be compared."
+ALIKE = "ab.yml runs both programs under the same conditions."
 AT_LEAST = "Some searches ended before they found Warren's limit, so their largest size held is only a lower bound."
 APART = (
     "The two sides ran at different times, so a busier machine can look like a slower program. ab.yml alternates the "
@@ -147,8 +149,7 @@ def report(
     defects = defect_report.most_telling([*gate.defects, *(change for size in sizes for change in size.rounds.defects)])
     data["defects"] = list(map(defect_report.data, defects))
     if fatal_differences:
-        advice = "Repeat one side under the conditions of the other, or use ab.yml."
-        story = Story(UNLIKE, [Block("error", UNLIKE, evidence=fatal_differences, advice=advice)])
+        story = Story(UNLIKE, [Block("error", UNLIKE, evidence=fatal_differences, effects=[ALIKE])])
     else:
         story = tell(gate, sides, sizes, gains, defects, error=error, series=series)
         story.caveats += [*differences, *caveats]
@@ -199,7 +200,7 @@ def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
 def _profile_changes(base: RunSet, new: RunSet, changes: Sequence[Change], traces: Path | None) -> Gains:
     """Compare the profiles. Report savings only if a measurement improved, to avoid false positives."""
     moved = [change for change in changes if change.verdict in (SLOWER, FASTER)]
-    gains = profile_gains(base.folders, new.folders, heap=any(change.measure.id.endswith("memory") for change in moved))
+    gains = profile_gains(base.folders, new.folders, heap=needs_heap(moved))
     if not any(change.verdict == FASTER for change in moved):
         gains = dataclasses.replace(gains, savings=[])
     traced_changes = worth_tracing(changes)
@@ -216,7 +217,7 @@ def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
             f"size-{size.rounds.id}",
             f"With {size.rounds.label}",
             tables=[_table(size.changes)],
-            items=[Note(gain.sentence) for gain in (*size.gains, *size.savings)],
+            items=[Note(gain.sentence) for gain in distinct([*size.gains, *size.savings])],
         )
         for size in sizes
         if size.changes
@@ -262,15 +263,15 @@ def _functions(gains: Gains, suffix: str) -> Iterator[Section]:
     links = [Note(name, link=name) for name in gains.pages]
     details = [Section("flame-graphs", "Differential flame graphs", items=links)]
     if gains.gains or (gains.pages and not gains.savings):
-        texts = [gain.sentence for gain in gains.gains] or [NO_GAIN]
+        texts = [gain.sentence for gain in distinct(gains.gains)] or [NO_GAIN]
         yield Section("functions", f"Functions that cost more{suffix}", items=list(map(Note, texts)), details=details)
         details = []
-    if items := [Note(saving.sentence) for saving in gains.savings]:
+    if items := [Note(saving.sentence) for saving in distinct(gains.savings)]:
         yield Section("cheaper-functions", f"Functions that cost less{suffix}", items=items, details=details)
 
 
 def _function_data(gains: Sequence[Gain], savings: Sequence[Gain]) -> dict[str, object]:
-    lists = {"functions": gains, "cheaper_functions": savings}
+    lists = {"functions": distinct(gains), "cheaper_functions": distinct(savings)}
     return {key: [{"function": gain.function, "kind": gain.kind} for gain in group] for key, group in lists.items()}
 
 

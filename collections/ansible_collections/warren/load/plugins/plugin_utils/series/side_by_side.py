@@ -60,7 +60,7 @@ class SideBySide:
                 if stop_reason := self._drive(batch, label, is_decided):
                     return stop_reason
             if not (size.batch.series.folder / TRACES).exists():
-                changes = size.results().changes(self.threshold)
+                changes = sizes.final_changes(size.results(), self.threshold)
                 loss = sizes.main_loss(changes)
                 self._trace(size.batch, [loss] if loss else sizes.improvements(changes)[:1] if trace_gains else [])
         return ""

@@ -88,7 +88,7 @@ def write_run(folder, program, source, calls=300, seconds=30, cpu_seconds=None, 
             (folder / "profiles" / file).write_bytes(encoded(profile))
             row = {"process": process, "kind": kind, "pid": 7, "moment": moment, "profile": name, "file": file}
             rows.append({**row, "began": began, "seconds": cpu_seconds if name == "cpu" else 0.1})
-    latency = {"started": 1000 + seconds / 2, "ended": 1000 + seconds}
+    latency = {"started": 1000 + seconds / 2, "ended": 1000 + seconds, "mix": {"ListServices": 1}}
     document = {"schema": 1, "run": {}, "environment": {}, "findings": [], "judgement": {"objectives": []}}
     document["measurements"] = {"latency": latency, "profiles": {"captures": rows}}
     (folder / "results.json").write_text(json.dumps(document))
@@ -228,6 +228,26 @@ def test_a_large_size_names_the_function_from_three_rounds(runs, tmp_path):
     assert (
         size_report.sentence(outcome) == "With 100 nodes, Manager CPU fell by 50 %, in scheduler.(*Scheduler).schedule."
     )
+
+
+def test_a_gain_has_its_time_per_call_and_per_second(runs):
+    gain = profile_gains(runs("base"), runs("new", TWICE)).gains[0]
+    assert (gain.method, gain.timed) == ("ListServices", True)
+    assert (gain.ms_per_call, gain.ms_per_second) == pytest.approx((10, 100), rel=0.15)
+
+
+def test_a_large_size_does_not_blame_a_long_wait_on_a_little_background_work(runs, tmp_path):
+    sides = []
+    for name, program, p99 in (("base", PROGRAM, 25.0), ("new", {**PROGRAM, TICKS: 20.0}, 175.0)):
+        documents = [stored_runs.run(at) for at in range(3)]
+        for at, document in enumerate(documents):
+            document["measurements"] = {
+                "latency": {"turns": {"round": str(at), "methods": {"Heartbeat": {"p99": p99}}}}
+            }
+        sides.append(RunSet(documents, runs(name, program)[:3]))
+    outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), 5.0)
+    assert size_report.sentence(outcome) == "With 100 nodes, Heartbeat p99 is 7.0 times as high."
+    assert outcome.gains == []
 
 
 def test_a_new_goroutine_is_named_and_its_name_stays_text(runs):

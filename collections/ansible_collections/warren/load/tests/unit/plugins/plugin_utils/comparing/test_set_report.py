@@ -10,7 +10,6 @@ import random
 import shutil
 import xml.etree.ElementTree as ET
 from pathlib import Path
-from unittest.mock import Mock
 
 import pytest
 
@@ -30,7 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes impo
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.compared_measures import SEND_LAG, readings
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import conditions, differences
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, parse_threshold
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gains import Gains
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gains import Gain, Gains
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import (
     RunSet,
     find_set,
@@ -284,7 +283,7 @@ def test_all_formats_say_the_same(tmp_path):
     for name in ("report.txt", "report.md", "report.html", "junit.xml", "summary.json"):
         text = " ".join(html.unescape((tmp_path / name).read_text(encoding="utf-8")).replace("\\", "").split())
         assert "API latency p50 rose by 50 %" in text
-        assert name == "summary.json" or report.problems[0].advice in text
+        assert name == "summary.json" or report.problems[0].evidence[0] in text
     red = [case.get("name") for case in ET.parse(tmp_path / "junit.xml").iter("testcase") if case.findall("failure")]
     assert red == ["api-latency-p50: not worse than the base", "The new program passes"]
     change = json.loads((tmp_path / "summary.json").read_bytes())["changes"][0]
@@ -340,7 +339,7 @@ def test_repeated_runs_give_an_interval_and_the_worst_verdict():
 
 @pytest.mark.parametrize("sentences", [["ListServices uses 1 ms more CPU per call."], []])
 def test_functions_that_cost_more_are_in_every_report_and_the_page_links_their_graph(tmp_path, monkeypatch, sentences):
-    gains = [Mock(sentence=sentence, function="ListServices", kind="CPU") for sentence in sentences]
+    gains = [Gain("CPU", "managers", "ListServices", sentence, 0.5) for sentence in sentences]
     monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides, heap: Gains(gains, {"cpu-change.html": "graph"}, []))
     set_report.write_all(two_sets.report(*sides(), 5), tmp_path)
     for name in ("report.txt", "report.md", "report.html"):
@@ -351,11 +350,26 @@ def test_functions_that_cost_more_are_in_every_report_and_the_page_links_their_g
 
 @pytest.mark.parametrize(("factor", "named"), [(0.5, True), (1, False)])
 def test_a_cheaper_function_is_named_only_if_a_measurement_got_better(monkeypatch, factor, named):
-    saving = Mock(sentence="List uses less CPU.", function="List", kind="CPU")
+    saving = Gain("CPU", "managers", "List", "List uses less CPU.", 0.5)
     monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides, heap: Gains([], {}, [], [saving]))
     report = two_sets.report(*sides(factor), 5)
     assert (saving.sentence in render(report_lines(report, ""))) == named
     assert (report.summary["functions"], len(report.summary["cheaper_functions"])) == ([], named)
+
+
+@pytest.mark.parametrize(("ms_per_call", "named"), [(0.4, True), (0.1, False)])
+def test_a_loss_is_blamed_only_on_a_function_that_accounts_for_it(monkeypatch, ms_per_call, named):
+    gain = Gain("CPU", "managers", "List", "List uses more CPU.", 0.5, "ListServices", ms_per_call=ms_per_call)
+    monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides, heap: Gains([gain], {"cpu.html": ""}, []))
+    (problem,) = two_sets.report(*sides(1.5), 5).problems
+    assert problem.brief == "API latency p50 rose by 50 %" + ", in List" * named
+    assert problem.evidence[0] == (gain.sentence if named else change_text.NO_CAUSE.reason)
+    assert not problem.advice
+
+
+def test_without_a_series_to_resume_there_is_no_next_step():
+    block = change_text.undecided([Change(LATENCY, [1, 2], [1, 3], UNKNOWN, 5, 10, -20, 40, more_runs=3)], "")
+    assert (block.advice, block.effects) == ("", ["A verdict needs about 3 more runs on each side."])
 
 
 def test_an_undecided_series_says_how_to_add_runs():

@@ -39,7 +39,7 @@ def test_summary(name, tmp_path, monkeypatch):
     functions, verdict = (json.loads((home / f"{stem}.json").read_bytes()) for stem in ("functions", "verdict"))
     small = {kind: [Gain(*fields) for fields in found] for kind, found in functions.get("small", {}).items()}
     monkeypatch.setattr(two_sets, "_profile_changes", lambda *_given: Gains(pages={"cpu.html": ""}, notes=[], **small))
-    monkeypatch.setattr(sizes, "_gains", lambda rounds, _change: [Gain(*fields) for fields in functions[rounds.id]])
+    monkeypatch.setattr(sizes, "_gains", lambda rounds, _changes: [Gain(*fields) for fields in functions[rounds.id]])
     series = Series.find(home, "ab", next(home.glob("ab-*")).name)
 
     stopped = STOPPED.format(2) if series.pending() else ""

@@ -280,3 +280,11 @@ def test_a_gain_is_traced_once_so_that_a_finished_comparison_needs_no_host(compa
     comparison.run()
     comparison.run()
     assert traced == [["ListServices"]] * 2
+
+
+def test_a_loss_that_one_very_bad_round_masks_is_traced(compare, monkeypatch):
+    comparison, traced = compare(services=[slower(9), slower(1.5)]), []
+    comparison.rounds.profiles = True
+    monkeypatch.setattr(comparison.rounds, "trace", lambda _batch, methods: traced.append(methods))
+    assert finish(comparison).verdict == "slower"
+    assert traced == [["ListServices"]]
