@@ -78,7 +78,7 @@ class ActionModule(ControllerAction):
             file_errors += _write_records(options["records"], folder / "steps", secrets)
             file_notes = [*file_errors, *damage_notes]
             options["findings"] = [*options["findings"], *file_notes]
-        document = assemble(options, secrets)
+        document = assemble(options, secrets, folder / "samples" / "journal.jsonl")
         junit = self.of_killed or not callback_writes()
         files: list[str] = []
         if not self._task.check_mode:
@@ -91,7 +91,7 @@ class ActionModule(ControllerAction):
                 *(phase for phase in options["phases"] if phase.get("name") != "report"),
                 {"name": "report", "status": "failed", "duration": None, "error": problem},
             ]
-            document = assemble(options, secrets)
+            document = assemble(options, secrets, folder / "samples" / "journal.jsonl")
             files, _problem = _write_reports(document, folder, junit=junit)
         try:
             if (

@@ -94,6 +94,8 @@ measurements:
   description:
     - C(records) counts the run's container records, including replaced ones. C(unscheduled) and C(not_running) count
       expected containers that were not placed or did not run, and C(missing) gives the reasons, if known.
+    - C(unplaced_for) is for how many seconds replicas had lacked a record when the phase ended, while a manager
+      answered and a worker was ready.
     - C(ever_running) counts the expected containers that were seen running. C(failed_starts) counts by node those that
       ended before that, and C(start_errors) counts the errors in their records.
     - C(ticks) is a time series of how many containers were requested, placed on a node, and seen running. In that
@@ -112,6 +114,7 @@ measurements:
     running: 150
     settled: true
     unscheduled: 0
+    unplaced_for: 0.0
     not_running: 0
     ever_running: 150
     failed_starts: {}

@@ -83,6 +83,10 @@ options:
       The run's folder on the generator, from which samples and the journal are fetched. If it is omitted, nothing is
       fetched.
     type: str
+  _lives:
+    description: Private to the collection. When the workers' hosts saw each container start and end, by container id.
+    type: dict
+    version_added: 0.9.0
   _print:
     description:
       - Private to the collection. If false, the summary is returned instead of printed.

@@ -18,9 +18,10 @@ from ansible_collections.warren.load.plugins.module_utils.common.workload import
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED, read
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
     from pathlib import Path
 
+    from ansible_collections.warren.load.plugins.module_utils.common.container_ids import Journaling
     from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
     Check = Callable[[object], bool]
@@ -47,7 +48,22 @@ KILLED = "killed"
 # The journal event at the end of a step that wrote to the services in ``ids`` from ``since`` on. ``altered`` has the
 # names of the fields that changed although it did not write them, by service id, and ``gone`` the lost services.
 COMPARED = "compared"
+WRONG_REPLY = "wrong-reply"
 CREATING_PHASES = ("create", "hold")  # their options describe the services
+
+
+class WrongReplyEvent(t.NamedTuple):
+    """An example of a wrong reply about the service ``name``, if any. Without ``differences``, ``found`` is wrong."""
+
+    at: float
+    name: str
+    method: str
+    differences: Sequence[Sequence[str]]  # each has a field, the value that was returned, and the right one
+    container: str = ""
+    found: bool = True
+
+    def write(self, reporter: Journaling) -> None:
+        reporter.journal.write(reporter.phase, {"event": WRONG_REPLY, **self._asdict()})
 
 
 def _of(*types: type) -> Check:
@@ -88,6 +104,9 @@ _FIELDS: dict[object, dict[str, Check]] = {
     MOVED: {"at": _time, "to": _by_name(_text)},
     CAME: {**_POLL, "of": _by_name(_ids)},
     RECORDS: {**_POLL, "of": _by_name(_count)},
+    WRONG_REPLY: {"at": _time, **dict.fromkeys(("name", "method", "container"), _text), "differences": _of(list)},
+    "states": {"at": _time, "groups": _of(list)},
+    "nodes": {"to": _by_name(_text)},
     "rollout": {"replicas": _by_name(_count)},
     "rolled-out": {"converged": _ids},
     "retired": {"of": _by_name(_ids)},

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 Fields = dict[str, t.Any]  # the arguments of a protobuf message; None stands for a value that is not known
 
@@ -36,6 +36,20 @@ def differences(record: object, written: Mapping[str, t.Any], prefix: str = "") 
             yield from differences(returned, value, f"{prefix}{name}.")
         elif _comparable(name, returned) != _comparable(name, value):
             yield Difference(prefix + name, repr(returned), repr(value))
+
+
+def fields_of(record: t.Any, names: Iterable[str]) -> Fields:
+    """Return these fields of a record as differences() takes them."""
+
+    def plain(value: t.Any) -> t.Any:
+        if hasattr(value, "ListFields"):
+            return {field.name: plain(item) for field, item in value.ListFields()}
+        return value
+
+    fields = {name: plain(getattr(record, name)) for name in names}
+    if "ports" in fields:
+        fields["ports"] = [{"name": port.name, **plain(port)} for port in record.ports]
+    return fields
 
 
 def describe(wrong_fields: Sequence[Difference]) -> str:

@@ -39,8 +39,8 @@ from . import (
     side_effects,
 )
 from .container_history import History
-from .events import read_intact
-from .fields import Difference, Fields, describe, differences
+from .events import WrongReplyEvent, read_intact
+from .fields import Difference, describe, differences, fields_of
 from .ledger import Ledger
 from .placement import Spread
 
@@ -113,7 +113,7 @@ class FinalChecks:
         records = [record for record in self._records if run_id_of(record.service_name)]
         self._desired_counts = Counter(record.service_id for record in records if is_active(record))
         listed_ids = {service.id for service in services}
-        _check_container_specs(records, services, Ledger.read(self._reporter.journal.path))
+        _check_container_specs(records, services, self._reporter)
         await lost_writes.record_lost_writes(self._cluster, self._reporter, listed_ids, listed_at)
         try:
             _name, leader = await self._cluster.leader(max(1.0, min(ELECTION_SECONDS, self._reporter.time_left() / 2)))
@@ -126,6 +126,7 @@ class FinalChecks:
             )
             with contextlib.suppress(WarrenError):  # the check of the reads has reported it
                 nodes = await Observer(self._cluster, time_left=self._reporter.time_left).nodes()
+                changes.take_nodes(nodes)
                 self._ready_ids = ready_workers(nodes)
                 self._workers = [node for node in nodes if node.id in self._ready_ids]
 
@@ -172,7 +173,7 @@ class FinalChecks:
         service_ids = {service.id for service in services} | {record.service_id for record in self._records}
         while ids:
             self.spread = Spread.of(ids, await retries(observer.nodes), self._records)
-            if self.spread.follows_nodes or time.monotonic() >= end or reporter.stopped():
+            if self.spread.follows_nodes or not self.spread.ready or time.monotonic() >= end or reporter.stopped():
                 return
             await reporter.pause(FOLLOW_INTERVAL)
             self._records = [
@@ -205,9 +206,10 @@ def _is_edited(service: ServiceRecord) -> bool:
 
 
 def _check_container_specs(
-    containers: Iterable[ContainerRecord], services: Iterable[ServiceRecord], ledger: Ledger
+    containers: Iterable[ContainerRecord], services: Iterable[ServiceRecord], reporter: Reporter
 ) -> None:
     """Record a wrong reply if a container that should run lacks something that it inherits from its service."""
+    ledger = Ledger.read(reporter.journal.path)
     services_by_id = {service.id: service for service in services}
     for container in containers:
         service = services_by_id.get(container.service_id)
@@ -216,14 +218,13 @@ def _check_container_specs(
         if wrong := _uninherited(container, service, ledger.by_id.get(service.id)):
             defect = f"ListContainers returned container {container.id} of {service.name} with {describe(wrong)}"
             call_times.current().add_wrong("ListContainers", defect)
+            WrongReplyEvent(time.time(), service.name, "ListContainers", wrong, container.id).write(reporter)
             return
 
 
 def _uninherited(container: ContainerRecord, service: ServiceRecord, known: Service | None) -> list[Difference]:
     """Compare a container with its service. Its image and environment may be those of an earlier version."""
-    expected: Fields = {}
-    for name in ("resources", "restart_policy"):
-        expected[name] = {field.name: value for field, value in getattr(service, name).ListFields()}
+    expected = fields_of(service, ("resources", "restart_policy"))
     edited_by_others = _is_edited(service) and (known is None or len(known.writes) == 1)
     for name in ("image", "env"):
         is_earlier = known is not None and len(known.writes_of(name)) > 1 and known.may_have_had(container, name)

@@ -82,7 +82,9 @@ class Ledger:
         elif kind == WRITE:
             self._apply_write(event, now)
         elif kind == ANSWER and event["key"] in self._unanswered:
-            self._answer(*self._unanswered.pop(event["key"]), event["outcome"], event["id"], now)
+            service, write = self._unanswered.pop(event["key"])
+            write.error = str(event.get("error") or "")
+            self._answer(service, write, event["outcome"], event["id"], now)
         elif kind in (BEGINS, ENDED):
             self._apply_step(event, now)
         elif kind in ("create", "probe", "probed", *_OUTCOMES) and isinstance(event.get("service"), str):
@@ -148,6 +150,7 @@ class Ledger:
         service_id = str(event.get("id") or "")
         outcome = _OUTCOMES.get(kind, ACKNOWLEDGED if service_id else AMBIGUOUS)
         service.create.retried = event.get("attempts") != 1 or outcome == AMBIGUOUS
+        service.create.error = str(event.get("error") or "")
         self._answer(service, service.create, outcome, service_id, now)
 
     def _apply_change(self, event: Event, now: float) -> None:

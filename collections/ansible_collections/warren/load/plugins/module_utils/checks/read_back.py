@@ -168,7 +168,7 @@ class _Lifecycles:
             if unwritten := list(differences(reply.record, fields)):
                 write = next(write for write in service.writes if write.fields is fields)
                 wrong = Contradiction(-math.inf, math.inf, write, unwritten)
-            self.readings.add("its reply", service, reply.record, wrong)
+            self.readings.add(RPCS[kind], service, reply.record, wrong)
             self._require_ours(service, reply.record)
         return reply
 
@@ -202,7 +202,7 @@ class _Lifecycles:
             return 0
         sent = self.writer.now()
         records = {record.id: record for record in (await self._leader.call("ListServices")).services}
-        method, answered = f"ListServices, with {pluralize(len(records), 'service')},", self.writer.now()
+        method, answered = f"ListServices ({pluralize(len(records), 'service')})", self.writer.now()
         for service in self.writer.ledger.by_id.values():
             record = records.get(service.id)
             if wrong := service.contradiction(record, sent, answered):
@@ -287,6 +287,9 @@ def _summary(attempts: list[_Attempt], min_listed: int, reporter: Reporter, *, r
             counts["lives"] = 0
         reporter.problems += _gaps(last, min_listed, led_throughout=led_throughout)
         races = _races(last) if led_throughout else {}
+    examples = readings.typical(wrong)
+    for reply in examples:
+        reply.event().write(reporter)
     return {
         "creates": counts["creates"],
         "missed": counts["missed"],
@@ -299,7 +302,7 @@ def _summary(attempts: list[_Attempt], min_listed: int, reporter: Reporter, *, r
             "checked": answered - unjudged,
             "wrong": len(wrong) if answered > unjudged else None,
             "lag_allowed": 0.0 if led_throughout else None,
-            "examples": readings.examples(wrong),
+            "examples": [reply.text() for reply in examples],
         },
     }
 
@@ -316,7 +319,7 @@ def _gaps(lifecycles: _Lifecycles, min_listed: int, *, led_throughout: bool) -> 
         yield f"no create was read back{cause}"
     stale = [reply for reply in lifecycles.readings.wrong if reply.contradiction.stale]
     if stale and not led_throughout:
-        yield f"{readings.examples(stale)[0]}; that is not judged, because a follower may have answered"
+        yield f"{stale[0].text()}; that is not judged, because a follower may have answered"
 
 
 def _races(lifecycles: _Lifecycles) -> dict[str, object]:

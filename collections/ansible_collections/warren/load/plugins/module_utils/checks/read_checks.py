@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.confirmed_lists
 from ansible_collections.warren.load.plugins.module_utils.common.observing import is_running
 
 from . import node_states
+from .events import WrongReplyEvent
 from .reply_checks import MAX_EXAMPLES, ReplySummary
 
 if t.TYPE_CHECKING:
@@ -120,7 +121,9 @@ async def check(
                 failures_in_a_row += 1
             continue
         checked += 1
-        defects += [f"{read.method} {defect}"] if defect else []
+        if defect:
+            defects.append(f"{read.method} {defect}")
+            WrongReplyEvent(time.time(), "", read.method, []).write(reporter)
         reads_to_repeat[f"{read.method} {read.key}", str(read.listed is None)] = read
         if not read.key:
             lists[read.method] = records or ()
@@ -258,7 +261,7 @@ async def _describe_defect(leader: Client, read: _Read, records: Sequence[object
     if not before or returned == before:
         return ""
     if not returned:
-        return f"with {read.key}={requested} lacks {listed_record.get('id')}, which is listed"
+        return f"with {read.key}={requested} did not return {listed_record.get('id')}, which {whole_list.method} has"
     if defect := _describe_difference(returned, listed_record, before, _VOLATILE):
         return defect
     # Fields such as the state change quickly. To check them, read the record again between two list calls.

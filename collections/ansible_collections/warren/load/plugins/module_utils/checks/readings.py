@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+import time
 import typing as t
 from collections import Counter
 
@@ -13,6 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.api import members
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 
+from .events import WrongReplyEvent
 from .fields import Difference, describe
 from .reply_checks import MAX_EXAMPLES
 from .writer import RPCS
@@ -32,6 +34,7 @@ class WrongReply(t.NamedTuple):
     service: Service
     record: ServiceRecord | None
     contradiction: Contradiction
+    at: float
 
     @property
     def last_write(self) -> str:
@@ -44,6 +47,10 @@ class WrongReply(t.NamedTuple):
         else:
             result = "still found it" if self.contradiction.write.kind == DELETE else "did not find it"
         return f"After {self.last_write} of {self.service.name}, {self.method} {result}"
+
+    def event(self) -> WrongReplyEvent:
+        is_found = self.record is not None
+        return WrongReplyEvent(self.at, self.service.name, self.method, self.contradiction.differences, found=is_found)
 
     def race_example(self) -> dict[str, object]:
         """Return the two writes that overlapped, with times in ms since the first was sent, and the record."""
@@ -94,7 +101,7 @@ class Readings:
     def add(self, method: str, service: Service, record: ServiceRecord | None, wrong: Contradiction | None) -> None:
         self.count += 1
         if wrong:
-            (self.raced if wrong.race else self.wrong).append(WrongReply(method, service, record, wrong))
+            (self.raced if wrong.race else self.wrong).append(WrongReply(method, service, record, wrong, time.time()))
 
     async def reach_the_leader(self) -> bool:
         """Return whether every call reaches the leader. A single address may be a load balancer's."""
@@ -114,8 +121,12 @@ class Readings:
         return [reply for reply in self.wrong if led_throughout or not reply.contradiction.stale]
 
 
-def examples(replies: t.Sequence[WrongReply]) -> list[str]:
-    """Describe the first wrong reply of each RPC after each kind of write, the most frequent first."""
-    first_by_kind = {(reply.method, reply.last_write): reply for reply in reversed(replies)}
-    counts = Counter((reply.method, reply.last_write) for reply in replies)
-    return [first_by_kind[kind].text() for kind, _count in counts.most_common(MAX_EXAMPLES)]
+def typical(replies: t.Sequence[WrongReply]) -> list[WrongReply]:
+    """Return the first reply with each mistake, the most frequent mistake first."""
+
+    def mistake(reply: WrongReply) -> object:
+        fields = [difference.field.partition(".")[0] for difference in reply.contradiction.differences]
+        return tuple(dict.fromkeys(fields)) or reply.record is None
+
+    first_by_mistake = {mistake(reply): reply for reply in reversed(replies)}
+    return [first_by_mistake[kind] for kind, _count in Counter(map(mistake, replies)).most_common(MAX_EXAMPLES)]

@@ -29,7 +29,8 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import WR
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
 from . import lost_writes
-from .fields import describe, differences
+from .events import WrongReplyEvent
+from .fields import Difference, describe, differences
 from .ledger import Ledger
 
 if t.TYPE_CHECKING:
@@ -91,6 +92,7 @@ class Defect(t.NamedTuple):
     after: float = -math.inf
     before: float = math.inf
     revived: str = ""  # the id of a retired record that came back, which does not make the reply wrong
+    event: WrongReplyEvent | None = None
 
 
 class ReplyTally:
@@ -101,6 +103,7 @@ class ReplyTally:
         self._wrong_by_kind = Counter[str]()
         self._examples: dict[str, str] = {}
         self._lag = 0.0
+        self.events: list[WrongReplyEvent] = []  # of the examples that are not yet in the journal
 
     def check(self, recording: Recording, ledger: Ledger, lag: float) -> None:
         """Mark calls that got a wrong reply as failed. The manager may trail the leader by up to ``lag`` seconds."""
@@ -119,8 +122,14 @@ class ReplyTally:
                     kind = f"{reply.method} {applicable[0].kind}"
                     errors_by_row[row] = ErrorText(f"{WRONG_REPLY_PREFIX}: {kind}", [WRONG_REPLY])
                     self._wrong_by_kind[kind] += 1
-                    self._examples.setdefault(kind, f"{reply.method} {applicable[0].detail}")
+                    self._add_example(kind, reply.method, applicable[0], done)
         recording.reject(errors_by_row)
+
+    def _add_example(self, kind: str, method: str, defect: Defect, answered: float) -> None:
+        if kind not in self._examples:
+            self._examples[kind] = f"{method} {defect.detail}"
+            if defect.event:
+                self.events.append(defect.event._replace(at=answered, method=method))
 
     def summary(self) -> ReplySummary:
         """Return the ``replies`` section of a phase's measurements. ``wrong`` is None if no reply was checked."""
@@ -169,6 +178,8 @@ class ReplyChecks(ReplyTally):
         else:
             lag = await self._allowed_lag()
         self.check(recording, ledger, math.inf if manager_faults and lag else lag)
+        while self.events:
+            self.events.pop(0).write(self._reporter)
 
     async def _allowed_lag(self) -> float:
         """Return how many seconds this manager may trail the leader."""
@@ -288,7 +299,7 @@ class _RecordChecks:
             if service.id not in id_counts:
                 detail = f"returned {pluralize(len(items), 'service')} without {service.name}, which was acknowledged"
                 after, before = service.create.applied + self._lag, service.delete_sent - CLOCK_SLACK
-                yield Defect("lacks a service", detail, after, before)
+                yield Defect("lacks a service", detail, after, before, event=_event(service, found=False))
         for item in items:
             yield from self._of_service(item)
 
@@ -310,7 +321,8 @@ class _RecordChecks:
         if not service.may_have_had(item, "image"):
             expected["image"] = service.fields_at(math.inf)["image"]
         if wrong := list(differences(item, expected)):
-            return Defect(f"has a wrong {wrong[0].field} field", f"returned container {item.id} with {describe(wrong)}")
+            detail = f"returned container {item.id} with {describe(wrong)}"
+            return Defect(f"has a wrong {wrong[0].field} field", detail, event=_event(service, wrong, item.id))
         return None
 
     def _of_service(self, item: t.Any) -> list[Defect]:
@@ -333,6 +345,13 @@ class _RecordChecks:
             if wrong.differences:
                 kind = f"has a wrong {wrong.differences[0].field.partition('.')[0]} field"
                 detail = f"returned {service.name} with {describe(wrong.differences)}"
-                yield Defect(kind, detail, after, wrong.before - CLOCK_SLACK)
+                yield Defect(kind, detail, after, wrong.before - CLOCK_SLACK, event=_event(service, wrong.differences))
             else:
-                yield Defect("has a deleted service", f"returned {service.name}, which was deleted", after)
+                detail = f"returned {service.name}, which was deleted"
+                yield Defect("has a deleted service", detail, after, event=_event(service))
+
+
+def _event(
+    service: Service, wrong: Sequence[Difference] = (), container: str = "", *, found: bool = True
+) -> WrongReplyEvent:
+    return WrongReplyEvent(0.0, service.name, "", wrong, container, found)

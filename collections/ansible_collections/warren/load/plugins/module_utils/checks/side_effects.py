@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.retries import 
 
 from .container_history import History
 from .events import COMPARED
+from .fields import Difference, differences, fields_of
 from .invariants import MOST_EXAMPLES, extra_containers
 from .ledger import Ledger
 
@@ -68,6 +69,7 @@ class Baseline:
             return
         known = Ledger.read(reporter.journal.path).services
         altered, gone = {}, []
+        values: dict[str, list[Difference]] = {}
         for old in self._services:
             if old.id not in known or known[old.id].delete_sent < math.inf:
                 continue
@@ -75,7 +77,9 @@ class Baseline:
                 gone.append(old.id)
             elif fields := self._unwritten_changes(known[old.id], old, current_by_id[old.id]):
                 altered[old.id] = fields
-        reporter.event(COMPARED, step=reporter.step, since=self.since, ids=self._written, altered=altered, gone=gone)
+                values[old.id] = list(differences(current_by_id[old.id], fields_of(old, fields)))
+        changes = {"altered": altered, "values": values, "gone": gone}
+        reporter.event(COMPARED, step=reporter.step, since=self.since, ids=self._written, **changes)
 
     def _unwritten_changes(self, service: Service, old: ServiceRecord, new: ServiceRecord) -> list[str]:
         """Fields that were unset are ignored, except env, as Warren may fill them in."""

@@ -36,6 +36,7 @@ class Write:
     outcome: str = AMBIGUOUS
     step: str = ""
     manager: str = ""
+    error: str = ""
     retried: bool = False  # whether it may have been sent more than once
 
     @property
@@ -111,7 +112,13 @@ class Service:
     def contradiction(self, record: object | None, sent: float, answered: float) -> Contradiction | None:
         """Return why a call in that period cannot have seen the record, or None. A record of None is "not found"."""
         applicable = (wrong for wrong in self.contradictions(record) if wrong.after <= sent and answered < wrong.before)
-        return next(applicable, None)
+        wrong = next(applicable, None)
+        if wrong is None or record is None:
+            return wrong
+        # A field that a write changed during the call is not what is wrong.
+        still_wrong = {difference.field for difference in differences(record, self.fields_at(answered))}
+        lasting = [difference for difference in wrong.differences if difference.field in still_wrong]
+        return wrong._replace(differences=lasting or wrong.differences)
 
     def contradictions(self, record: object | None) -> Iterator[Contradiction]:
         """Yield the periods in which the record is impossible. Of two that overlap, the later comes first."""

@@ -4,7 +4,7 @@
 
 """Track Warren's records of a run's containers, from the await phase until the cleanup.
 
-A journal entry is written whenever a container ends or the number of running containers changes.
+A journal entry is written whenever the state of a record or a node changes.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from .container_ids import (
     nodes_of,
     service_histories,
 )
-from .observing import Observer, is_active, is_running
+from .observing import Observer, is_active, is_running, ready_workers
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterable
@@ -40,13 +40,23 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-    from .messages import ContainerRecord
+    from .messages import ContainerRecord, NodeRecord
 
 ENDED = observing.ENDED
 REMOVED = "removed"  # the journal event for records of failing services that Warren has deleted
+# The journal events for the records and the nodes whose state has changed. Only the histories in reports use them.
+STATES, NODES = "states", "nodes"
+NODE_POLL_INTERVAL = 10.0
 POLL_INTERVAL_FACTOR = 100  # polling uses at most 1/100 of the time
 # Number of records to process before yielding to the event loop, so that timed calls are not delayed.
 RECORDS_PER_BATCH = 50
+
+
+class State(t.NamedTuple):
+    desired: str
+    actual: str
+    image: str
+    error: str
 
 
 def watched_records(records: Iterable[ContainerRecord], run_id: str) -> list[ContainerRecord]:
@@ -75,12 +85,49 @@ class Changes:
         self._nodes = nodes_of(events)
         self._last_running_at: dict[str, float] = {}  # when each currently running container was last polled, by id
         self._failed: dict[str, float] = {}  # when each ended record of a failing service was last polled, by id
+        self._states = last_states(events)
+        self._node_states: dict[str, str] = {}
+        self._nodes_polled_at = -math.inf
+        self.has_ready_worker = False
+
+    async def poll_nodes(self, observer: Observer) -> None:
+        """List the nodes, unless that was done recently."""
+        if time.monotonic() - self._nodes_polled_at >= NODE_POLL_INTERVAL:
+            self._nodes_polled_at = time.monotonic()
+            with contextlib.suppress(WarrenError):  # the poll of the containers reports it
+                self.take_nodes(await observer.nodes())
+
+    def take_nodes(self, nodes: list[NodeRecord]) -> None:
+        self.has_ready_worker = bool(ready_workers(nodes))
+        states = dict.fromkeys(self._node_states, "") | {node.id: node.status for node in nodes}
+        if changed := {node: state for node, state in states.items() if self._node_states.get(node) != state}:
+            self._journal.write(self._phase, {"event": NODES, "to": changed})
+        self._node_states = states
+
+    def may_run(self, record: ContainerRecord) -> bool:
+        """Return whether a record can still become, or is, a running replica."""
+        return is_active(record) and self._node_states.get(record.node_id) != "down"
+
+    def take_states(self, records: Iterable[ContainerRecord], at: float) -> None:
+        """Journal the records whose state has changed. One that is gone has the state None."""
+        states = {
+            record.id: (record.desired_state, record.actual_state, record.image, record.error) for record in records
+        }
+        ids_by_state: dict[tuple[str, ...] | None, list[str]] = {}
+        for container_id, state in (dict.fromkeys(self._states) | states).items():
+            if state != self._states.get(container_id):
+                ids_by_state.setdefault(state, []).append(container_id)
+        if ids_by_state:
+            groups = [{"state": state, "ids": ids} for state, ids in ids_by_state.items()]
+            self._journal.write(self._phase, {"event": STATES, "at": at, "groups": groups})
+        self._states = dict(states)
 
     def take(self, records: Iterable[ContainerRecord], at: float) -> None:
         """Journal the changes since the last poll. ``records`` are all of the run's records at Unix time ``at``."""
         records = list(records)
         at = math.floor(at * 1e3) / 1e3  # round down, so that the poll's timestamp never follows the next event's
         self.roll.take(records, at)
+        self.take_states(records, at)
         pairs = [(record.id, record) for record in records]  # each read of a protobuf field builds a new string
         nodes = {container_id: record.node_id for container_id, record in pairs}
         if moved := {
@@ -124,6 +171,17 @@ class Changes:
         self._failed = failed
         self._active_ids, self._running_counts = active_ids, counts
         self._last_running_at = {container_id: at for container_id, _record in running}
+
+
+def last_states(events: Iterable[dict[str, t.Any]]) -> dict[str, tuple[str, ...]]:
+    """Return the last State of each record that has not gone, by id."""
+    states: dict[str, tuple[str, ...]] = {}
+    for event in events:
+        if event.get("event") != STATES:
+            continue
+        for group in event["groups"]:
+            states.update(dict.fromkeys(group["ids"], tuple(group["state"] or ())))
+    return {container_id: state for container_id, state in states.items() if state}
 
 
 def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:

@@ -33,6 +33,7 @@ _OTHER_STEP = ("\u2713 ", "  - ", "Warning: ")  # how v1.6.0 begins its reports 
 class _Place(TypedDict, total=False):
     host: str
     full_disk: bool
+    log: str
 
 
 class Crash(_Place):

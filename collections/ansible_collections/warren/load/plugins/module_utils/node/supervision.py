@@ -285,6 +285,7 @@ def _crash(name: str, log_file: str, code: int | None) -> start_crash.Crash:
     crash: start_crash.Crash = {"node": name, "code": code, "stack": stack, "last_lines": last_lines, "known": False}
     if state_folder.is_disk_full(os.path.dirname(log_file)):
         crash["full_disk"] = True
+    crash["log"] = log_file
     return crash
 
 

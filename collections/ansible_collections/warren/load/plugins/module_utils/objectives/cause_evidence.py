@@ -28,6 +28,8 @@ class Miss(t.NamedTuple):
     """The JMESPath of its measurement, which is known only while it is judged."""
     nodes: frozenset[str] = frozenset()
     """The nodes on which it happened. It is empty if they are unknown, or if it concerns the whole cluster."""
+    topic: str = ""
+    """Misses of one family have one cause only if their topics are the same, or the table links them."""
 
 
 class Case(t.NamedTuple):
@@ -130,7 +132,9 @@ def replacements_after_outage(case: Case) -> float:
     races with the reconciler's second pass, that happens twice: v1.6.0 has made 84 for 30.
     """
     healthy, starting = case.number("loss.bystanders"), case.number("recovery.bystanders_starting")
-    return healthy * (3 if starting > healthy else 2)
+    # Both counts include replacements that were stopped in turn, so they grow with the damage.
+    original = min(healthy, case.number("recovery.expected"))
+    return original * (3 if starting > original else 2)
 
 
 def on_rejecting_workers(case: Case) -> float:
@@ -184,6 +188,34 @@ def _profiled_a_worker(case: Case) -> bool:
 
 def same_kind_of_node(case: Case) -> bool:
     return case.miss.name != ("manager-memory" if _profiled_a_worker(case) else "worker-memory")
+
+
+# Writes
+
+
+def only_records_were_harmed(measurements: Tree, step: object) -> bool:
+    """Return whether a step's side effects changed services, but no containers."""
+    effects = _at(measurements, f"steps.{step}.side_effects") or _at(measurements, "side_effects")
+    examples = _rows(effects, "examples")
+    return bool(examples) and not any(row.get("stopped") or row.get("added") for row in examples)
+
+
+def replies_were_wrong_about(*fields: str) -> Need:
+    return lambda case: not names(case.measurements, "replies.fields").isdisjoint(fields)
+
+
+def replies_were_wrong_from(*methods: str) -> Need:
+    return lambda case: not names(case.measurements, "replies.methods").isdisjoint(methods)
+
+
+def workers_were_refused(case: Case) -> bool:
+    return any(
+        row.get("refused") and row.get("caller") == "hollow workers" for row in _rows(case.measurements, "rpcs.rows")
+    )
+
+
+def never_settled(case: Case) -> bool:
+    return _at(case.measurements, "await.settled") is False
 
 
 # Calls
@@ -281,10 +313,11 @@ def scheduling_outlier(measurements: Tree) -> tuple[float, float] | None:
 def idle_between_passes(case: Case) -> bool:
     """Return whether the scheduler was nearly always waiting, in a way that can explain the miss.
 
-    A wait for its timer delays every probe, so it explains no outlier.
+    A wait for its timer delays every probe alike. It explains no outlier, and no container that was never placed.
     """
     at_timer = len(_list(case.seen, "frames")) == 1
-    return share(case) > 0.8 and not (at_timer and scheduling_outlier(case.measurements))
+    is_unplaced = case.number("latency.probes.unplaced") > 0 or case.has_missed("containers-running")
+    return share(case) > 0.8 and not (at_timer and (is_unplaced or scheduling_outlier(case.measurements)))
 
 
 def holds_up_the_scheduler(case: Case) -> bool:

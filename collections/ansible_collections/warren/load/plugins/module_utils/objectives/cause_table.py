@@ -23,6 +23,7 @@ TIMED_OUT = "timed out"
 HOLLOW = "rests on hollow workers"
 UNDECIDED = "undecided"
 PHASE = "failed phase"
+RECORDS = "service records"  # the topic of side effects that changed no container
 CONNECTION_ERRORS = "connection errors"  # in a log
 
 # The failures of the test bed, as `audit.test_bed.kind` names them. An unproven fault has no row: it explains nothing.
@@ -39,6 +40,8 @@ class Bound(t.NamedTuple):
     text: str
     """The bound's description in the documentation."""
     amount: Callable[[ev.Case], float]
+    is_ceiling: bool = False
+    """Whether no miss can be larger, so that a gap in the data hides nothing."""
 
 
 class Cause(t.NamedTuple):
@@ -80,7 +83,7 @@ _RUNNING, _WAITING = (*_DELAYED, ev.in_state("running")), (*_DELAYED, ev.unless(
 _OWN_MEMORY = (ev.same_kind_of_node, ev.unless(ev.peak_was_mapped))
 _AS_SEEN = Bound("as many as showed the defect", ev.times_seen)
 _GIVEN_UP = Bound(
-    "two replacements of each container that ended with the fault, or three if the first two never started",
+    "two replacements for each container that the fault ended; three if most replacements never started",
     ev.replacements_after_outage,
 )
 
@@ -113,11 +116,30 @@ CAUSES = (
         (ev.counted("invariants.creates_lost"),),
     ),
     Cause("missed replies", ("calls", "reads"), (ev.has(TIMED_OUT), ev.enough_wrong_replies)),
+    Cause(
+        "missed replies",
+        (RECORDS,),
+        (ev.replies_were_wrong_about("image", "env", "replicas", "resources", "restart_policy"),),
+    ),
+    Cause("missed replies", ("containers", "rollout", PHASE), (ev.replies_were_wrong_about("mode", "replicas"),)),
+    Cause(
+        "missed replies",
+        ("refusals", "workers", "containers", PHASE),
+        (ev.never_settled, ev.replies_were_wrong_from("GetNode", "ListNodes", "GetContainer", "ListContainers")),
+    ),
+    Cause("missed refusals", ("workers", *_NEED_WORKERS, "containers", PHASE), (ev.workers_were_refused,)),
     Cause("missed calls", ("reads",)),
     Cause("missed calls", _NEED_THE_API, (ev.calls_went_unanswered,)),
     Cause("missed replicas-missing", ("containers",)),
     Cause("missed workers-kept", ("containers",)),
-    Cause("missed containers-noticed", ("failed-records",)),
+    Cause("missed containers-noticed", ("failed-records", "containers-running", "containers-died")),
+    # A rollout sends no write while the containers are wrong.
+    Cause(
+        "missed containers",
+        ("rollout",),
+        (ev.has(PHASE), ev.unless(ev.counted("scale.unconverged", "rolling_update.unconverged"))),
+    ),
+    Cause("missed containers", ("containers", "workers", "rollout"), (ev.never_settled,)),
     Cause("missed containers", _NEED_THE_API, (ev.overloaded,)),
     # Warren's known defects.
     Cause("defect placement", ("worker-spread",), up_to=Bound("all containers on one worker", lambda _case: 100.0)),
@@ -145,14 +167,16 @@ CAUSES = (
     Cause(
         "defect rolling-update",
         ("update-available", "update-one-by-one"),
-        up_to=Bound("all replicas of the updated services", lambda case: case.number("rolling_update.before")),
+        up_to=Bound(
+            "all replicas of the updated services", lambda case: case.number("rolling_update.before"), is_ceiling=True
+        ),
     ),
     Cause(
         "defect rolling-update",
         ("update-finished", "phase rolling_update"),
         (ev.few_got_the_old_image,),
         up_to=Bound(
-            f"{ev.MAX_OLD_IMAGES} services, and fewer than half, that the update left with some of the old image",
+            f"{ev.MAX_OLD_IMAGES} services that kept a container with the old image, if most services finished",
             lambda case: case.number("rolling_update.old_image"),
         ),
     ),

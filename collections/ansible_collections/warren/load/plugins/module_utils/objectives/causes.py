@@ -48,6 +48,12 @@ _DEEPEST = (
     "containers-stable",
 )
 
+# The objectives that test another part of Warren than the rest of their family does.
+_TOPICS = {
+    **dict.fromkeys(("containers-replaced", "containers-noticed"), "replacement"),
+    "containers-stopped": "stop",
+    **dict.fromkeys(("update-finished", "update-available", "update-one-by-one"), "update"),
+}
 # The objectives whose limits are derived from the timers of v1.6.0.
 FROM_TIMERS = ("containers-replaced", "worker-detection", "replicas-restored", "workers-back")
 
@@ -87,7 +93,20 @@ class Causes:
             cause_table.UNDECIDED: entry.get("verdict") in ("invalid", "inconclusive", "not judged"),
         }
         nodes = cause_evidence.nodes_of(name, self.measurements)
-        return Miss(name, family(entry), frozenset(filter(traits.get, traits)), str(entry.get("path", "")), nodes)
+        return Miss(
+            name,
+            family(entry),
+            frozenset(filter(traits.get, traits)),
+            str(entry.get("path", "")),
+            nodes,
+            self._topic(entry),
+        )
+
+    def _topic(self, entry: t.Mapping[str, object]) -> str:
+        name = objective_id(entry)
+        if name == "side-effects" and cause_evidence.only_records_were_harmed(self.measurements, entry.get("step")):
+            return cause_table.RECORDS
+        return _TOPICS.get(name, "")
 
     def weight(
         self, cause: str, miss: Miss | t.Mapping[str, object], seen: t.Mapping[str, object] | None = None
@@ -108,7 +127,9 @@ class Causes:
         if cause_table.UNDECIDED in cause_miss.traits:  # an uncertain cause explains no undecided miss or failed phase
             effect = effect._replace(traits=effect.traits - {cause_table.UNDECIDED, cause_table.PHASE})
         cause_record = {**cause, "nodes": list(cause_miss.nodes)}
-        return cause_miss.family == effect.family or any(
+        is_phase = isinstance(miss, Miss) and cause_table.PHASE in miss.traits
+        is_alike = cause_miss.family == effect.family and (is_phase or cause_miss.topic == effect.topic)
+        return is_alike or any(
             self.explains(f"missed {name}", effect, cause_record) for name in (cause_miss.name, cause_miss.family)
         )
 
@@ -120,7 +141,7 @@ def _applies(row: cause_table.Cause, case: Case) -> bool:
     miss = case.miss
     if row.same_node and not (miss.nodes and miss.nodes <= cause_evidence.names(case.seen, "nodes")):
         return False
-    terms = {miss.name, miss.family, *miss.traits}
+    terms = {miss.name, miss.family, miss.topic, *miss.traits}
     is_listed = any(name in terms or ("." in name and name in miss.path) for name in row.explains)
     return is_listed and all(need(case) for need in row.needs)
 
@@ -132,19 +153,29 @@ def defect_explains(defect: str, miss: t.Mapping[str, object], results: t.Mappin
     return sighting.get("state") == SEEN and Causes(measurements).explains(f"defect {defect}", miss, sighting)
 
 
-def defect_fully_explains(defect: str, miss: Judgement, results: t.Mapping[str, object]) -> bool:
-    """Return whether the run saw ``defect``, and the defect accounts for the whole gap between the value and the limit
-    of ``miss``.
-    """
+class Amounts(t.NamedTuple):
+    missed: float  # the gap between a value and its limit; infinite if the data has a gap
+    explained: float  # how much of it a known defect can explain
+
+
+def defect_amounts(defect: str, miss: Judgement, results: t.Mapping[str, object]) -> Amounts | None:
+    """Return how much of a miss ``defect`` can explain, or None if the run did not see it or it has no bound."""
     measurements = as_dict(results.get("measurements"))
     sighting = as_dict(as_dict(measurements.get("defects")).get(defect))
     if sighting.get("state") != SEEN or miss["value"] is None or miss["limit"] is None:
-        return False
-    # With a gap in the data, the true value could be anything.
-    amount = math.inf if miss.get("partial") or miss.get("at_least") else abs(miss["value"] - miss["limit"])
+        return None
     case = Case(Causes(measurements).miss(miss), sighting, measurements, ())
     rows = (row for row in cause_table.CAUSES if row.name == f"defect {defect}" and _applies(row, case))
-    return any(row.up_to and amount <= row.up_to.amount(case) for row in rows)
+    bound = max((row.up_to for row in rows if row.up_to), key=lambda bound: bound.amount(case), default=None)
+    if bound is None:
+        return None
+    is_open_ended = (miss.get("partial") or miss.get("at_least")) and not bound.is_ceiling
+    return Amounts(math.inf if is_open_ended else abs(miss["value"] - miss["limit"]), bound.amount(case))
+
+
+def defect_fully_explains(defect: str, miss: Judgement, results: t.Mapping[str, object]) -> bool:
+    amounts = defect_amounts(defect, miss, results)
+    return amounts is not None and amounts.missed <= amounts.explained
 
 
 def shown_by(defects: t.Iterable[str]) -> tuple[str, ...]:

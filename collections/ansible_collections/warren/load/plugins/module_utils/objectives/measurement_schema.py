@@ -69,6 +69,7 @@ _REPLIES = Fields(
         **dict.fromkeys(("answered", "checked", "wrong"), Leaf("calls")),
         "lag_allowed": Leaf("s"),
         "read_back": Leaf("creations"),
+        **dict.fromkeys(("methods", "fields"), Items(Leaf())),
         "examples": Items(Leaf()),
     }
 )
@@ -141,6 +142,7 @@ _PROCESS = Fields(
                 "place": Leaf(),
                 "lost": Leaf(),
                 "crash": Items(Leaf()),
+                "last_lines": Items(Leaf()),
                 "error_groups": Items(Fields({"peer": Leaf(), "count": Leaf("1"), "first": Leaf()})),
                 "size": Leaf("KB"),
                 "heartbeats_failed": Leaf("1"),
@@ -169,6 +171,16 @@ _PROCESS = Fields(
         "seconds_syncing": Leaf("s"),
         "round_trips": Each(Leaf("ms")),
         "rises": Each(Fields({"first": Leaf("1"), "last": Leaf("1")})),
+        "retained": Each(
+            Fields(
+                {
+                    **dict.fromkeys(("first", "last", "new_connections", "kept"), Leaf("1")),
+                    **dict.fromkeys(("rises", "largest_rise", "intervals"), Leaf("1")),
+                    "leaks": Leaf(),
+                    "most_common": Fields({"name": Leaf(), "count": Leaf("1")}),
+                }
+            )
+        ),
         "metrics": Each(Fields({"start": Leaf("1"), "end": Leaf("1"), "max": Leaf("1")})),
         "containers": Fields(
             {"count": Leaf("1"), "count_peak": Leaf("1"), "memory_peak": Leaf("MB"), "shims_peak": Leaf("MB")}
@@ -198,6 +210,7 @@ _SAMPLER = Fields(
 )
 
 _ROLLOUT: dict[str, Shape] = {
+    "unplaced_for": Leaf("s"),
     **dict.fromkeys(("services", "unconverged", "services_down"), Leaf("services")),
     "cpu_shortage": Leaf(),
     **dict.fromkeys(("before", "desired", "running", "updated", "retired", "not_stopped"), Leaf("containers")),
@@ -443,6 +456,7 @@ _LEAKS = Fields(
 )
 _RECOVERY = Fields(
     {
+        "unplaced_for": Leaf("s"),
         "final": Leaf(),
         **{name: Leaf() for name in ("started", "ended", "settled", "why", "last_replaced", "restored_at")},
         "cpu_shortage": Leaf(),
@@ -500,6 +514,7 @@ _CONTAINERS = Fields(
         **dict.fromkeys(("started", "exited", "never_ended", "probes"), Leaf("containers")),
         **{name: Items(Leaf()) for name in ("hosts", "cold", "warm")},
         **{name: Leaf("containers") for name in ("running", "died", "came", "noticed", "unnoticed")},
+        "example": Leaf(),
         **{name: Leaf("containers") for name in ("left_running", "left_stopped", "left")},
         "deaths": Items(Fields({**_DEATH})),
         "silent": Items(Fields({"host": Leaf(), "seconds": Leaf("s"), "reason": Leaf()})),
@@ -597,6 +612,7 @@ MEASUREMENTS = Fields(
                     "code": Leaf(),
                     "stack": Items(Leaf()),
                     "last_lines": Items(Leaf()),
+                    "log": Leaf(),
                     "known": Leaf(),
                     "host": Leaf(),
                     "full_disk": Leaf(),
@@ -614,6 +630,7 @@ MEASUREMENTS = Fields(
         ),
         "retired": Fields(
             {
+                "container": Leaf(),
                 **dict.fromkeys(("observed", "not_stopped"), Leaf("containers")),
                 "exempt": Each(_COUNTS),
                 "timeout": Leaf("s"),
@@ -713,6 +730,7 @@ MEASUREMENTS = Fields(
                 "running": Leaf("containers"),
                 "settled": Leaf(),
                 "unscheduled": Leaf("containers"),
+                "unplaced_for": Leaf("s"),
                 "not_running": Leaf("containers"),
                 "ever_running": Leaf("containers"),
                 "failed_starts": _COUNTS,

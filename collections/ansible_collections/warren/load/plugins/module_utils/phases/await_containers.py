@@ -46,7 +46,7 @@ from ansible_collections.warren.load.plugins.module_utils.timing.probe_services 
 from ansible_collections.warren.load.plugins.module_utils.timing.slow_calls import profile_probes_if_slow
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
-from .await_pace import ProgressMonitor
+from .await_pace import ProgressMonitor, Unplaced
 from .await_report import (
     TickRow,
     add_tick_intervals,
@@ -235,6 +235,11 @@ class _ContainerTracker:
         running = Counter(self.slot(record) for record in self.records.values() if is_running(record))
         return all(running[slot] >= demand.replicas for slot, demand in demands.items())
 
+    def lacking(self, demands: dict[Slot, _Demand], changes: Changes) -> int:
+        """Return how many replicas have no record that may run."""
+        placed = Counter(self.slot(record) for record in self.records.values() if changes.may_run(record))
+        return sum(max(0, demand.replicas - placed[slot]) for slot, demand in demands.items())
+
     def reason_to_give_up(self, demands: dict[Slot, _Demand]) -> str | None:
         """Return a reason to give up if no container is running and all keep failing with the same error, else None."""
         failures = self._ended.values()
@@ -279,8 +284,9 @@ class _ContainerTracker:
 class _WorkerMonitor:
     """Polls the nodes periodically, because no container can start without a ready worker."""
 
-    def __init__(self, observer: Observer, reporter: Reporter) -> None:
+    def __init__(self, observer: Observer, reporter: Reporter, changes: Changes) -> None:
         self._observer = observer
+        self._changes = changes
         self._reporter = reporter
         self._last_poll = self._ready_at = time.monotonic()
         self.progress_suffix = ""  # suffix for the progress line if some nodes are not ready
@@ -294,6 +300,7 @@ class _WorkerMonitor:
                 nodes = await self._observer.nodes()
             except WarrenError:
                 return None  # the next container poll will report the error
+            self._changes.take_nodes(nodes)
             ready = len(ready_workers(nodes))
             self._reporter.event("workers", ready=ready)
             self.progress_suffix = f", {ready} of {pluralize(len(nodes), 'node')} ready" if ready < len(nodes) else ""
@@ -340,8 +347,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     tracker = _ContainerTracker(options, from_journal(events, options.owns), awaited.sizes)
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
     poller = Observer(cluster)
-    workers = _WorkerMonitor(observer, reporter)
     changes, pace = Changes(reporter), ProgressMonitor(expected, reporter)
+    workers = _WorkerMonitor(observer, reporter, changes)
+    unplaced = Unplaced()
     started = time.monotonic()
     settled = False
     longest_interval = options.interval
@@ -359,7 +367,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 if awaited.any_global:
                     demands, stamps = awaited.demands_on(await observer.nodes())
                     expected = pace.expected = count_expected()
+                lacking = tracker.lacking(demands, changes)
+                unplaced.take(tracker.records, lacking, has_ready_worker=changes.has_ready_worker)
             except WarrenError as error:
+                unplaced.poll_failed()
                 retries.failed(error)
             running = tracker.running
             settled = running >= expected and (options.expected is not None or tracker.all_running(demands))
@@ -395,6 +406,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     nodes: list[NodeRecord] | None = None
     try:
         nodes = await observer.nodes()
+        changes.take_nodes(nodes)
     except WarrenError as error:
         reporter.problems.append(f"the ready nodes could not be counted at the end of the phase ({error})")
     times = _compute_times(demands, stamps, tracker)
@@ -426,6 +438,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "running": tracker.running,
         "settled": settled,
         "unscheduled": times.unscheduled,
+        "unplaced_for": unplaced.seconds,
         "not_running": times.not_running,
         **tracker.start_counts(demands, nodes or []),
         "duration": duration,

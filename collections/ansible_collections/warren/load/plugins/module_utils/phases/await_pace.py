@@ -12,6 +12,8 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
 
 if t.TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 # Give up if no container is placed for this many seconds: three times the critical limit for scheduling latency.
@@ -22,6 +24,30 @@ GIVE_UP_WINDOW = 120.0  # give up if the container start rate, averaged over thi
 MARGIN = 1.5  # progress is too slow if finishing would take more than this multiple of the time left
 CAPTURE_INTERVAL = 45.0  # seconds between requests for profiles
 MOST_CAPTURES = 3
+
+
+class Unplaced:
+    """Measures for how long replicas have had no record, while a manager answered and a worker was ready."""
+
+    def __init__(self) -> None:
+        self._since: float | None = None
+        self._known_ids: set[str] = set()
+
+    def take(self, record_ids: Iterable[str], lacking: int, *, has_ready_worker: bool) -> None:
+        """Add a poll that found ``lacking`` replicas without a record."""
+        known_count = len(self._known_ids)
+        self._known_ids.update(record_ids)
+        if lacking <= 0 or not has_ready_worker:
+            self._since = None
+        elif self._since is None or len(self._known_ids) > known_count:
+            self._since = time.monotonic()
+
+    def poll_failed(self) -> None:
+        self._since = None
+
+    @property
+    def seconds(self) -> float:
+        return 0.0 if self._since is None else round(time.monotonic() - self._since, 1)
 
 
 class ProgressMonitor:

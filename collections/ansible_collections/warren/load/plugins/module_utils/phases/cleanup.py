@@ -190,6 +190,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         await _release(cluster, cleanup, options, reporter)
     cleanup.progress(now=True)
     final_counts = _final_counts(cleanup, options)
+    if takes_measurements and final_counts["containers_left"]:
+        Changes(reporter).take_states(cleanup.containers_left.values(), time.time())
     reporter.event(
         "cleaned", services_left=final_counts["services_left"], containers_left=final_counts["containers_left"]
     )

@@ -54,6 +54,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.record_watch im
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
+from .await_pace import Unplaced
 from .restart_watch import CatchUp, RestartWatch, state_of
 
 if t.TYPE_CHECKING:
@@ -112,6 +113,7 @@ class Measurements(_Effects):
     settled: bool
     why: str
     restarts: list[CatchUp]
+    unplaced_for: float
 
 
 @dataclasses.dataclass(frozen=True)
@@ -345,6 +347,7 @@ async def _watch(
     sizes: Sizes = {}
     deleted = Ledger.read(reporter.run_dir / "journal.jsonl").deleted()
     retries = Retries(reporter)
+    unplaced = Unplaced()
     settled, give_up_reason, connected = False, "", True
     while True:
         poll_started = time.monotonic()
@@ -361,6 +364,7 @@ async def _watch(
                 asked_at, nodes, records = time.time(), await observer.nodes(), await observer.containers()
                 tracker.take(asked_at, nodes, [record for record in records if record.service_id not in deleted])
                 now = time.time()
+                changes.take_nodes(nodes)
                 changes.take(watched_records(records, options.run_id), now)
                 longest_gap, last_poll_at, poll_count = max(longest_gap, now - last_poll_at), now, poll_count + 1
                 if restarts and not restarts.has_begun:
@@ -369,11 +373,14 @@ async def _watch(
                     (folder / fault_marks.WATCHING).touch()
         except WarrenError as error:
             retries.failed(error)
+            unplaced.poll_failed()
             connected = not is_transient(error)
         if progress.load and not (sizes or options.steady):
             sizes = _expected_sizes(folder, options.run_id)
         running, needed = tracker.running_by_slot(progress.lost, sizes), _needed_by_slot(sizes, tracker, progress)
         count, expected = sum(map(len, running.values())), sum(needed.values())
+        lacking = expected - sum(map(changes.may_run, tracker.records.values()))
+        unplaced.take(tracker.records, lacking if connected else 0, has_ready_worker=bool(tracker.ready))
         text = f"{count} containers run" if not needed else f"{count} of {expected} containers run"
         text += f", {len(tracker.ready)} of {len(tracker.status)} workers ready"
         if progress.fault and restarts and not restarts.finished:
@@ -408,6 +415,7 @@ async def _watch(
         "looks": poll_count,
         "resolution": longest_gap,
         "settled": settled,
+        "unplaced_for": unplaced.seconds,
         "why": "" if settled else give_up_reason,
         "restarts": list(restarts.results.values()) if restarts else [],
         **_measurements(tracker, sizes, progress),

@@ -126,6 +126,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             retries.answered()
             tracker.take(records, time.time())
             changes.take(records, tracker.polled_at)
+            await changes.poll_nodes(leader)
         idle_seconds = tracker.polled_at - tracker.changed_at
         stall_reason = f"no container has changed for {idle_seconds:.0f} s" if idle_seconds >= STANDSTILL else None
         reason = reporter.stopped() or retries.gone() or stall_reason

@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
-from .await_pace import STANDSTILL
+from .await_pace import STANDSTILL, Unplaced
 from .convergence import Target, availability, by_service, time_to_converge
 from .rollout_writes import RolloutWrites
 
@@ -55,6 +55,7 @@ class Rollout:
         self._observer = Observer(cluster, leader_only=True, time_left=reporter.time_left)  # a follower may lag
         self._retries = Retries(reporter)
         self._changes = Changes(reporter)
+        self._unplaced = Unplaced()
         self._records: dict[str, list[ContainerRecord]] = {}
         self._polled_at = self._origin = time.monotonic()
         self._states: set[tuple[str, str, str]] | None = None
@@ -90,16 +91,20 @@ class Rollout:
             await self._retries(self._poll)
             if None in map(size_of, services):
                 self._ready_count = len(ready_workers(await self._retries(self._observer.nodes)))
-            unready_count = sum(
-                sum(map(is_running, self._records[service.id])) != self.size(service) for service in services
-            )
+            surplus = {
+                service.id: sum(map(is_running, self._records[service.id])) - self.size(service) for service in services
+            }
+            # The final checks report a bystander's extra containers, which do not hinder the step.
+            unready_count = sum(count < 0 if key in bystanders else count != 0 for key, count in surplus.items())
             if not unready_count:
                 return [service for service in services if service.id not in bystanders]
             total = pluralize(len(services), "service")
-            text = f"{unready_count} of {total} are not running their desired number of replicas"
+            text = f"{unready_count} of {total} did not have the right number of running containers"
             if reason := self._reporter.stopped() or self._stall_reason():
-                raise ValueError(f"nothing was changed, because {text} and {reason}")
-            self._reporter.progress(0, len(services), "rollouts", f"waiting: {text}")
+                raise ValueError(f"it sent no write, because {text}, and {reason}")
+            self._reporter.progress(
+                0, len(services), "rollouts", f"waiting for the containers of {unready_count} of {total}"
+            )
             await self._pause()
 
     async def run(
@@ -137,6 +142,7 @@ class Rollout:
             "running": sum(len(target.available) for target in targets),
             "updated": sum(target.updated for target in targets),
             "unconverged": len(targets) - len(converged),
+            "unplaced_for": self._unplaced.seconds,
             "refused": len(self._refused),
             "causes": most_frequent(Counter(map(str, self._refused.values()))),
             "request_time": summary(self._request_times, "ms"),
@@ -216,6 +222,7 @@ class Rollout:
             await self._poll()
         except WarrenError as error:
             self._retries.failed(error)
+            self._unplaced.poll_failed()
             return False
         self._retries.answered()
         now = self._polled_at - self._origin
@@ -228,6 +235,10 @@ class Rollout:
                 retired[target.id] = sorted(new)
         if retired:
             self._reporter.event("retired", of=retired)
+        await self._changes.poll_nodes(self._observer)
+        lacking = sum(max(0, target.replicas - len(target.available | target.starting)) for target in targets)
+        record_ids = (record.id for target in targets for record in self._records[target.id])
+        self._unplaced.take(record_ids, lacking, has_ready_worker=self._changes.has_ready_worker)
         return True
 
     async def _poll(self) -> None:

@@ -83,10 +83,15 @@ class RolloutWrites:
         # A step beside this one may have changed the services, so the latest journal decides.
         latest = Ledger.read(self._reporter.journal.path).services
         led_throughout = self._led_before and await self._reach_the_leader()
-        for reply in self._readings.judged(led_throughout=led_throughout):
-            service = latest.get(reply.service.id)
-            if service and len(service.writes) == len(reply.service.writes):
-                call_times.current().add_wrong("GetService", reply.text())
+        wrong = [
+            reply
+            for reply in self._readings.judged(led_throughout=led_throughout)
+            if reply.service.id in latest and len(latest[reply.service.id].writes) == len(reply.service.writes)
+        ]
+        for reply in readings.typical(wrong):
+            reply.event().write(self._reporter)
+        for _reply in wrong:  # the replies differ only in their service, so one describes all
+            call_times.current().add_wrong("GetService", wrong[0].text())
 
     async def _settle(self, targets: Sequence[Target], leader: Observer) -> list[Target]:
         """Acknowledge the updates that the list shows. Return the converged services for which it does not."""

@@ -112,6 +112,9 @@ class Await(Phase):
     )
     begins = (Create.name, "last_acknowledged")
 
+    def gave_up(self, measurements: Measurements) -> bool:
+        return measurements.get("settled") is False
+
     def arguments(self, options: Options) -> Arguments:
         return {
             "first": options["step"]["first"],

@@ -119,6 +119,14 @@ class Phase:
         """Return why this step cannot run in parallel with the phase ``measured``, or "" if it can."""
         return ""
 
+    def needs_running(self, step: Step) -> bool:
+        """Return whether the step first waits until all containers run."""
+        return False
+
+    def gave_up(self, measurements: Measurements) -> bool | None:
+        """Return whether the step ended with other containers running than it wanted, or None if it wants none."""
+        return None
+
     def rewrites_services(self, options: Options) -> bool:
         """Return whether the step updates services without changing them."""
         return False

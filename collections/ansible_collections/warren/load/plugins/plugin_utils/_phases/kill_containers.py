@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
 from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, read
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import timing
@@ -47,6 +47,12 @@ class KillContainers(Phase):
     yields = (side_effects.KEY,)
     sections = {"kills": _section}
     comparable = (Measure("replace-time", "Time to replace", "s", paths=("kill_containers.time",), row=150),)
+
+    def needs_running(self, step: Step) -> bool:
+        return True
+
+    def gave_up(self, measurements: Measurements) -> bool:
+        return bool(measurements.get("unreplaced"))
 
     def arguments(self, options: Options) -> Arguments:
         return {"interval": max(MIN_POLL, POLL / timing.speed_up(options))}

@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_
 from . import timing
 from .base import Arguments, Options, Span
 from .faults import FaultPhase, is_steady
+from .step import Step
 
 
 class Recovery(FaultPhase):
@@ -26,6 +27,12 @@ class Recovery(FaultPhase):
         Measure("worker-detection", "Loss detected", "s", paths=("loss.detection",), row=180),
         Measure("replicas-restored", "Replicas restored", "s", paths=("loss.restored",), row=190),
     )
+
+    def needs_running(self, step: Step) -> bool:
+        return "fault" in step and step["fault"]["steady"]
+
+    def gave_up(self, measurements: Measurements) -> bool:
+        return measurements.get("settled") is False
 
     def arguments(self, options: Options) -> Arguments:
         factor = options["clock_factor"]

@@ -65,6 +65,12 @@ class Rollout(Phase, abc.ABC):
     yields = (side_effects.KEY,)
     sections = {"rollouts": _section}
 
+    def needs_running(self, step: Step) -> bool:
+        return True
+
+    def gave_up(self, measurements: Measurements) -> bool:
+        return measurements.get("running") != measurements.get("desired")
+
     @abc.abstractmethod
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
         """Apply the step's change of replicas to ``load``, and return the settings that are specific to the step.

@@ -9,12 +9,15 @@ import datetime
 import json
 import typing as t
 from collections.abc import Mapping
+from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.checks.events import read_intact
 from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, Secrets
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import conclude_with_reason
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.objectives.per_step import unused_id
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import FROM_ERROR, Finding
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
@@ -24,6 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     cpu_shortage,
     defects,
     failed_starts,
+    histories,
     missing_verdicts,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
@@ -37,12 +41,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
     Audit,
     FindingRow,
+    History,
     Measurements,
     PhaseRow,
     Record,
     Results,
     Timeline,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.replay import Entry, Replay
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     SCHEMA,
     parse_timestamp,
@@ -82,10 +88,14 @@ class ReportOptions(t.TypedDict):
     results_dir: t.NotRequired[str]
     work_dir: t.NotRequired[str | None]
     _print: t.NotRequired[bool]
+    _lives: t.NotRequired[dict[str, Entry] | None]
 
 
-def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Results:
-    """Build the content of results.json from the ``report`` module's arguments, with ``secrets`` masked."""
+def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: Path | None = None) -> Results:
+    """Build the content of results.json from the ``report`` module's arguments, with ``secrets`` masked.
+
+    The run's ``journal`` provides the histories.
+    """
     run = dict(options["run"])
     run["id"] = run_id(run)
     started, finished = parse_timestamp(run.get("started")), parse_timestamp(run.get("finished"))
@@ -127,6 +137,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     conclusion, reason = conclude_with_reason(
         deciding_rows, options["audit"], failed_phases, judge_error, leading_objective
     )
+    histories_by_id = _histories([*judgements, *defect_rows], measurements, journal, options.get("_lives") or {})
     steps = anatomy(measurements, run, options["environment"])
     unmasked = {
         "schema": SCHEMA,
@@ -138,6 +149,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         "cleanup": measurements.get("cleanup", {}),
         **_timeline(measurements, started, Clocks.of_environment(options["environment"])),
         **({"anatomy": steps} if steps else {}),
+        **({"histories": histories_by_id} if histories_by_id else {}),
         "findings": [],
         "judgement": {**conclusion, "reason": reason, "objectives": [*judgements, *defect_rows]},
         "files": list(options.get("files") or []),
@@ -163,6 +175,20 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     if reason := verdict_reason(document, problems(document, list(map(Finding.from_row, findings)))):
         document["judgement"].update({"reason": reason, "summary": f"{conclusion['verdict']}: {reason}"})
     return truncate_to_fit(document)
+
+
+def _histories(
+    judgements: list[Judgement], measurements: Measurements, journal: Path | None, lives: Mapping[str, Entry]
+) -> dict[str, History]:
+    """Return the histories of the misses, and add the fields of the wrong replies to ``measurements``."""
+    misses = [row for row in judgements if row.get("failing") and row["verdict"] in ("fail", "invalid")]
+    events = read_intact(journal, Tally()) if misses and journal else []
+    if not events:
+        return {}
+    replay = Replay(events)
+    if wrong := histories.wrong_replies(replay):
+        measurements["replies"] = {**tree_at(measurements, "replies"), **wrong}
+    return histories.build(misses, measurements, replay, lives)
 
 
 def _clock_set_back(seconds: float) -> FindingRow:

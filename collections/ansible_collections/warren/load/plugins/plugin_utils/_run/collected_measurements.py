@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
-from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, model, process_figures
+from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, histories, model, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
 from . import abort, builds, faults, fold, node_starts, run_notes
@@ -53,6 +53,10 @@ class Outcome:
     def _samples(self) -> list[Result]:
         """The results of the stopped samplers, on the generator's clock."""
         return list(map(self._run.clocks.convert, self.stopped_samplers))
+
+    @property
+    def lives(self) -> dict[str, Result]:
+        return histories.observed_lives(self._samples)
 
     @cached
     def removals(self) -> list[Result]:

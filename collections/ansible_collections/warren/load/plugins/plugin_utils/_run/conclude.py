@@ -134,6 +134,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
         "records": outcome.step_records,
         "findings": [*outcome.findings, *file_notes],
         "_print": False,
+        "_lives": outcome.lives if any(row.get("failing") for row in state.judgement.get("judgements", ())) else None,
     }
     with run.phase("report"):
         report = host.call("report", arguments)

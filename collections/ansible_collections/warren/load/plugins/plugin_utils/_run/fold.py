@@ -295,6 +295,9 @@ def _status_rows(
             family := PHASE_FAMILIES.get(next((step["phase"] for step in steps if step["id"] == name), name))
         ):
             row["family"] = family
+        for record in results.get(name, []):
+            if "skipped_for" in record:
+                row["skipped_for"] = record["skipped_for"]
         if result.get("retries"):
             row["retries"] = result["retries"]
         rows.append(row)

@@ -169,10 +169,39 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
     if run.errors and abort.is_aborted(run):
         return False
     abort.require_running(run)
+    if _skip_without_containers(run, host, step):
+        lanes.signal(f"{step['key']}.begun")  # the steps beside it wait for that
+        return False
     lanes.busy_for(run.deadline(step))
     lanes.signal(f"{step['key']}.begun")
     run.state.began[step["key"]] = time.monotonic()
     return True
+
+
+def _skip_without_containers(run: Run, host: Host, step: Step) -> bool:
+    """Skip a step and those beside it, if one needs the running containers that an earlier step gave up on."""
+    if step["beside"]:
+        return "skipped_for" in run.state.records.get(step["key"], {})
+    group = [step, *map(run.schedule.step, step["companions"])]
+    if not (run.settings["give_up"] and any(phase_of(member).needs_running(member) for member in group)):
+        return False
+    culprit = _step_that_gave_up(run)
+    if culprit is None:
+        return False
+    for member in group:
+        run.state.records[member["key"]] = {"step": member["id"], "skipped_for": culprit["id"]}
+    host.say(f"{step['id']:<10} skipped, because {culprit['id']} gave up on the containers that it needs")
+    return True
+
+
+def _step_that_gave_up(run: Run) -> Step | None:
+    """Return the last step that waited for containers, if it gave up."""
+    for step in reversed(run.schedule.steps):
+        measurements = run.state.records.get(step["key"], {}).get("measurements")
+        gave_up = None if measurements is None else phase_of(step).gave_up(measurements)
+        if gave_up is not None:
+            return step if gave_up else None
+    return None
 
 
 def _run_module(run: Run, host: Host, step: Step, module_arguments: dict[str, object]) -> Result:
@@ -287,7 +316,7 @@ def find_lost_step(run: Run, _host: Host) -> None:
         reason = "one of its tasks could not reach a host, or ended the play"
         run.fail(lost_step["id"], f"Step {lost_step['id']} did not finish: {reason}.")
     for step in run.scenario["steps"] if not (run.errors or run.check_mode) else ():
-        if phase_of(step).module and "measurements" not in run.state.records[step["key"]]:
+        if phase_of(step).module and not {"measurements", "skipped_for"} & run.state.records[step["key"]].keys():
             run.fail(step["id"], f"Step {step['id']} returned no measurements.")
 
 

@@ -143,12 +143,14 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
 @about("replies")
 def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
     if wrong_count := evidence.count("replies.wrong"):
+        examples = [f"{str(example).rstrip('.')}." for example in evidence.rows("replies.examples")[:3]]
         yield Finding(
             "wrong-replies",
             "problem",
             f"{wrong_count} of {evidence.format_count('replies.checked', 'checked reply', 'checked replies')} "
             f"{'was' if wrong_count == 1 else 'were'} wrong",
-            " ".join(f"{str(example).rstrip('.')}." for example in evidence.rows("replies.examples")[:3]),
+            " ".join(examples),
+            details=examples,
             objective="wrong-replies",
         )
 
@@ -173,7 +175,6 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
                 f"reads-slow-{phase}",
                 "warning",
                 f"ListServices took {number(median)} ms (median) while services were {verb}{when_idle}",
-                advice="Check whether reads wait for a lock that writes hold.",
             )
 
 

@@ -185,8 +185,9 @@ def unreplaced(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"unreplaced-{key}",
                 "problem",
-                f"Step {key}: {step['unreplaced']} of {pluralize(int(require(step, 'killed')), 'killed container')} "
-                f"had no running replacement after {read(step, 'time')} s",
+                f"In the step `{key}`, {step['unreplaced']} of "
+                f"{pluralize(int(require(step, 'killed')), 'killed container')} had no running replacement "
+                f"after {read(step, 'time')} s",
                 " ".join([notice, *_describe_unreplaced(step)]),
                 objective="containers-replaced",
             )
@@ -213,7 +214,9 @@ def untested_exit(evidence: Evidence) -> Iterator[Finding]:
         else:
             reason = f"the container's exit code after SIGTERM was {'not recorded' if code is None else code}"
         yield Finding(
-            f"untested-exit-{key}", "warning", f"Step {key}: an exit with code 0 was not tested, because {reason}"
+            f"untested-exit-{key}",
+            "warning",
+            f"In the step `{key}`, an exit with code 0 was not tested, because {reason}",
         )
 
 

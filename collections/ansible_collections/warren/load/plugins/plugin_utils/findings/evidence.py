@@ -98,6 +98,8 @@ class Finding:
     """The variables for the offered playbook."""
     explains: t.Sequence[str] | None = None
     """The objectives whose misses it explains. If None, its role is looked up in the table of causes."""
+    step: str = ""
+    """The step in which ``objective`` was missed, if several steps have that objective."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "because", self.because or ": ".join(filter(None, (self.advice, self.command))))

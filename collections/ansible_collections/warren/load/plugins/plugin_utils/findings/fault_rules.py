@@ -119,8 +119,7 @@ def writes_kept(evidence: Evidence) -> Iterator[Finding]:
                 f"writes-{anomaly}",
                 "problem",
                 f"{pluralize(count, 'service')} {verb} {text}" + (f" ({managers})" if managers else ""),
-                "Each write in the journal was checked against the leader; measurements.audit_writes in results.json "
-                "lists the service names.",
+                objective="lost-writes",
             )
 
 
@@ -215,7 +214,8 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
             recovery += ", counted from the first fault" if recovery else ""
         yield Finding("workers-down", "note", f"{names} {predicate}{recovery}")
     if (missing := evidence.count("loss.missing")) and down and evidence.count("loss.ready_end"):
-        sentence = f"{pluralize(missing, 'container')} did not run again ({evidence.get('loss.why') or 'in time'})"
+        why = evidence.get("loss.why") or "in time"
+        sentence = f"{pluralize(missing, 'container')} did not run again after the fault on {names} ({why})"
         yield Finding("containers-missing", "problem", sentence, objective="replicas-missing")
     if placed := evidence.count("loss.placed_on_lost"):
         yield Finding(

@@ -76,7 +76,7 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.count("invariants.containers_changed") <= explained:
         return
     ended, extra, moved = (evidence.count(f"invariants.containers_{name}") for name in ("ended", "extra", "moved"))
-    parts = [f"{pluralize(ended, 'container')} stopped or failed before the service was deleted"] if ended else []
+    parts = [f"{pluralize(ended, 'container')} stopped or failed although nothing asked for that"] if ended else []
     if moved:
         parts.append(f"Warren moved {pluralize(moved, 'container')} to another node")
     if extra:
@@ -96,23 +96,24 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
 def harmed_services(evidence: Evidence) -> Iterator[Finding]:
     for key, effects in side_effects.of_steps(evidence.measurements).items():
         if count := count_at(effects, "harmed"):
-            step = f"Step {key}" if key else "The step"
+            step = f"the step `{key}`" if key else "the step"
             yield Finding(
                 f"side-effects-{key}".rstrip("-"),
                 "problem",
-                f"{step} changed {pluralize(count, 'service')} in a way that it had not asked for",
+                f"During {step}, {pluralize(count, 'service')} changed in a way that no write asked for",
                 f"For example, {_describe_harm(rows_at(effects, 'examples')[0])}.",
                 objective="side-effects",
+                step=key,
             )
 
 
 def _describe_harm(harm: Measurements) -> str:
-    name = f"{harm['service']}{'' if harm['written'] else ', which it left out,'}"
+    name = f"{harm['service']}{'' if harm['written'] else ', to which the step sent no write,'}"
     if harm["gone"]:
         return f"{name} is gone"
     changes = []
     if fields := texts_at(harm, "fields"):
-        changes.append(f"has a different {all_of(fields)} field")
+        changes.append(f"has another value in {all_of(fields)}")
     if stopped := count_at(harm, "stopped"):
         changes.append(f"lost {pluralize(stopped, 'container')} that should have stayed")
     if added := count_at(harm, "added"):

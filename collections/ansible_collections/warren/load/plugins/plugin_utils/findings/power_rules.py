@@ -24,14 +24,13 @@ def unsynced_writes(evidence: Evidence) -> Iterator[Finding]:
             "writes-unwritten",
             "problem",
             f"{pluralize(unwritten, 'acknowledged create')} had not even reached the manager's files",
-            advice="Check that the manager commits a write before it acknowledges it.",
         )
-    if unwritten < evidence.count("audit_writes.lost"):
+    if evidence.get("audit_writes.files") and unwritten < evidence.count("audit_writes.lost"):
         yield Finding(
             "writes-unsynced",
             "problem",
-            "The power cut left only what the manager had synced to its disk",
-            advice="Check that the manager syncs its Raft log before it acknowledges a write.",
+            f"{pluralize(evidence.count('audit_writes.lost') - unwritten, 'acknowledged create')} had reached the "
+            "manager's files, but had not been synced to its disk",
         )
 
 

@@ -50,6 +50,10 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
         stack = texts_at(row, "log.crash")
         because = f"{stack[0]}{', in ' if stack[1:] else ''}{', called by '.join(stack[1:])}." if stack else ""
         details, advice = [*stack[:1], *start_crashes.frames(stack)], start_crashes.advice(stack)
+        if not stack:
+            details = [f"its log says: {line}" for line in texts_at(row, "log.last_lines")]
+        if place := text_at(row, "log.place"):
+            details.append(f"Its log is {place}.")
         verb = "crashed" if stack else "exited"
         if restarts:
             times = "once" if restarts == 1 else f"{restarts} times"

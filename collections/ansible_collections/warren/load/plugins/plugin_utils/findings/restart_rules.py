@@ -27,7 +27,6 @@ def failed_restarts(evidence: Evidence) -> Iterator[Finding]:
                     objective="restart-state",
                     defects=[MANAGER_RESTART.id],
                     details=details,
-                    advice=f"Read the log of {restart.manager}.",
                 )
 
 
@@ -35,6 +34,7 @@ def _reasons(restart: fault_restarts.Restart) -> Iterator[str]:
     if crash := restart.crash:
         yield from [*crash["stack"][:1], *start_crashes.frames(crash["stack"])]
         yield from (f"Its log says: {line.strip().rstrip('.')}." for line in crash["last_lines"][-1:])
+        yield from start_crashes.log_place(crash)
         return
     if example := fault_restarts.example_text(restart):
         yield example

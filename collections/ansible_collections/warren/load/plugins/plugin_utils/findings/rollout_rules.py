@@ -45,11 +45,12 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             f"unconverged-{key}",
             "problem",
-            f"Step {key}: {step['unconverged']} of {pluralize(int(require(step, 'services')), 'service')} had not "
-            f"converged after {read(step, 'time')} s; {step['running']} replicas were available{updated_text}, and "
-            f"{step['desired']} were requested",
+            f"In the step `{key}`, {step['unconverged']} of {pluralize(int(require(step, 'services')), 'service')} "
+            f"had not converged after {read(step, 'time')} s; {step['running']} replicas were available"
+            f"{updated_text}, and {step['desired']} were requested",
             because,
             objective="update-finished" if "images" in step else "scale-converged",
+            step=key,
         )
 
 
@@ -63,8 +64,8 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"downtime-{key}",
                 "problem",
-                f"Step {key}: all replicas were unavailable at once in {number(seen_down)} of {services}; the longest "
-                f"outage lasted at least {read(step, 'downtime')} s",
+                f"In the step `{key}`, all replicas were unavailable at once in {number(seen_down)} of {services}; "
+                f"the longest outage lasted at least {read(step, 'downtime')} s",
                 f"The figures come from the leader's container records, polled at most {resolution} s apart. A "
                 "replica counts as available from when its worker reports it running until Warren marks it for "
                 f"shutdown.{defect_link}",
@@ -75,8 +76,8 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"downtime-{key}",
                 "warning",
-                f"Step {key}: no poll saw a service without replicas, but {number(possibly_down)} of {services} "
-                "may have had none between two polls",
+                f"In the step `{key}`, no poll saw a service without replicas, but {number(possibly_down)} of "
+                f"{services} may have had none between two polls",
                 f"All their replicas changed between polls that were at most {resolution} s apart.",
             )
 
@@ -96,7 +97,8 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"not-stopped-{key}",
                 severity,
-                f"Step {key}: {step['not_stopped']} of the {pluralize(int(require(step, 'retired')), 'container')} "
+                f"In the step `{key}`, {step['not_stopped']} of the "
+                f"{pluralize(int(require(step, 'retired')), 'container')} "
                 "that Warren marked for shutdown were still recorded as running "
                 f"{number(require(step, 'duration') - require(step, 'time'))} s after the services had converged",
                 because,

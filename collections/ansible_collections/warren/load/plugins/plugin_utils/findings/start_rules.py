@@ -48,8 +48,8 @@ def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
             ", ".join(start_crashes.evidence(crash)),
             objective="process-stability",
             defects=[START_PANIC.id] if crash["known"] else [],
-            details=start_crashes.evidence(crash),
-            advice=start_crashes.advice(crash["stack"]) or f"Read the log of {crash['node']}.",
+            details=[*start_crashes.evidence(crash), *start_crashes.log_place(crash)],
+            advice=start_crashes.advice(crash["stack"]),
         )
 
 
@@ -70,7 +70,7 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
             objective=objective,
         )
     reasons = evidence.table("failed_starts.reasons")
-    remedy = "Remove the cause of this error on the worker's host, and run again."
+    remedy = ""
     if evidence.get(f"defects.{DATA_FOLDER.id}.state") == SEEN:
         remedy = f"Start Warren with an absolute path for --data-dir. {DATA_FOLDER.link}"
     texts = [text_at(row, "text") for row in reasons]

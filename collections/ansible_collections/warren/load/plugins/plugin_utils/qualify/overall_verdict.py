@@ -11,18 +11,21 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
-from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.report import wording
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load
-from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import RISKY, setting_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.write_check import met_deletes
 
+from . import leak_check
 from .excuses import excuse
+from .part_problems import merged, of_part, with_one_command
+from .parts import POWER_CUT
+from .rows import LEAKS
 from .scores import (
-    CREATES_ONLY,
     FAILED,
     NOT_TESTED,
     PASSED,
@@ -60,9 +63,8 @@ def judge(series: Series, plan: Qualification) -> Outcome:
     in_plan_order = sorted(series.attempts, key=lambda attempt: series.position(attempt.side))
     parts = [read_part(series, attempt) for attempt in in_plan_order]
     rows = scores(plan, parts)
-    problems = [of_part(problem, part.name) for part in parts for problem in part.problems]
-    problems += _gaps(plan, parts, rows)
-    problems.sort(key=lambda problem: _WORST_FIRST.index(problem.verdict))
+    problems = [*merged(parts), *_gaps(plan, parts, rows)]
+    problems = with_one_command(sorted(problems, key=lambda problem: _WORST_FIRST.index(problem.verdict)))
     verdicts = [part.verdict for part in parts] + [problem.verdict for problem in problems]
     verdict = min(verdicts, key=_WORST_FIRST.index)
     green = verdict in ("pass", "inconclusive") and all(part.green for part in parts)
@@ -81,8 +83,13 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
             problems = run_problems(run.document)
             if not (problems or judgement["green"]):
                 problems = (Problem(judgement["verdict"], wording.sentence(wording.verdict_parts(run.document)[1])),)
+            leaks = leak_check.check(run.document) if attempt.side in LEAKS.parts else None
+            if leaks and leaks.problem:
+                return PartResult(
+                    attempt.side, "fail", False, attempt.seconds, [*problems, leaks.problem], run, folder, leaks
+                )
             return PartResult(
-                attempt.side, judgement["verdict"], judgement["green"], attempt.seconds, problems, run, folder
+                attempt.side, judgement["verdict"], judgement["green"], attempt.seconds, problems, run, folder, leaks
             )
     except ResultsError as damage:
         error = error or str(damage)
@@ -100,14 +107,6 @@ def outcome_text(part: PartResult) -> str:
     return f"{part.verdict}, with {pluralize(len(defects), 'known defect')}" if defects and part.green else part.verdict
 
 
-def of_part(problem: Problem, part: str) -> Problem:
-    """Return a copy of the problem with the part's name in its title, and with the command that repeats the part."""
-    command = command_line.typed().without_secrets()
-    variables = {name: value for name, value in command.variables.items() if setting_of(name) not in RISKY}
-    repeat_command = dataclasses.replace(command, variables=variables).setting(part=part)
-    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=repeat_command.text())
-
-
 def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score]) -> Iterator[Problem]:
     """Yield the problems that no part has by itself."""
     green_parts = {part.name for part in parts if part.green}
@@ -118,8 +117,7 @@ def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score
     for defect, (part, note) in untested_defects(plan, parts).items():
         if part in green_parts:
             title = f"The defect {defect} is listed as fixed, but was not tested: {note}."
-            advice = f"See {DEFECTS[defect].reference} for what shows it, or remove it from warren_load_fixed."
-            yield of_part(Problem("not judged", title, advice=advice), part)
+            yield of_part(Problem("not judged", title, effects=[f"See {DEFECTS[defect].reference}."]), part)
     if len({text_at(part.run.document, "environment.program.sha256") for part in parts if part.run} - {""}) > 1:
         yield Problem("error", "The program changed between the parts.", advice="Run again, and leave its file alone.")
 
@@ -147,7 +145,8 @@ def _reason(
             yield f"There were too few samples to be sure in {all_of(names)}."
     if plan.only:
         yield f"Only the part {plan.only} ran."
-    if any(row.reason == CREATES_ONLY for row in rows):
+    cuts = [row.part.run for row in rows if row.check.id == POWER_CUT and row.state == PASSED and row.part]
+    if any(run and not met_deletes(tree_at(run.document, "measurements.audit_writes")) for run in cuts):
         yield "The power cut tested creates, but no deletes."
     if untested := labels(NOT_TESTED):
         yield f"Not tested: {', '.join(untested)}."

@@ -54,7 +54,9 @@ def of_parts(parts: Sequence[PartResult]) -> Iterator[tuple[PartResult, Finding]
     assumed = _assumed_defects([document for _part, document in runs])
     shown_ids: set[str] = set()
     for part, document in runs:
+        covered_ids = {finding.id for problem in part.problems for finding in problem.findings}
         warnings = run_warnings(document, functools.partial(_should_show, document, assumed))
+        warnings = [warning for warning in warnings if warning.id not in covered_ids]
         yield from ((part, warning) for warning in warnings if warning.id not in shown_ids)
         shown_ids.update(warning.id for warning in warnings)
 

@@ -93,6 +93,11 @@ class Qualification:
     """The part that the user chose, if any."""
 
     @property
+    def assumed(self) -> list[str]:
+        """The defects that keep a part from running, unless they are listed as fixed."""
+        return [name for name, defect in known.DEFECTS.items() if _not_listed(defect) in self.obstacles.values()]
+
+    @property
     def untested_ids(self) -> list[str]:
         """The defects that are listed as fixed, and that no part tests."""
         return [name for name in self.fixed if not any(name in part.tests for part in self.parts)]

@@ -9,7 +9,7 @@ import dataclasses
 import os
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANUAL
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANUAL
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import reservation
 from ansible_collections.warren.load.plugins.module_utils.units import clock, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
@@ -33,9 +33,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text im
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, write
 
 from . import part_warnings
-from .overall_verdict import judge, of_part, outcome_text, untested_ids
+from .overall_verdict import judge, outcome_text, untested_ids
+from .part_problems import of_part, with_one_command
 from .parts import LOAD
-from .scores import FAILED, GUIDE, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, RowState, Score, untested_defects
+from .rows import GUIDE
+from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, RowState, Score, untested_defects
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -45,6 +47,7 @@ if t.TYPE_CHECKING:
 
     from .parts import Qualification
 
+MIN_LAST_CELL = 24  # columns
 ROWS = "warren.load.scorecard"  # the JUnit class of the rows
 _SIGNS: dict[RowState, str] = {PASSED: "✓", FAILED: "✗", KNOWN_DEFECT: "~", NOT_TESTED: "–"}
 _CASE_STATES: dict[RowState, CaseState] = {PASSED: "passed", FAILED: "failure"}
@@ -64,7 +67,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
     headline = verdict.upper()
     if defects and green:
         headline += f", with {pluralize(len(defects), 'known defect')}"
-    caveats = list(_caveats(parts, defects))
+    caveats = list(_caveats(parts))
     warnings = [
         dataclasses.replace(warning, sentence=f"{part.name}: {warning.sentence}")
         for part, warning in part_warnings.of_parts(parts)
@@ -82,10 +85,10 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         sentence=reason,
         problems=tuple(problems),
         warnings=warnings,
-        sections=_sections(rows, parts, caveats, texts),
+        sections=[*_sections(rows, parts, caveats, texts), *_defect_sections(plan, parts)],
         suite=current_suite([*map(_case, rows), with_blocks(gate, reason, problems)], verdict=verdict),
         rows=rows,
-        caveats=caveats,
+        caveats=[f"Known defects are explained in {MANUAL}.", *caveats] if defects else caveats,
         summary={
             "schema": SCHEMA,
             "verdict": verdict,
@@ -112,9 +115,7 @@ def _subject(parts: Sequence[PartResult], seconds: float) -> str:
     return "; ".join(filter(None, (program, size, duration)))
 
 
-def _caveats(parts: Sequence[PartResult], defects: Sequence[str]) -> Iterator[str]:
-    if defects:
-        yield f"Known defects are explained in {MANUAL}."
+def _caveats(parts: Sequence[PartResult]) -> Iterator[str]:
     load_audits = (part.run.document.get("audit") for part in parts if part.run and part.name == LOAD)
     if any(reservation("pass", audit) for audit in load_audits):
         yield "The generator was not fit to measure, so the latencies may be too high."
@@ -126,17 +127,41 @@ def _caveats(parts: Sequence[PartResult], defects: Sequence[str]) -> Iterator[st
 
 
 def _target_cells(row: Score) -> tuple[str, str]:
-    """Return the value and the target of one of the guide's rows."""
+    """Return the value of one of the guide's rows, and the limit that it was judged by."""
     if row.judgement is None:
         return "", ""
-    return wording.value_text(row.judgement), wording.limit_text(row.judgement, "target")
+    was_judged = row.state != NOT_TESTED and row.judgement["limit"] is not None
+    judgement = row.judgement.copy()
+    if was_judged:
+        judgement["limits"] = {"target": t.cast(float, row.judgement["limit"])}
+    return wording.value_text(judgement), wording.limit_text(judgement, "target")
 
 
 def _result_text(row: Score) -> str:
-    """Return a row's state with its reason, or the level of a target that was judged."""
-    if row.judgement and row.state in (PASSED, FAILED):
-        return str(row.judgement["level"])
-    return ": ".join(filter(None, (row.state, row.reason)))
+    """Return what a row measured, or why it was not tested."""
+    if row.state == NOT_TESTED:
+        return row.reason if row.check in GUIDE else f"{NOT_TESTED}: {row.reason}"
+    if row.judgement:
+        level, target = row.judgement["level"], wording.limit_text(row.judgement, "target")
+        return f"meets the target {target}" if level == "target" else f"{level}; the target is {target}"
+    if row.state == KNOWN_DEFECT:
+        return "; ".join(filter(None, (row.measured, f"{row.state}: {row.reason}")))
+    return row.measured or row.reason or row.state
+
+
+def _defect_sections(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[Section]:
+    """Yield a section that explains the known defects that the page can name."""
+    named = {*plan.fixed, *plan.assumed, *(name for part in parts if part.run for name in part.run.defects)}
+    named.update(
+        name for part in parts for problem in part.problems for finding in problem.findings for name in finding.defects
+    )
+    items = [
+        Note(f"{name}: {wording.sentence(defect.symptom, capital=True)}")
+        for name, defect in DEFECTS.items()
+        if name in named
+    ]
+    if items:
+        yield Section("defects", "Known defects of Warren v1.6.0", items=items)
 
 
 def _sections(
@@ -148,12 +173,12 @@ def _sections(
     def state(row: Score) -> Note:
         return Note(f"{_SIGNS[row.state]} {row.state}", _STYLES[row.state])
 
-    targets = [
-        (label(row), state(row), *_target_cells(row), row.reason if row.state == NOT_TESTED else _result_text(row))
+    targets = [(label(row), state(row), *_target_cells(row), _result_text(row)) for row in rows if row.check in GUIDE]
+    checks = [
+        (label(row), state(row), _result_text(row).removeprefix(f"{NOT_TESTED}: "))
         for row in rows
-        if row.check in GUIDE
+        if row.check not in GUIDE
     ]
-    checks = [(label(row), state(row), row.reason) for row in rows if row.check not in GUIDE]
     runs = [(Note(part.name, link=part.folder or ""), outcome_text(part), clock(part.seconds)) for part in parts]
     excused = [
         Note(f"Excused in {part.name}: {miss['label']}, because of {defect}.")
@@ -162,9 +187,9 @@ def _sections(
     ]
     tables = {
         ("targets", "The guide's targets"): Table(
-            ("", "Result", "Value", "Target", "Level"), targets, labeled=True, numeric=(2,)
+            ("", "Result", "Value", "Limit", "Level"), targets, labeled=True, numeric=(2,)
         ),
-        ("checks", "Checks"): Table(("", "Result", "Reason"), checks, labeled=True),
+        ("checks", "Checks"): Table(("", "Result", "Measured"), checks, labeled=True),
     }
     footnote = "A part's own page does not excuse known defects, so it can say FAIL." if excused else ""
     return [
@@ -198,39 +223,50 @@ def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
 
 
 def _target_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
-    cells = [("The guide's targets:", "value", "target")] if rows else []
+    cells = [("The guide's targets:", "value", "limit")] if rows else []
     cells += [(f"{_SIGNS[row.state]} {row.check.label}", *_target_cells(row)) for row in rows]
     widths = [max(map(width, column)) for column in zip(*cells, strict=True)]
     for (name, value, target), row in zip(cells, (None, *rows), strict=False):
         numbers = f"  {pad(value, widths[1], right=True)}  {pad(target, widths[2])}  "
-        result = "level" if row is None else row.reason if row.state == NOT_TESTED else _result_text(row)
+        result = _result_text(row) if row else ""
         yield from _aligned(pad(name, widths[0]), numbers, result, _STYLES[row.state] if row else "", columns)
 
 
 def _check_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
     label_width = max((width(row.check.label) for row in rows), default=0)
     for row in rows:
-        text = FAILED if row.state == FAILED else _result_text(row)  # its block has the reason
-        yield from _aligned(
-            f"{_SIGNS[row.state]} {pad(row.check.label, label_width)}", "  ", text, _STYLES[row.state], columns
-        )
+        name = f"{_SIGNS[row.state]} {pad(row.check.label, label_width)}"
+        yield from _aligned(name, "  ", _result_text(row), _STYLES[row.state], columns)
 
 
 def _aligned(name: str, middle: str, text: str, style: str, columns: int) -> Iterator[Line]:
-    """Yield a row whose last cell wraps within its column."""
+    """Yield a row whose last cell wraps within its column, or stands below the others on a narrow terminal."""
     indent = width(name + middle)
-    first_line, *later_lines = wrap(text, max(20, columns - indent))
+    if columns - indent < MIN_LAST_CELL:
+        row_lines = [*_unwrapped(name + middle, columns), *wrap(text, columns, "    ", "    ")]
+        yield from ([(line, style)] for line in row_lines if line.strip())
+        return
+    first_line, *later_lines = wrap(text, columns - indent) or [""]
     yield [(name, style), (middle, ""), (first_line, style)]
     yield from ([(" " * indent + line, style)] for line in later_lines)
 
 
+def _unwrapped(text: str, columns: int) -> list[str]:
+    """Return the text as it is if it fits, because wrapping it would drop its padding."""
+    return [text.rstrip()] if width(text.rstrip()) <= columns else wrap(text, columns, "", "    ")
+
+
 def _case(row: Score) -> Case:
     state = _CASE_STATES.get(row.state, "error" if row.owed else "skipped")
-    case = Case(ROWS, f"{row.check.id}: {row.check.label}", state, row.part.seconds if row.part else 0.0, row.state)
+    case = Case(
+        ROWS, f"{row.check.id}: {row.check.junit_name}", state, row.part.seconds if row.part else 0.0, row.state
+    )
     message = "" if row.state == PASSED else f"{row.state}: {row.reason}"
     problems = row.part.problems if row.part and state in ("failure", "error") else ()
-    case = with_blocks(case, message, [of_part(problem, row.part.name) for problem in problems if row.part])
-    return dataclasses.replace(case, output=", target ".join(filter(None, _target_cells(row))))
+    case = with_blocks(
+        case, message, with_one_command([of_part(problem, row.part.name) for problem in problems if row.part])
+    )
+    return dataclasses.replace(case, output=row.measured or ", limit ".join(filter(None, _target_cells(row))))
 
 
 def _page_path(part: PartResult | None, home: Path) -> str | None:
@@ -239,14 +275,16 @@ def _page_path(part: PartResult | None, home: Path) -> str | None:
 
 def _row_data(row: Score, home: Path) -> dict[str, object]:
     data = {"id": row.check.id, "label": row.check.label, "state": row.state, "reason": row.reason}
-    measured = row.judgement and {
+    data |= {"measured": row.measured} if row.measured else {}
+    target = row.judgement and {
         "value": row.judgement["value"],
         "unit": row.judgement["unit"],
         "target": row.judgement["limits"].get("target"),
+        "limit": row.judgement["limit"],
         "level": row.judgement["level"] if row.state != NOT_TESTED else None,
     }
     source = {"defects": list(row.defects), "part": row.part and row.part.name, "page": _page_path(row.part, home)}
-    return {**data, **(measured or {}), **source}
+    return {**data, **(target or {}), **source}
 
 
 def _part_data(part: PartResult, home: Path) -> dict[str, object]:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rows of a scorecard, and the state that the parts of qualify.yml give each. PRIVATE to the collection."""
+"""The state that the parts of qualify.yml give each row of the scorecard. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -17,13 +17,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     count_at,
     rows_at,
     text_at,
-    tree_at,
     value_at,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.write_check import met_deletes
 
-from .excuses import TARGETS, Excused
-from .parts import LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER_LOSS, Qualification
+from . import row_figures
+from .excuses import Excused
+from .leak_check import LeakCheck
+from .parts import LOAD, OUTAGE, POWER_CUT, SERVICES, WORKER_LOSS, Qualification
+from .rows import CHECKS, GUIDE, LEAKS, OTHERS, RACES, REPLIES, UPDATES, WRITES, Check
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -38,84 +39,6 @@ PASSED: t.Final = "passed"
 FAILED: t.Final = "failed"
 KNOWN_DEFECT: t.Final = "known defect"
 NOT_TESTED: t.Final = "not tested"
-CREATES_ONLY = "creates only"
-
-
-class Check(t.NamedTuple):
-    """A guarantee of an orchestrator. It holds if all the objectives of ``proof`` pass in one of ``parts``."""
-
-    id: str
-    label: str
-    parts: tuple[str, ...]
-    proof: tuple[str, ...]
-    defects: tuple[known.Defect, ...] = ()
-    also: tuple[str, ...] = ()
-    """The other objectives and families whose misses fail it."""
-    steps: tuple[str, ...] = ()
-    """The steps of the part `services` whose misses fail it."""
-
-
-REPLIES = Check("replies", "Replies are right", (LOAD, SERVICES), ("wrong-replies",), also=("refusals",))
-UPDATES = Check(
-    "update",
-    "An update keeps replicas available",
-    (SERVICES,),
-    ("update-finished", "update-available", "update-one-by-one"),
-    (known.ROLLING_UPDATE,),
-    steps=("rolling_update",),
-)
-DELETES = Check(
-    "delete",
-    "Deleted services are gone",
-    (LOAD, SERVICES),
-    ("no-leftover",),
-    (known.ORPHANS, known.RECORDS, known.REVIVED_RECORDS, known.EARLY_STOPS, known.FORGOTTEN_CONTAINERS),
-    ("cleanup",),
-    ("delete",),
-)
-WRITES = Check("writes", "Acknowledged writes survive", (LEADER_LOSS, OUTAGE, RESTART), ("lost-writes",))
-RACES = Check("races", "Overlapping writes both take effect", (LOAD, SERVICES), (), (known.LOST_UPDATES,))
-OTHERS = Check("others", "All other checks pass", NAMES, ("process-stability",))
-_RECOVERY = ("writes-recovered", "replicas-missing", "containers-stable")
-CHECKS = (
-    REPLIES,
-    RACES,
-    Check(
-        "scale",
-        "Services scale up and down",
-        (SERVICES,),
-        ("scale-converged",),
-        also=("containers-stopped",),
-        steps=("up", "down", "up_again"),
-    ),
-    UPDATES,
-    DELETES,
-    Check(
-        "dead-container",
-        "A dead container is replaced",
-        (SERVICES,),
-        ("containers-noticed", "containers-replaced"),
-        steps=("kill_containers",),
-    ),
-    Check(WORKER_LOSS, "A dead worker's containers move", (WORKER_LOSS,), ("worker-undetected", "replicas-missing")),
-    Check(
-        LEADER_LOSS,
-        "It survives the leader's loss",
-        (LEADER_LOSS,),
-        ("failover-election", *_RECOVERY),
-        (known.FAILOVER, known.MANAGER_JOIN),
-    ),
-    Check(OUTAGE, "It survives the only manager's outage", (OUTAGE,), _RECOVERY, (known.MANAGER_OUTAGE,)),
-    Check(RESTART, "A manager restarts on its data", (RESTART,), ("restart-state",), (known.MANAGER_RESTART,)),
-    WRITES,
-    Check(POWER_CUT, "Writes survive a power cut", (POWER_CUT,), ("lost-writes",)),
-    OTHERS,
-)
-_LABELS = (
-    *("Manager memory", "Worker memory", "API latency p50", "API latency p99", "Service creation", "Scheduler latency"),
-    *("Cluster size", "Services per cluster", "Containers per cluster"),
-)
-GUIDE = tuple(Check(name, label, (LOAD,), (name,)) for name, label in zip(TARGETS, _LABELS, strict=True))
 _BY_ID = {check.id: check for check in CHECKS}
 
 
@@ -130,6 +53,7 @@ class PartResult:
     problems: Sequence[Problem]
     run: Excused | None = None
     folder: Path | None = None
+    leaks: LeakCheck | None = None
 
     @property
     def judgements(self) -> list[Judgement]:
@@ -149,6 +73,8 @@ class Score:
     """Whether it was not tested, although it was meant to be."""
     judgement: Judgement | None = None
     """The judgement, if the row is one of the guide's targets."""
+    measured: str | None = None
+    """What a row that did not fail has measured."""
 
 
 def scores(plan: Qualification, parts: Sequence[PartResult]) -> list[Score]:
@@ -157,8 +83,15 @@ def scores(plan: Qualification, parts: Sequence[PartResult]) -> list[Score]:
     for part in parts:
         for check, miss in _failures(part):
             failures.setdefault(check, (part, miss))
-    rows = [_score(check, plan, parts, failures.get(check)) for check in (*GUIDE, *CHECKS)]
+    rows = [_with_figures(_score(check, plan, parts, failures.get(check)), parts) for check in (*GUIDE, *CHECKS)]
     return [score for score in rows if not plan.only or plan.only in score.check.parts or score.state == FAILED]
+
+
+def _with_figures(row: Score, parts: Sequence[PartResult]) -> Score:
+    if row.measured or row.state not in (PASSED, KNOWN_DEFECT):
+        return row
+    runs = [_measurements(part) for part in parts if part.run and part.name in row.check.parts]
+    return dataclasses.replace(row, measured=row_figures.describe(row.check.id, runs))
 
 
 def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
@@ -171,7 +104,7 @@ def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
     misses = [row for row in part.judgements if row["verdict"] == "fail"]
     failures = []
     for miss in sorted(misses, key=lambda row: row["id"] in effect_ids):
-        check = _check_failed_by(part.name, miss)
+        check = _check_failed_by(part, miss)
         is_proof = check is not OTHERS and part.name in check.parts and _is_evidence_for(miss, check)
         if is_proof or "defect" in miss or miss["id"] not in effect_ids:
             failures.append((check, miss))
@@ -188,17 +121,27 @@ def _is_evidence_for(judgement: Judgement, check: Check) -> bool:
     return causes.objective_id(judgement) in check.proof or judgement.get("step") in check.steps
 
 
-def _check_failed_by(part: str, miss: Judgement) -> Check:
+def _check_failed_by(result: PartResult, miss: Judgement) -> Check:
     if "defect" in miss:
         return _check_of(miss["defect"])
     name, family = causes.objective_id(miss), causes.family(miss)
+    # Without its containers a part injects no fault, so its misses are those of a load test.
+    part = SERVICES if result.name != LOAD and _step_that_gave_up(result) == "await" else result.name
     checks = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check is not OTHERS]
     for check in checks:
         if _is_evidence_for(miss, check) or name in check.also or family in check.also:
             return check
-    if part != POWER_CUT and family in ("writes", "replies"):
-        return WRITES if family == "writes" else REPLIES
+    if family == "writes" and part != POWER_CUT:
+        return WRITES
+    if family == "replies":
+        return REPLIES
     return _BY_ID.get(part, OTHERS)
+
+
+def _step_that_gave_up(part: PartResult) -> str | None:
+    """Return the step that gave up on the containers that later steps needed."""
+    phases = part.run.document["run"]["phases"] if part.run else []
+    return next((phase["skipped_for"] for phase in phases if "skipped_for" in phase), None)
 
 
 def shown_defects(rows: Sequence[Score], parts: Sequence[PartResult]) -> list[str]:
@@ -221,6 +164,8 @@ def _score(
     )
     if failure:
         return Score(check, FAILED, miss_text(failure[1]), failure[0], judgement=target)
+    if check is LEAKS:
+        return _leak_score(check_parts)
     if obstacle := _obstacle(check, plan):
         return Score(check, NOT_TESTED, obstacle)
     gaps = [(part, _gap(check, part)) for part in check_parts]
@@ -237,12 +182,26 @@ def _score(
     if defects := [name for name in known.DEFECTS if name in part_by_defect]:
         return Score(check, KNOWN_DEFECT, ", ".join(defects), part_by_defect[defects[0]], defects)
     if check is RACES and not any(_ruled_out(known.LOST_UPDATES, part) for part in check_parts):
-        return Score(check, NOT_TESTED, "no part checked enough overlapping writes", proving_part)
-    if check.id == POWER_CUT and not met_deletes(tree_at(_measurements(proving_part), "audit_writes")):
-        return Score(check, PASSED, CREATES_ONLY, proving_part)
+        has_wrong_replies = any(count_at(_measurements(part), "replies.wrong") for part in check_parts)
+        reason = "other replies were wrong" if has_wrong_replies else "too few pairs of writes were checked"
+        return Score(check, NOT_TESTED, reason, proving_part)
     if check.id == OUTAGE and (reason := outage_too_short(parts)):
         return Score(check, NOT_TESTED, reason, proving_part)
     return Score(check, PASSED, "", proving_part, judgement=target)
+
+
+def _leak_score(parts: Sequence[PartResult]) -> Score:
+    checks = [(part, part.leaks) for part in parts if part.leaks]
+    if not checks:
+        return Score(LEAKS, NOT_TESTED, "its parts were aborted")
+    part, leaks = min(checks, key=lambda pair: (pair[1].problem is None, not pair[1].judged))
+    if leaks.problem:
+        return Score(LEAKS, FAILED, leaks.text, part)
+    return (
+        Score(LEAKS, PASSED, "", part, measured=leaks.text)
+        if leaks.judged
+        else Score(LEAKS, NOT_TESTED, leaks.text, part)
+    )
 
 
 def _measurements(part: PartResult) -> Measurements:
@@ -284,6 +243,8 @@ def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
     """Return None if the part decided the check, or else ``(reason, owed)``. ``owed`` is True if it should have."""
     if part.run is None:
         return f"the part {part.name} was aborted", True
+    if reason := _why_skipped(check, part):
+        return reason, part.green
     excused = {causes.objective_id(miss) for miss, _defect in part.run.misses}
     judgements = [row for row in part.judgements if _is_evidence_for(row, check)]
     for name in dict.fromkeys([*check.proof, *map(causes.objective_id, judgements)]):
@@ -302,6 +263,19 @@ def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
         if check in GUIDE:
             return _why_not_judged(row, part.run), bool(row.get("required"))
         return row["note"] if part.green else f"the part {part.name} could not show it", True
+    return None
+
+
+def _why_skipped(check: Check, part: PartResult) -> str | None:
+    """Return why a step that the check needs was skipped, or None."""
+    phases = part.run.document["run"]["phases"] if part.run else []
+    failed_steps = [phase["name"] for phase in phases if phase["status"] == "failed"]
+    for phase in phases:
+        is_needed = phase["name"] in check.steps or (part.name not in (LOAD, SERVICES) and check is not OTHERS)
+        if is_needed and "skipped_for" in phase:
+            return f"skipped after the step {phase['skipped_for']} gave up on its containers"
+        if phase["name"] in check.steps and phase["status"] != "ok" and failed_steps and not phase.get("duration"):
+            return f"the step {failed_steps[0]} failed, and ended the part"
     return None
 
 

@@ -100,8 +100,11 @@ def problem_lines(problem: Problem, columns: int = WIDTH, max_evidence: int | No
     """Yield the block of a problem, with up to ``max_evidence`` pieces of evidence."""
     yield from with_command(problem.title, "", f"{SIGNS[problem.verdict]} ", columns, problem.verdict)
     texts = [("    ", text) for text in problem.stack] + [("  - ", text) for text in problem.evidence[:max_evidence]]
+    if problem.history:
+        texts.append(("  ", f"{problem.history.title}:"))
+        texts += [(f"    {time}  ", text) for time, text in problem.history.brief]
     for prefix, text in (*texts, *(("  ", text) for text in problem.effects)):
-        yield from ([(line, "")] for line in wrap(text, columns, prefix, "    "))
+        yield from ([(line, "")] for line in wrap(text, columns, prefix, " " * max(4, len(prefix))))
     if problem.advice:
         yield from with_command(problem.advice, problem.command, "  Next: ", columns)
     if problem.repeat:

@@ -209,6 +209,8 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
     for phase in document["run"]["phases"]:
         state = _STATE_OF_PHASE.get(str(phase.get("status")), "skipped")
         message = str(phase.get("error") or "") or ("the phase was not reached" if state == "skipped" else "")
+        if state == "skipped" and "skipped_for" in phase:
+            message = f"{phase['skipped_for']} gave up on the containers that it needs"
         cases.append(
             Case(
                 PHASES,

@@ -140,6 +140,9 @@ def _problems(problems: t.Sequence[Problem]) -> list[str]:
         lines.append(f"- {_VERDICT_SIGNS[problem.verdict]} **{escaped(problem.title)}**")
         if problem.stack:
             lines += _nested("\n  ".join(map(clean, problem.stack)), "text")
+        if problem.history:
+            history = [f"{problem.history.title}:", *("  ".join(line) for line in problem.history.brief)]
+            lines += _nested("\n  ".join(map(clean, history)), "text")
         texts = [*problem.evidence[:MOST_PROBLEMS], *problem.effects]
         if problem.advice:
             texts.append(f"Next: {problem.advice}{':' if problem.command else ''}")

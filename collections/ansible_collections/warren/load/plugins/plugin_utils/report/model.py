@@ -59,6 +59,14 @@ class Objective:
     """Whether the summary gives it a line of its own."""
 
 
+class Story(t.NamedTuple):
+    """The history of a problem's example. Each line has a time and a text."""
+
+    title: str
+    brief: Sequence[tuple[str, str]]
+    whole: Sequence[tuple[str, str]]
+
+
 @dataclasses.dataclass(frozen=True)
 class Problem:
     """One cause of a run's verdict. Every format shows its parts in this order."""
@@ -81,6 +89,7 @@ class Problem:
     """The findings that it covers, whether or not it quotes them."""
     repeat: str = ""
     """The command that repeats only the run that had it, in a report on several kinds of run."""
+    history: Story | None = None
 
     def offers(self, offer: str) -> bool:
         """Return whether the next step is that of a finding with this offer."""

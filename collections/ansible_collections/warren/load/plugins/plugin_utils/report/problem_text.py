@@ -6,13 +6,20 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_JOIN
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
 from ansible_collections.warren.load.plugins.module_utils.objectives import cause_table, causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import is_failing, miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement, RunVerdict
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize, truncate_list
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    all_of,
+    number,
+    pluralize,
+    quantity,
+    truncate_list,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
     BUSY,
@@ -31,7 +38,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-from .model import Problem
+from . import history_text
+from .model import Problem, Story
 from .wording import sentence
 
 MAX_EVIDENCE = 3  # the pieces of evidence that every format shows
@@ -96,22 +104,53 @@ def describe(group: Group, document: Results) -> Problem:
         main = group.test_bed or group.findings[0]
         brief = "" if group.test_bed or main.phase else main.sentence.rstrip(".")
         effects, (advice, command) = _effects(group.rows, group.findings, [main]), _remedy([main])
+        effects += [
+            f"This is the known defect {name}: see {DEFECTS[name].reference}."
+            for name in main.defects
+            if name in DEFECTS
+        ]
         problem = Problem(group.verdict, main.sentence, _details(main), (), effects, advice, command, brief)
     elif group.verdict == "not judged":
         evidence = [finding.sentence for finding in group.findings if finding.severity == "problem"]
         evidence += [f"{row['label']}: {row['note']}." for row in group.rows]
         advice, command = _remedy(group.findings)
-        advice = advice or "Run again, and if the data is still missing, check that the scenario measures it."
         problem = Problem(group.verdict, "Required objectives could not be judged", (), evidence, (), advice, command)
     else:
         problem = (_describe_relapse if group.rows[0].get("defect") in DEFECTS else _describe_miss)(group, document)
     return dataclasses.replace(
         problem,
         title=sentence(problem.title, capital=bool(group.test_bed)),
-        effects=[*problem.effects, *_timer_limits(group.rows), *_doubt(group, document)],
+        effects=[
+            *problem.effects,
+            *_skipped_steps(group, document),
+            *_timer_limits(group.rows),
+            *_doubt(group, document),
+        ],
+        history=_history(group, problem, document),
         objectives=[row["id"] for row in group.rows],
         findings=group.findings,
     )
+
+
+def _history(group: Group, problem: Problem, document: Results) -> Story | None:
+    """Return the history of the first miss that has one. That of a service also shows its node."""
+    stored = document.get("histories", {})
+    histories = sorted(
+        (stored[row["id"]] for row in group.rows if row["id"] in stored), key=lambda row: row["kind"] == "node"
+    )
+    if not histories or group.is_crash or group.test_bed:
+        return None
+    return history_text.story(histories[0], problem.evidence[:MAX_EVIDENCE])
+
+
+def _skipped_steps(group: Group, document: Results) -> Iterator[str]:
+    gave_up = {finding.phase for finding in group.findings} | {row.get("step") for row in group.rows}
+    if "replicas-missing" in map(causes.objective_id, group.rows):
+        gave_up |= {phase.get("skipped_for") for phase in document["run"]["phases"]}
+    if names := [
+        phase["name"] for phase in document["run"]["phases"] if phase.get("skipped_for", False) in gave_up - {None, ""}
+    ]:
+        yield f"Skipped for lack of running containers: {', '.join(names)}."
 
 
 def _describe_relapse(group: Group, document: Results) -> Problem:
@@ -121,12 +160,6 @@ def _describe_relapse(group: Group, document: Results) -> Problem:
     title = f"{subject} listed as fixed, but {', and '.join(defect.symptom for defect in defects)}"
     evidence = [text for finding in quoted for text in (finding.sentence, *finding.details)]
     evidence = evidence or [sentence(text_at(document, f"measurements.defects.{defect.id}.note")) for defect in defects]
-    # All such problems of a run get the same advice, which is therefore shown once.
-    seen_ids = [
-        row["defect"] for row in document["judgement"]["objectives"] if "defect" in row and row["verdict"] == "fail"
-    ]
-    repair_text = f"{all_of(seen_ids)}, or remove them" if seen_ids[1:] else f"it, or remove {names}"
-    workaround = " and run with one manager" if MANAGER_JOIN.id in seen_ids else ""
     link = f"See {defects[0].reference}."
     return Problem(
         "fail",
@@ -134,7 +167,6 @@ def _describe_relapse(group: Group, document: Results) -> Problem:
         stack=evidence if group.is_crash else (),
         evidence=() if group.is_crash else evidence,
         effects=[*_effects(group.rows[len(defects) :], group.findings, quoted), link],
-        advice=f"Repair {repair_text} from warren_load_fixed{workaround}.",
         brief=title,
     )
 
@@ -179,7 +211,20 @@ def _describe_miss(group: Group, document: Results) -> Problem:
     effects = _effects(
         group.rows[1:], group.findings, [finding for finding in symptoms if finding.sentence in evidence[:MAX_EVIDENCE]]
     )
+    effects += _known_defects([*culprits, *headline], main_row, document)
     return Problem(group.verdict, title, stack, list(dict.fromkeys(evidence)), effects, *step, brief)
+
+
+def _known_defects(findings: Sequence[Finding], miss: Judgement, document: Results) -> Iterator[str]:
+    """Name the known defects that the findings show, and say so if the miss is larger than one explains."""
+    shown = {name for finding in findings for name in finding.defects}
+    for name, defect in DEFECTS.items():
+        amounts = causes.defect_amounts(name, miss, document)
+        if amounts and amounts.explained < amounts.missed < math.inf:
+            explained, missed = quantity(amounts.explained, miss["unit"]), number(amounts.missed)
+            yield f"The known defect {name} explains at most {explained}, but this concerns {missed}."
+        elif name in shown:
+            yield f"This is the known defect {name}: see {defect.reference}."
 
 
 def _causes_of_effects(group: Group, document: Results) -> list[str]:
@@ -216,10 +261,13 @@ def _details(finding: Finding) -> Sequence[str]:
 
 def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Sequence[Finding]) -> list[str]:
     """Return the sentences that list what else failed or is in doubt. Phases in ``quoted`` are left out."""
-    failed = [row["label"] for row in rows if row["verdict"] == "fail"]
+    failed_rows = [row for row in rows if row["verdict"] == "fail"]
+    stated_rows = failed_rows if len(failed_rows) <= MAX_EVIDENCE else []
+    stated = [f"Also: {miss_text(row)}." for row in stated_rows]
+    failed = [row["label"] for row in failed_rows if row not in stated_rows]
     failed += [f"the phase {finding.phase}" for finding in findings if finding.phase and finding not in quoted]
     parts = {"Also failed": failed, "Also in doubt": [row["label"] for row in rows if row["verdict"] != "fail"]}
-    return [f"{name}: {truncate_list(labels, MAX_LABELS)}." for name, labels in parts.items() if labels]
+    return stated + [f"{name}: {truncate_list(labels, MAX_LABELS)}." for name, labels in parts.items() if labels]
 
 
 def _timer_limits(rows: Sequence[Judgement]) -> Iterator[str]:
@@ -253,8 +301,6 @@ def _remedy(findings: Sequence[Finding]) -> tuple[str, str]:
     for finding in findings:
         if finding.advice:
             return finding.advice, finding.command
-        for name in filter(DEFECTS.__contains__, finding.defects):
-            return f"Repair the known defect {name}: see {DEFECTS[name].reference}.", ""
     return "", ""
 
 

@@ -61,6 +61,10 @@ def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
     return f"{reason}. The run has {pluralize(len(other_problems), 'more failure')}" if other_problems else reason
 
 
+def _restates(finding: Finding, row: Judgement) -> bool:
+    return finding.objective == causes.objective_id(row) and finding.step in ("", row.get("step", finding.step))
+
+
 class _Unsorted:
     """The missed objectives and the findings that are not yet assigned to a cause."""
 
@@ -116,7 +120,12 @@ class _Unsorted:
         families, cause_findings = set(map(causes.family, rows)), self._causes_of(rows)
         objectives = set(map(causes.objective_id, rows))
 
+        failed = [row for row in self._document["judgement"]["objectives"] if row["verdict"] == "fail"]
+
         def belongs(finding: Finding) -> bool:
+            restated = [row for row in failed if _restates(finding, row)]
+            if restated and finding not in cause_findings and not finding.phase:
+                return any(row in rows for row in restated)
             if finding.phase:  # a phase that made the verdict an error is a problem of its own
                 explained = finding.objective in objectives or self._follows(
                     rows, causes.failed_phase(finding.phase, finding.families)
@@ -197,4 +206,6 @@ class _Unsorted:
             for row in self._document["judgement"]["objectives"]
             if row.get("required") and row["verdict"] == "not judged" and not self._follows(grouped, row)
         ]
-        return [self._group("not judged", rows)] if rows and not any(map(causes.blocks_later_steps, grouped)) else []
+        steps_were_skipped = any(phase.get("skipped_for") for phase in self._document["run"]["phases"])
+        is_explained = any(map(causes.blocks_later_steps, grouped)) or (grouped and steps_were_skipped)
+        return [self._group("not judged", rows)] if rows and not is_explained else []

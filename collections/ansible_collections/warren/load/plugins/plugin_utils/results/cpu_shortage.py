@@ -27,6 +27,8 @@ from .model import Measurements
 
 # If the run itself used this percentage of the saturated CPUs, an idle host would not help. Ansible uses some more.
 MIN_OWN_CPU = 70.0
+# A manager that answers polls can place a container within this many seconds, however busy its host is.
+MAX_UNPLACED = 60.0
 
 
 def small_host(resources: Measurements) -> Measurements:
@@ -105,7 +107,7 @@ def _unfinished_phase_span(phase: Measurements) -> cpu_waits.Span | None:
 def _shortage_evidence(phase: Measurements, waits: Mapping[str, cpu_waits.Waits], *, caused_by_run: bool) -> str:
     """Describe the CPU shortage during a phase that left work unfinished, or return "" if there was none."""
     window = _unfinished_phase_span(phase)
-    if window is None:
+    if window is None or (value_at(phase, "unplaced_for") or 0.0) >= MAX_UNPLACED:
         return ""
     # A brief CPU shortage can take workers down permanently, even if the host is idle afterwards.
     # If no worker is ready, use the worst period of CPU waits instead of the mean over the phase.

@@ -59,6 +59,7 @@ class Record(t.TypedDict, total=False):
     changed: bool
     failed: bool
     skipped: bool
+    skipped_for: str  # the id of the step that gave up on the containers that this one needs
     unreachable: bool
 
 
@@ -71,6 +72,7 @@ class PhaseRow(t.TypedDict):
     error: t.NotRequired[str | None]
     family: t.NotRequired[str]  # for a failed phase, the family of the objectives that it misses
     retries: t.NotRequired[dict[str, int]]
+    skipped_for: t.NotRequired[str]  # the step that gave up on the containers that this one needs
 
 
 class Command(t.TypedDict):
@@ -210,12 +212,23 @@ class FindingRow(t.TypedDict):
     role: t.NotRequired[str]
     objective: t.NotRequired[str]
     phase: t.NotRequired[str]
+    step: t.NotRequired[str]
     defects: t.NotRequired[list[str]]
     details: t.NotRequired[list[str]]
     advice: t.NotRequired[str]
     command: t.NotRequired[str]
     offer: t.NotRequired[str]
     arguments: t.NotRequired[dict[str, str]]
+
+
+class History(t.TypedDict):
+    """What happened to one example of a missed objective. See histories.py."""
+
+    subject: str
+    kind: t.Literal["service", "canary", "node"]
+    entries: list[dict[str, t.Any]]  # in order, with ``at`` in seconds since the first create
+    omitted: int  # how many entries after the first are left out
+    said: list[dict[str, t.Any]]  # the workers' errors, which have no time
 
 
 class RunJudgement(Conclusion):
@@ -234,6 +247,7 @@ class Truncation(t.TypedDict):
 class Results(t.TypedDict):
     """The content of results.json."""
 
+    histories: t.NotRequired[dict[str, History]]  # by the id of the judgement
     schema: int
     run: RunInfo
     environment: Environment

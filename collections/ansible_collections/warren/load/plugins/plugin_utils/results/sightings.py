@@ -220,13 +220,13 @@ def _revived_records(run: Run) -> Sighting | None:
 def _lost_updates(run: Run) -> Sighting | None:
     """Seen if one of two overlapping writes to a canary had no effect. Absent if enough races lost none.
 
-    A manager with stale reads or early replies can look the same.
+    A manager with stale reads or early replies can look the same, or hide it.
     """
     updates, deletes = run.total("defect_signs.races.updates"), run.total("defect_signs.races.deletes")
     lost = run.total("defect_signs.races.lost")
     sighting = _share(lost, max(lost, updates + deletes), "race", "lost a write")
-    if sighting and lost and run.total("defect_signs.races.wrong_replies"):
-        return sighting._replace(doubt="other replies were wrong")
+    if run.total("defect_signs.races.wrong_replies"):
+        return sighting._replace(doubt="other replies were wrong") if sighting and lost else None
     return sighting if lost or (updates >= MIN_UPDATE_RACES and deletes >= MIN_DELETE_RACES) else None
 
 

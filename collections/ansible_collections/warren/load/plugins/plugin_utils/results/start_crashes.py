@@ -68,11 +68,15 @@ def frames(stack: Sequence[str]) -> list[str]:
 
 
 def advice(stack: Sequence[str]) -> str:
-    return "Look at the first function of this stack in Warren's source." if stack[1:] else ""
+    return f"Look at {stack[1]}." if stack[1:] else ""
 
 
 def evidence(crash: Crash) -> list[str]:
     return frames(crash["stack"]) or [f"its log says: {line.strip()}" for line in crash["last_lines"]]
+
+
+def log_place(crash: Crash) -> list[str]:
+    return [f"Its log is {path}."] if (path := crash.get("log")) else []
 
 
 def text(crash: Crash) -> str:

@@ -60,6 +60,7 @@ def retired_metrics(
         node, service, name, retirement = min(overruns, key=lambda overrun: overrun[:3])
         metrics["nodes"] = dict(Counter(overrun[0] for overrun in overruns).most_common())
         metrics["timeout"] = round(require(retirement, "due") - require(retirement, "since"), 1)
+        metrics["container"] = name
         metrics["example"] = f"{name} of {service} on {node}"
     return metrics
 

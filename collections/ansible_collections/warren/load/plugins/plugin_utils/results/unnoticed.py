@@ -43,7 +43,8 @@ def notice_metrics(
     hollow_speed_up: float = 1.0,
 ) -> Measurements:
     """Return the counts ``noticed`` and ``unnoticed``. A container that ended just before the last poll is neither."""
-    noticed = unnoticed = 0
+    noticed = 0
+    unnoticed: list[str] = []
     for result in samplers:
         uncertainty = uncertainties.get(text_at(result, "item.host"), 0.0)
         for container_exit in _exits(result, hollow_speed_up):
@@ -55,10 +56,11 @@ def notice_metrics(
             silences += [(since, until or math.inf) for since, until in reported["silences"].get(node, ())]
             timeout = max(MIN_TIMEOUT, TIMEOUT / container_exit.speed_up)
             if _in_contact(container_exit.at + uncertainty, last_running or 0.0, silences) > timeout:
-                unnoticed += 1
+                unnoticed.append(container_exit.container)
             elif recorded_end is not None and container_exit.at - uncertainty <= recorded_end:
                 noticed += 1
-    return {"noticed": noticed, "unnoticed": unnoticed}
+    example = {"example": unnoticed[0]} if unnoticed else {}
+    return {"noticed": noticed, "unnoticed": len(unnoticed), **example}
 
 
 def _exits(result: Mapping[str, object], hollow_speed_up: float) -> Iterator[Exit]:

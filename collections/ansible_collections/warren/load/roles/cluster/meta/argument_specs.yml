@@ -364,8 +364,8 @@ argument_specs:
         default: 0
       warren_load_give_up:
         description: >-
-          Whether to stop measuring latency once a fifth of the calls have failed. Further calls could not change the
-          verdict. Boolean.
+          Whether to stop measuring latency once a fifth of the calls have failed, and to skip the steps that need
+          containers which did not start. More of either could not change the verdict. Boolean.
         type: raw
         default: true
       warren_load_probe_services:

@@ -25,8 +25,6 @@
   timed: false
   promised: resources.interrupted
   if_missing: not every manager's process could be sampled
-  advice: &memory
-    - The section Memory Usage in report.txt says when the memory peaked.
 
 - id: worker-memory
   label: Worker memory
@@ -45,7 +43,6 @@
     hollow: hollow workers are not Warren's program
   promised: resources.interrupted
   if_missing: no worker's process was sampled
-  advice: *memory
 
 - id: api-latency-p50
   label: API latency p50
@@ -63,8 +60,6 @@
   limits: {target: 50, acceptable: 100, critical: 200}
   promised: "latency.rate_planned || (throughput && !latency)"
   if_missing: no response time was measured in an open loop
-  advice: &latency
-    - measurements.latency.slowest in results.json lists the slowest calls, with times to look up in the managers' logs.
 
 - id: api-latency-p99
   label: API latency p99
@@ -82,7 +77,6 @@
   limits: {target: 200, acceptable: 500, critical: 1000}
   promised: latency.window.enough
   if_missing: no response time was measured in an open loop
-  advice: *latency
 
 - id: write-latency-p50
   label: Write latency p50
@@ -101,7 +95,6 @@
   samples: writes
   promised: "latency.rate_planned || (throughput && !latency)"
   if_missing: no response time was measured in an open loop
-  advice: *latency
 
 - id: write-latency-p99
   label: Write latency p99
@@ -120,7 +113,6 @@
   samples: writes
   promised: latency.window.enough
   if_missing: no response time was measured in an open loop
-  advice: *latency
 
 - id: service-creation
   label: Service creation
@@ -142,8 +134,6 @@
     massive: {target: 0.5}
   promised: create
   if_missing: no service was created
-  advice: &creates
-    - samples/journal.jsonl says when each create was sent and acknowledged.
 
 - id: scheduler-latency
   label: Scheduler latency
@@ -163,8 +153,6 @@
   samples: containers
   promised: await
   if_missing: no container was scheduled
-  advice:
-    - The chart Containers in report.html shows when containers were assigned to nodes.
 
 - id: schedule-p95
   label: Scheduling p95
@@ -183,8 +171,6 @@
   samples: containers
   promised: await
   if_missing: no container was scheduled
-  advice: &burst
-    - The section Scheduler Burst in report.txt shows when the containers were placed.
 
 - id: schedule-rate
   label: Scheduling rate
@@ -203,7 +189,6 @@
   samples: containers
   promised: await
   if_missing: no container was scheduled
-  advice: *burst
 
 - id: create-p99
   label: Create p99
@@ -221,7 +206,6 @@
   samples: creates
   promised: create
   if_missing: no service was created
-  advice: *creates
 
 - id: start-p99
   label: Create to running p99
@@ -240,8 +224,6 @@
   marks: [hollow]
   promised: await
   if_missing: no container was awaited
-  advice:
-    - The line Where the Time Goes in report.txt splits the wait into stages.
 
 - id: cluster-size
   label: Cluster size
@@ -473,8 +455,6 @@
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   promised: create
   if_missing: no service was created
-  advice:
-    - measurements.create.causes in results.json counts the errors by their text.
 
 - id: list-average
   label: List average
@@ -493,7 +473,6 @@
   exact: true
   promised: "latency.rate_planned && latency.mix.ListServices"
   if_missing: the latency of ListServices was not measured in an open loop
-  advice: *latency
 
 - id: calls-answered
   label: Calls answered
@@ -513,8 +492,6 @@
   timed: false
   promised: "latency || throughput"
   if_missing: no latency was measured
-  advice:
-    - measurements.latency in results.json counts the failed calls (errors) and those that were never sent (unsent).
 
 - id: wrong-replies
   label: Wrong replies
@@ -532,8 +509,6 @@
   timed: false
   promised: "replies.answered > `0`"
   if_missing: no timed call was answered
-  advice:
-    - measurements.replies.examples in results.json has an example of each kind of wrong reply.
 
 - id: calls-refused
   label: Refused or hung calls
@@ -550,8 +525,6 @@
   limits: {target: 0}
   timed: false
   if_missing: no call was counted
-  advice:
-    - The section All Calls in report.txt counts the failures of each RPC.
 
 - id: writes-applied
   label: Writes without effect
@@ -569,8 +542,6 @@
   timed: false
   promised: invariants.unreadable
   if_missing: the services were not checked at the end of the run
-  advice:
-    - samples/journal.jsonl says when each write was sent and acknowledged.
 
 - id: managers-agree
   label: Records that differ
@@ -587,14 +558,12 @@
   limits: {target: 0}
   timed: false
   if_missing: fewer than two managers could be compared
-  advice:
-    - Check how that manager applies Raft's log and restores a snapshot.
 
 - id: containers-running
   label: Containers running
   family: containers
   folded: true
-  if_missed: "{value} ran, instead of {limit}"
+  if_missed: "{value} ran, but the services need {limit}"
   sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, unless a fault hits its node.
   junit_name: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
@@ -608,8 +577,6 @@
   marks: [hollow]
   promised: "(await && !recovery && !containers.hosts) || containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: no container was awaited or watched
-  advice:
-    - The chart Containers in report.html shows how many were assigned and running over time.
 
 - id: containers-stable
   label: Replaced or extra
@@ -628,8 +595,6 @@
   marks: [hollow]
   promised: invariants.unreadable
   if_missing: no container was seen
-  advice: &lives
-    - Look up when each container appeared and ended in samples/journal.jsonl.
 
 - id: containers-stopped
   label: Retired but running
@@ -647,8 +612,6 @@
   timed: false
   marks: [hollow]
   if_missing: no container was retired on a worker that could be observed
-  advice:
-    - Check that ListContainers for a node returns its containers with desired state shutdown, and see the worker's log.
 
 - id: containers-died
   label: Containers that died
@@ -668,7 +631,6 @@
     hollow: hollow workers run no containers
   promised: "containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: "neither the workers' hosts nor Warren's records provided data"
-  advice: *lives
 
 - id: containers-noticed
   label: Exits not noticed
@@ -687,8 +649,6 @@
   timed: false
   marks: [hollow]
   if_missing: no container ended by itself on a worker that could be observed
-  advice:
-    - Check that the worker's heartbeats report the exit, and that the manager commits that report.
 
 - id: containers-replaced
   label: Time to replace
@@ -710,8 +670,6 @@
   marks: [hollow]
   scenarios: &rollouts [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
   if_missing: no container was killed
-  advice:
-    - Check that the scheduler replaces a container that has failed or exited.
 
 - id: failed-records
   label: Records of failures
@@ -729,8 +687,6 @@
   marks: [hollow]
   promised: failing && hold
   if_missing: no container of a failing service ended long enough before the end of the run
-  advice:
-    - measurements.failing in results.json has the rates; docs/soak.md says when a record counts as leaked.
 
 - id: containerd-answers
   label: Silent containerd
@@ -750,8 +706,6 @@
     hollow: hollow workers need no containerd
   promised: "containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: no worker's host could be queried
-  advice:
-    - Read containerd's log on that host.
 
 - id: workers-kept
   label: Workers lost
@@ -769,8 +723,6 @@
   timed: false
   marks: [hollow]
   if_missing: the run had only a fleet of hollow workers, lost workers on purpose, or did not list the nodes at its end
-  advice:
-    - Read the log of a lost worker, and look for failed heartbeats.
 
 - id: process-stability
   label: Crashed or restarted
@@ -790,8 +742,6 @@
   marks: [hollow]
   promised: resources.interrupted
   if_missing: no process could be watched
-  advice:
-    - Read the end of the log of the process that exited.
 
 - id: memory-bounded
   label: Memory growth
@@ -810,8 +760,6 @@
   timed: false
   samples: seconds of steady load
   if_missing: the load was not steady for long enough to measure a trend (see the findings)
-  advice: &growth
-    - The chart Memory in report.html shows which process grew, and when.
 
 - id: memory-plateau
   label: Memory plateau
@@ -831,7 +779,6 @@
   samples: seconds of steady load
   promised: "resources.interrupted && hold.seconds >= `300`"
   if_missing: the load was not held for long enough, or not every process was sampled (see the findings)
-  advice: *growth
 
 - id: goroutines-plateau
   label: Goroutines plateau
@@ -850,8 +797,6 @@
   samples: seconds of steady load
   promised: "resources.interrupted && hold.seconds >= `300`"
   if_missing: the load was not held for long enough, or not every process reports its goroutines
-  advice:
-    - The chart Goroutines in report.html shows which process grew, and when.
 
 - id: files-plateau
   label: Open files plateau
@@ -870,8 +815,6 @@
   samples: seconds of steady load
   promised: "resources.interrupted && hold.seconds >= `300`"
   if_missing: the load was not held for long enough, or not every process reports its open files
-  advice:
-    - The section Soak in report.txt shows the growth.
 
 - id: load-held
   label: Load held
@@ -891,8 +834,6 @@
   marks: [hollow]
   promised: hold
   if_missing: the load was not held
-  advice:
-    - measurements.hold.ticks in results.json has the number of running containers over time.
 
 - id: looks-answered
   label: Polls unanswered
@@ -981,8 +922,6 @@
   timed: false
   samples: services
   if_missing: no real worker runs containers
-  advice: &leaks
-    - measurements.leaks.held in results.json has the growth of each process.
 
 - id: leaked-heap
   label: Heap per service
@@ -1003,7 +942,6 @@
   samples: services
   promised: "leaks.rounds > `1` && leaks.unreadable"
   if_missing: no process reports its heap, or only one round ran, and at least two are needed (warren_load_rounds)
-  advice: *leaks
 
 - id: leaked-goroutines
   label: Goroutines per service
@@ -1022,8 +960,6 @@
   samples: services
   promised: "leaks.rounds > `1` && leaks.unreadable"
   if_missing: no process reports its goroutines, or only one round ran, and at least two are needed (warren_load_rounds)
-  advice:
-    - If the run took profiles, measurements.leaks.goroutine_stacks in results.json lists the stacks that grew.
 
 - id: leaked-files
   label: Files per service
@@ -1041,7 +977,6 @@
   timed: false
   samples: services
   if_missing: the system does not report open files, or only one round ran, and at least two are needed (warren_load_rounds)
-  advice: *leaks
 
 - id: leaked-database
   label: Database per service
@@ -1060,7 +995,6 @@
   timed: false
   samples: services
   if_missing: no manager has a database that can be read, or only one round ran, and at least two are needed (warren_load_rounds)
-  advice: *leaks
 
 - id: side-effects
   label: Side effects
@@ -1079,8 +1013,6 @@
   marks: [hollow]
   scenarios: *rollouts
   if_missing: the services were not compared before and after the step
-  advice:
-    - Check how the step's RPC selects the records that it changes.
 
 - id: scale-converged
   label: Services not resized
@@ -1099,8 +1031,6 @@
   scenarios: *rollouts
   promised: scale
   if_missing: no service was resized
-  advice: &replicas
-    - The step's file in samples/ has the desired and the available replicas at each poll.
 
 - id: update-finished
   label: Services not updated
@@ -1119,7 +1049,6 @@
   scenarios: *rollouts
   promised: rolling_update
   if_missing: no service was updated
-  advice: *replicas
 
 - id: update-available
   label: Fewest available
@@ -1139,7 +1068,6 @@
   scenarios: *rollouts
   promised: rolling_update
   if_missing: no service was updated
-  advice: *replicas
 
 - id: update-one-by-one
   label: Most unavailable
@@ -1159,7 +1087,6 @@
   scenarios: *rollouts
   promised: rolling_update
   if_missing: no service was updated
-  advice: *replicas
 
 - id: no-leftover
   label: Left after cleanup
@@ -1205,7 +1132,7 @@
 - id: lost-writes
   label: Lost or doubled writes
   family: writes
-  if_missed: "Warren lost or doubled {value}"
+  if_missed: "After the fault, {value} did not have the acknowledged effect"
   sentence: After the fault every acknowledged service exists exactly once, and no refused or deleted service exists.
   junit_name: After the fault every acknowledged create is there once, and no refused one is.
   source: "Warren's docs/concepts/high-availability.md: acknowledged writes survive a failover"
@@ -1218,8 +1145,6 @@
   scenarios: &faults [leader-loss, worker-loss]
   promised: audit_writes
   if_missing: the writes were not checked
-  advice:
-    - measurements.audit_writes in results.json names the services; samples/journal.jsonl says when each was sent and acknowledged.
 
 - id: wrong-target
   label: Wrong target
@@ -1258,8 +1183,6 @@
   timed: false
   scenarios: [leader-loss]
   if_missing: no new leader was seen
-  advice: &polls
-    - samples/probe-samples.csv.gz has the time and the outcome of every poll of each manager.
 
 - id: write-outage
   label: Write outage
@@ -1279,7 +1202,6 @@
   scenarios: [leader-loss]
   promised: failover.imposed
   if_missing: no manager was hit and polled, or the only one answered throughout
-  advice: *polls
 
 - id: writes-recovered
   label: Unrecovered outages
@@ -1297,7 +1219,6 @@
   scenarios: *faults
   promised: probe && !(probe.final)
   if_missing: the cluster was not polled
-  advice: *polls
 
 - id: read-outage
   label: Read outage elsewhere
@@ -1316,7 +1237,6 @@
   timed: false
   scenarios: [leader-loss]
   if_missing: no other manager was polled
-  advice: *polls
 
 - id: restart-state
   label: Failed restarts
@@ -1334,8 +1254,6 @@
   timed: false
   scenarios: [leader-loss]
   if_missing: no restarted manager was checked
-  advice: &restart
-    - Read the log of the restarted manager.
 
 - id: restart-time
   label: Restart time
@@ -1355,7 +1273,6 @@
   timed: false
   scenarios: [leader-loss]
   if_missing: no restarted manager served the whole state
-  advice: *restart
 
 - id: worker-undetected
   label: Losses not detected
@@ -1373,8 +1290,6 @@
   scenarios: [worker-loss]
   marks: [hollow]
   if_missing: no worker was silent for long enough to be marked down
-  advice: &loss
-    - Follow the fault and the events after it in the timeline of results.json.
 
 - id: worker-detection
   label: Loss detected
@@ -1396,7 +1311,6 @@
   marks: [hollow]
   scenarios: [worker-loss]
   if_missing: no worker was seen to go down
-  advice: *loss
 
 - id: workers-back
   label: Workers back
@@ -1417,7 +1331,6 @@
   marks: [hollow]
   scenarios: *faults
   if_missing: no worker was silenced by a fault that ended
-  advice: *loss
 
 - id: replicas-restored
   label: Replicas restored
@@ -1439,7 +1352,6 @@
   marks: [hollow]
   scenarios: [worker-loss]
   if_missing: not every replica ran again
-  advice: *loss
 
 - id: replicas-missing
   label: Replicas missing
@@ -1458,7 +1370,6 @@
   scenarios: *faults
   promised: recovery && !(recovery.final)
   if_missing: the containers were not checked
-  advice: *loss
 
 # The objectives below are targets that Warren publishes outside its load testing guide.
 - id: worker-spread
@@ -1479,8 +1390,6 @@
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   promised: await
   if_missing: no container was placed
-  advice:
-    - The chart Placement by node in report.html shows which workers got the containers.
 
 - id: request-rate
   label: Request rate
@@ -1497,8 +1406,6 @@
   scenarios: [api-throughput]
   promised: throughput
   if_missing: no throughput was measured
-  advice:
-    - The section API Throughput in report.txt has the rate of each part of the step.
 
 - id: delete-p99
   label: Delete p99
@@ -1573,8 +1480,6 @@
   timed: false
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   if_missing: no manager reported warren_raft_apply_duration_seconds
-  advice:
-    - The chart Raft commit time in report.html shows when commits were slow.
 
 - id: reconciliation-p99
   label: Reconciliation p99

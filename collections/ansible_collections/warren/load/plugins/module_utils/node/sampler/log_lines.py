@@ -27,6 +27,7 @@ import hashlib
 import os
 import re
 import zlib
+from collections import deque
 from dataclasses import dataclass, field
 from typing import IO, NamedTuple, cast
 
@@ -36,7 +37,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import journald, 
 
 from .crash_output import CrashParser
 from .number_formats import measurement
-from .start_errors import StartErrors
+from .start_errors import AT_EVERY_COMMIT, StartErrors
 
 MAX_LINE_CHARS = 240  # maximum characters of a log line to display
 MAX_SEARCHED_BYTES = 4096  # of one line; searching a flood of long lines in full would take minutes
@@ -88,6 +89,7 @@ HEARTBEAT_SUCCESS = re.compile(
 REFUSED = re.compile(rb"not the leader|no leader elected|leadership lost")
 ANY_MANAGER = "manager"  # the peer of a failed connection whose line names no Raft address
 MAX_PEERS = 16  # more than any cluster has managers; it bounds the results if a log names ever new addresses
+LAST_LINES = 5  # that are shown for a process that exited
 # The messages of hashicorp/raft about a call to a peer, and about a connection that a peer had opened.
 RAFT_CALL = re.compile(
     rb"failed to (?:make requestVote RPC|heartbeat to|appendEntries to|pipeline appendEntries|send snapshot to"
@@ -151,6 +153,7 @@ class Counts:
     unreadable: int = 0
     size: int = 0  # bytes
     longest: bytes = b""
+    last_lines: deque[bytes] = field(default_factory=lambda: deque(maxlen=LAST_LINES))
     crash: CrashParser = field(default_factory=CrashParser)
     start_errors: StartErrors = field(default_factory=StartErrors)
     errors_by_peer: dict[str, tuple[int, str]] = field(default_factory=dict)  # the count and the first line
@@ -165,6 +168,8 @@ class Counts:
         if len(line) > MAX_SEARCHED_BYTES:
             line = line[:MAX_SEARCHED_BYTES].rstrip(bytes(range(0x80, 0x100)))  # leave no half of a character
         line = COLOURS.sub(b"", line)
+        if line.strip() and AT_EVERY_COMMIT not in line:
+            self.last_lines.append(line)
         level = "error" if ERROR.search(line) else "warning" if WARNING.search(line) else None
         if self.crash.needs_more_frames or (level == "error" and not self.crash.lines):
             self.crash.add(line.decode("utf-8", "replace").rstrip())
@@ -188,6 +193,9 @@ class Counts:
             peer = ""
         count, first_line = self.errors_by_peer.get(peer) or (0, format_line(line.decode("utf-8", "replace")))
         self.errors_by_peer[peer] = count + 1, first_line
+
+    def ending(self) -> list[str]:
+        return [format_line(line.decode("utf-8", "replace")) for line in self.last_lines]
 
     def row(self) -> dict[str, object]:
         """Summarise the log for the results: count and first line per level, crash, errors by peer, and size."""

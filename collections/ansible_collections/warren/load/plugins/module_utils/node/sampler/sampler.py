@@ -33,7 +33,16 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import captures, data_folder, disk_and_network, fleet_stats, log_lines, resource_sampling, worker_output
+from . import (
+    captures,
+    data_folder,
+    disk_and_network,
+    fleet_stats,
+    log_lines,
+    resource_sampling,
+    retention,
+    worker_output,
+)
 from .cpu_contention import add_contention, own_cpu_share
 from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message, why_not_found
 from .growth_rates import MIN_MEMORY_WINDOW
@@ -229,11 +238,16 @@ def collect(
             row["rewritten_files"] = disk_and_network.largest_files(target_metrics, data_folder.REWRITTEN)
         if target.kind == "manager":
             row["round_trips"] = settings.get("round_trips", {})
+        ran_throughout = samples.times and not (row["ended"] or row["restarts"])
+        if target.kind == "manager" and ran_throughout:
+            row["retained"] = retention.measure(target, samples, os.path.join(folder, FILES["metrics"]))
         if settings.get("memory_limits"):
             _capture_suspects(capturer, target, row)
         log_start = log_positions.get(target.name)
         counts = log_lines.count_since(log_start) if log_start is not None else None
         row["log"] = counts.row() if counts is not None else None
+        if row["log"] is not None and counts is not None and row["ended"]:
+            row["log"]["last_lines"] = counts.ending()
         if counts is not None and counts.unreadable:
             unreadable.add(LOG_SOURCE, counts.first["unreadable"], target.name, counts.unreadable)
         if row["log"] is not None and counts is not None and counts.lost:
@@ -304,7 +318,8 @@ def collect(
 
 def _capture_suspects(capturer: captures.Captures, target: resource_sampling.Target, row: ProcessRow) -> None:
     """Profile each resource that a process may have overused. Timing has ended, so this skews no measurement."""
-    rises, pid, cpu = row.get("rises", {}), row["pid"], row["cpu_share"]
+    leaks = [resource for resource, retained in row.get("retained", {}).items() if retained["leaks"]]
+    rises, pid, cpu = [*row.get("rises", {}), *leaks], row["pid"], row["cpu_share"]
     busy = target.kind != "other" and cpu is not None and (cpu["value"] or 0) > BUSY_PERCENT
     if not ((rises or busy) and pid and target.profiles_url) or row["ended"]:
         return

@@ -25,7 +25,7 @@ MAX_IDS = 200  # for each reason
 ID_CHARS = 8  # of a container's id; enough to tell the run's containers from others
 
 _HINT = re.compile(rb"fail|err|not\b|n't|unable|denied|refused|no such")  # a cheap test, before a line is parsed
-_AT_EVERY_COMMIT = b"Rollback failed: tx closed"  # harmless, and most of a manager's log
+AT_EVERY_COMMIT = b"Rollback failed: tx closed"  # harmless, and most of a manager's log
 _FAILED = r"(?:failed|failure|error|unable|cannot|can't|could not|couldn't|did not)"
 _STEP = r"(?:pull|fetch|unpack|creat|start|launch|run|spawn|mount|prepar)(?:e|n?ing|ion)?"
 _FAILED_STEP = re.compile(rf"\b(?:{_FAILED} (?:\w+ )?{_STEP}|{_STEP} (?:[^\s:]+ ){{0,3}}(?:failed|error))\b")
@@ -48,7 +48,7 @@ class StartErrors:
         self._by_reason: dict[str, StartError] = {}
 
     def add(self, raw: bytes) -> None:
-        if raw.endswith(_AT_EVERY_COMMIT) or not _HINT.search(raw.lower()):
+        if raw.endswith(AT_EVERY_COMMIT) or not _HINT.search(raw.lower()):
             return
         line = raw.decode("utf-8", "replace").strip()
         message, error, component = _parse(line)

@@ -249,10 +249,10 @@ def resetting_the_image(old, new):
             storing(lambda _old, new: new | {"env": {**new["env"], "PASSWORD": "of another service"}}),
             "After CreateService of .*, GetService returned env.PASSWORD set instead of unset",
         ),
-        (listing(lambda services: services[:10]), ".*, ListServices, with 10 services, did not find it"),
+        (listing(lambda services: services[:10]), r".*, ListServices \(10 services\) did not find it"),
         (
             listing(lambda services: [without(service, "networks") for service in services]),
-            r"After CreateService of .*, ListServices, with 12 services, returned networks \[\] instead of",
+            r"After CreateService of .*, ListServices \(12 services\) returned networks \[\] instead of",
         ),
     ],
 )

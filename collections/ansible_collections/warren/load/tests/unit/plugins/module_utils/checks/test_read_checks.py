@@ -54,7 +54,12 @@ class Leader:
 
     def check(self, stopped=None):
         listed = copy.deepcopy(self.records)
-        reporter = types.SimpleNamespace(stopped=lambda: stopped, problems=self.problems)
+        reporter = types.SimpleNamespace(
+            stopped=lambda: stopped,
+            problems=self.problems,
+            journal=types.SimpleNamespace(write=lambda *_event: None),
+            phase="",
+        )
         return asyncio.run(read_checks.check(self, reporter, listed["Service"][-1:], listed["Container"]))
 
 

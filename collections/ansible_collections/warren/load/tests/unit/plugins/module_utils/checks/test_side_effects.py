@@ -6,6 +6,7 @@
 import functools
 import json
 import time
+from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -192,7 +193,7 @@ def wrong_replies(run_steps, warren, **options):
         for method in ("GetService", "ListContainers"):  # the double counts no calls
             calls.add(method, 0.001)
         run_steps(warren, STEPS | {"up_again": STEPS["up"]}, **options)
-    return [text for counts in calls.counts().values() for text in counts["wrong"]]
+    return [text for counts in calls.counts().values() for text in Counter(counts["wrong"]).elements()]
 
 
 def test_a_correct_warren_gives_no_wrong_reply_although_a_container_has_an_earlier_image(run_steps):

@@ -146,7 +146,6 @@ def test_the_shipped_rows_are_the_guide_s_table():
     }
     for name, limits in table.items():
         assert tuple(rows[name].limits_at("small")[level] for level in ("target", "acceptable", "critical")) == limits
-        assert rows[name].advice
     assert rows["manager-memory"].limits_at("large")["target"] == 512
     assert rows["service-creation"].limits_at("large")["target"] == 0.5
     assert {"failed-creations", "list-average", "no-leftover", "containers-running"} < set(rows)

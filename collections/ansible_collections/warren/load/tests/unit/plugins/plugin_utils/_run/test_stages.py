@@ -50,6 +50,16 @@ def modules(tasks):
     return [name for name, _arguments, _time in tasks.host.calls]
 
 
+@pytest.mark.parametrize("settled", [True, False])
+def test_a_step_does_not_wait_again_for_containers_that_an_earlier_step_gave_up_on(run, settled):
+    tasks = Tasks(run("steps: [{phase: create}, {phase: await}, {phase: scale}, {phase: audit_writes}]", LOCKED))
+    tasks.host.answers["await_containers"] = {"measurements": {"duration": 1.0, "settled": settled}}
+    assert tasks.load_test().errors == []
+    assert ("scale" in modules(tasks), "audit_writes" in modules(tasks)) == (settled, True)
+    (scale,) = [row for row in tasks.host.results["run"]["phases"] if row["name"] == "scale"]
+    assert (scale["status"], scale.get("skipped_for")) == (("ok", None) if settled else ("skipped", "await"))
+
+
 def test_the_modules_of_a_run_and_their_order(run):
     tasks = Tasks(run(MODULES, LOCKED))
     assert tasks.load_test().errors == []

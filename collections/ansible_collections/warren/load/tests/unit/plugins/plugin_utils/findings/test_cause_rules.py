@@ -240,6 +240,14 @@ def test_the_timer_is_blamed_only_if_the_typical_wait_is_long(small, median, bla
     assert ("half of the probe services were placed within 3.4 s, but the slowest took 20.5 s" in text) != blamed
 
 
+def test_an_idle_scheduler_is_no_clue_to_containers_that_were_never_placed(small):
+    miss(small, "scheduler-latency")
+    probed(small, 60, 60)
+    small["measurements"]["latency"]["probes"]["unplaced"] = 40
+    idle = site("scheduler.run", ["containers"], kind="scheduler", state="blocked", frames=["scheduler.run (s.go:1)"])
+    assert "scheduler.run" not in top(report(small, [idle]))
+
+
 def test_a_rare_stall_inside_a_pass_is_named(small):
     miss(small, "scheduler-latency")
     probed(small, 3.4, 20.5)

@@ -48,7 +48,8 @@ def test_a_clean_rollout_has_no_findings(rule):
 def test_an_unfinished_rollout_says_how_far_it_got_and_why(rollout, available, because):
     (finding,) = findings(rollout_rules.unconverged, rollout | {"unconverged": 1})
     assert finding.sentence == (
-        f"Step grow: 1 of 2 services had not converged after 10 s; 4 replicas were {available}, and 6 were requested"
+        f"In the step `grow`, 1 of 2 services had not converged after 10 s; "
+        f"4 replicas were {available}, and 6 were requested"
     )
     assert finding.because.startswith(because) if because else not finding.because
 
@@ -69,7 +70,7 @@ def test_downtime_is_a_problem_only_if_a_poll_saw_it(rollout, severity, objectiv
 
 def test_retired_containers_that_still_run_count_only_after_convergence():
     (finding,) = findings(rollout_rules.not_stopped, SCALED | {"not_stopped": 2})
-    assert finding.sentence.startswith("Step grow: 2 of the 3 containers")
+    assert finding.sentence.startswith("In the step `grow`, 2 of the 3 containers")
     assert finding.sentence.endswith("15 s after the services had converged")
     assert findings(rollout_rules.not_stopped, SCALED | {"not_stopped": 2, "unconverged": 1}) == []
 

@@ -473,7 +473,7 @@ def test_what_a_fault_did_to_workers():
     ]
     assert (
         sentences({"loss": {**one_down, "missing": 2, "placed_on_lost": 0}})[0]
-        == "2 containers did not run again (none)."
+        == "2 containers did not run again after the fault on worker-1 (none)."
     )
     assert sentences({"loss": {**LOSS, "down": 0}}) == []
 

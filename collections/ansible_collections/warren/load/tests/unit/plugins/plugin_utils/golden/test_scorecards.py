@@ -60,10 +60,9 @@ def test_every_format_has_the_same_rows(stored):
         ("power-cut", "power-cut"),
     ]
     cases = list(ET.parse(folder / "junit.xml").iter("testcase"))
-    assert [case.get("name") for case in cases] == [
-        *(f"{row['id']}: {row['label']}" for row in rows),
-        "The build is sound",
-    ]
+    names = [case.get("name") for case in cases]
+    assert [name.partition(": ")[0] for name in names] == [*(row["id"] for row in rows), "The build is sound"]
+    assert "dead-container: A dead container is replaced" in names
     assert sum(case.find("failure") is not None for case in cases) == len(failed) + 1
     page, markdown = ((folder / name).read_text() for name in ("report.html", "report.md"))
     for row in failed:
@@ -104,12 +103,12 @@ def test_a_miss_that_no_defect_explains_fails_its_row(green, part, objective, ro
         (["up", "delete"], ["scale", "delete"]),
     ],
 )
-def test_a_side_effect_fails_only_the_row_of_its_step(green, steps, rows):
+def test_a_side_effect_fails_the_row_of_its_step_and_the_replica_counts(green, steps, rows):
     green.miss("services", "containers-stable")
     stable = green.objective("services", "containers-stable")
     harm = [stable | {"id": f"side-effects-{step}", "objective": "side-effects", "step": step} for step in steps]
     green.runs["services"]["judgement"]["objectives"] += harm
-    assert green.outcome() == ("fail", rows)
+    assert green.outcome() == ("fail", ["replicas", *rows])
 
 
 def test_no_defect_excuses_a_target_of_the_guide(green):
@@ -208,6 +207,47 @@ def test_an_outage_excuses_two_replacements_of_each_container(green, replaced, f
     assert green.outcome() == ("fail" if failed else "pass", failed)
 
 
+def test_the_bound_of_an_outage_does_not_grow_with_the_damage(green):
+    green.runs["outage"]["measurements"]["loss"]["bystanders"] = 3000
+    green.miss("outage", "containers-stable", value=3000)
+    assert green.outcome() == ("fail", ["outage"])
+
+
+def test_a_miss_that_its_defect_cannot_explain_has_both_amounts(green):
+    green.miss("outage", "containers-stable", value=140)
+    text = " ".join(render(scorecard.lines(green.card(), "")).split())
+    assert "explains at most 60" in text
+    assert "140" in text
+
+
+def test_an_update_that_left_an_old_image_does_not_make_its_downtime_a_failure(green):
+    for name in ("update-available", "update-one-by-one"):
+        green.objective("services", name)["partial"] = True
+    assert green.outcome() == ("pass", [])
+
+
+@pytest.mark.parametrize("columns", [40, 60])
+def test_the_rows_fit_a_narrow_terminal(green, columns):
+    lines = render(scorecard.lines(green.card(), "report.html", columns)).splitlines()
+    assert [line for line in lines if len(line) > columns and " -e " not in line] == []
+
+
+def test_the_page_explains_each_defect_that_it_names(green):
+    card = green.card()
+    scorecard.write_all(card, green.series.folder)
+    page = (green.series.folder / "report.html").read_text()
+    for name in card.summary["known_defects"]:
+        assert f"{name}: " in page
+
+
+def test_unrelated_failures_of_a_part_are_separate_problems_with_one_command(green):
+    green.miss("services", "no-leftover")
+    green.miss("services", "containers-replaced")
+    card = green.card()
+    assert len(card.problems) == 2
+    assert render(scorecard.lines(card, "")).count("-e part=services") == 1
+
+
 def test_no_defect_excuses_missing_evidence(green):
     green.miss("outage", "containers-stable", "not judged", value=None, required=True)
     assert green.outcome() == ("not judged", [])
@@ -230,11 +270,11 @@ def test_an_advisory_objective_leaves_its_row_untested(green):
     assert green.row("dead-container").reason == "containers-replaced is advisory"
 
 
-def test_the_effect_of_a_step_does_not_also_fail_the_other_checks(green):
+def test_missing_replicas_have_a_row_of_their_own(green):
     green.miss("services", "containers-running", value=29)
-    assert green.outcome() == ("fail", ["others"])
+    assert green.outcome() == ("fail", ["replicas"])
     green.miss("services", "containers-replaced")
-    assert green.outcome() == ("fail", ["dead-container"])
+    assert green.outcome() == ("fail", ["replicas", "dead-container"])
 
 
 def warning(name, sentence, **fields):
@@ -295,10 +335,13 @@ def test_one_part_does_not_call_the_build_sound_or_count_defects_that_it_does_no
 
 
 def test_a_power_cut_that_met_no_delete_says_so(green):
-    assert (green.row("power-cut").state, green.row("power-cut").reason) == ("passed", "creates only")
+    assert (green.row("power-cut").state, green.row("power-cut").measured) == (
+        "passed",
+        "163 creates, 0 lost; deletes not tested",
+    )
     assert "The power cut tested creates, but no deletes." in green.card().sentence
     green.runs["power-cut"]["measurements"]["audit_writes"]["canaries"] |= {"deletes": 9, "undeleted": 0}
-    assert green.row("power-cut").reason == ""
+    assert green.row("power-cut").measured == "163 creates and 9 deletes, 0 lost"
 
 
 @pytest.mark.parametrize(

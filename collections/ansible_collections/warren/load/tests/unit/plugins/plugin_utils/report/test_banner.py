@@ -214,13 +214,12 @@ def test_what_was_simulated_stands_at_the_top_and_in_every_row(small):
     assert "simulator" not in text_of({**small, "marks": [], "judgement": {}, "environment": real})
 
 
-def test_every_objective_is_there_and_missed_ones_bring_advice(large):
+def test_every_objective_is_there(large):
     text = text_of(large)
     assert re.search(r"^✗ Manager memory +611 MB  < 512    < 512    critical$", text, re.MULTILINE)
     assert re.search(r"^\? API latency p99 +512 ms  < 200    < 500 +missed$", text, re.MULTILINE)
     assert "needs about" in text
-    assert text.count("measurements.latency.slowest") == 1
-    assert "API latency p50, API latency p99, List average above target:" in text
+    assert "measurements." not in text
     assert "✗ Manager memory over target: critical" in text
     assert "Verdict: ✗ FAIL" in text
 

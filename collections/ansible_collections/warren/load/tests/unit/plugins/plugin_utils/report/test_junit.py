@@ -120,7 +120,7 @@ def test_numbers_are_in_message_and_text_and_never_in_the_name(large):
         assert not re.search(r"\d", case.name.replace("p50", "").replace("p99", ""))
         if case.state == "failure":
             assert re.search(r"\d.*limit", case.message)
-            assert "- " in case.text
+            assert "verdict    fail" in case.text
     failure = objective_case(large["judgement"]["judgements"][0])
     assert failure.message == "max 611 MB, limit < 512 MB, level critical"
 

@@ -49,6 +49,12 @@ def test_missing_containers_are_excused_only_by_a_wait_that_can_explain_them(kin
     assert found["containers-running"]["verdict"] == verdict
 
 
+@pytest.mark.parametrize(("unplaced_for", "verdict"), [(59, "invalid"), (60, "fail")])
+def test_a_busy_host_does_not_excuse_replicas_that_get_no_record_for_a_minute(unplaced_for, verdict):
+    found = judged({"await": STUCK | {"unplaced_for": unplaced_for}}, {"managers": [process("one", 100, 200)]})
+    assert found["containers-running"]["verdict"] == verdict
+
+
 def test_the_note_names_who_starved_most():
     resources = {"managers": [process("manager-1", 100, 200, 800), process("manager-2", 90, 210)]}
     assert judged({"await": STUCK}, resources)["containers-running"]["note"] == (

@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Put the problems of the parts of qualify.yml on one scorecard."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import all_of
+from ansible_collections.warren.load.plugins.plugin_utils._common import command_line
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
+from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import RISKY, setting_of
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+
+    from .scores import PartResult
+
+
+def of_part(problem: Problem, part: str) -> Problem:
+    """Return a copy of the problem with the part's name in its title, and with the command that repeats the part."""
+    command = command_line.typed().without_secrets()
+    variables = {name: value for name, value in command.variables.items() if setting_of(name) not in RISKY}
+    repeat_command = dataclasses.replace(command, variables=variables).setting(part=part)
+    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=repeat_command.text())
+
+
+def merged(parts: Sequence[PartResult]) -> Iterator[Problem]:
+    """Yield the problems of all parts. One that several parts have is yielded for the first, and names the others."""
+    by_cause: dict[object, list[tuple[Problem, str]]] = {}
+    for part in parts:
+        for problem in part.problems:
+            by_cause.setdefault(_cause(problem, part), []).append((problem, part.name))
+    for (problem, name), *others in by_cause.values():
+        if others:
+            names = all_of([other_name for _problem, other_name in others])
+            also = f"The {'parts' if others[1:] else 'part'} {names} failed in the same way."
+            yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
+        else:
+            yield of_part(problem, name)
+
+
+def _cause(problem: Problem, part: PartResult) -> object:
+    """Return a key that is the same for the failures of one objective with the same main finding."""
+    if problem.verdict != "fail" or part.run is None or not problem.findings:
+        return id(problem)
+    main_objective = next(iter(problem.objectives), None)
+    restating = [finding.id for finding in problem.findings if finding.objective == (main_objective or "")]
+    wrong_fields = (
+        texts_at(part.run.document, "measurements.replies.fields") if main_objective == "wrong-replies" else ()
+    )
+    return main_objective, tuple(restating[:1]), tuple(wrong_fields), tuple(problem.stack[1:2])
+
+
+def with_one_command(problems: Sequence[Problem]) -> list[Problem]:
+    """Keep the command that repeats a part only with its last problem."""
+    last_by_command = {problem.repeat: problem for problem in problems}
+    return [
+        problem if last_by_command[problem.repeat] is problem else dataclasses.replace(problem, repeat="")
+        for problem in problems
+    ]

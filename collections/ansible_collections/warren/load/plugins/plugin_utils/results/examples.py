@@ -1,0 +1,223 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Choose the service or node that is the example of a missed objective."""
+
+from __future__ import annotations
+
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.checks.events import COMPARED, WRONG_REPLY
+from ansible_collections.warren.load.plugins.module_utils.checks.invariants import extra_containers
+from ansible_collections.warren.load.plugins.module_utils.checks.writes import ACKNOWLEDGED
+from ansible_collections.warren.load.plugins.module_utils.objectives.causes import objective_id
+
+from . import side_effects
+from .measurement import rows_at, text_at, texts_at, tree_at
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Iterable
+
+    from ansible_collections.warren.load.plugins.module_utils.checks.writes import Service
+    from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+
+    from .model import Measurements
+    from .replay import Replay
+
+AFTERMATH = 12.0  # seconds after a container's unexpected start or end in which Warren reacts to it
+
+
+class Example(t.NamedTuple):
+    """Its history matters from ``since`` until ``until``. With ``counted``, it ends with a count of its records."""
+
+    service: Service | None = None
+    node: str = ""
+    since: float = -math.inf
+    until: float = math.inf
+    counted: bool = False
+    found: bool | None = None  # whether the check of the writes found the service, if that is what was wrong
+
+
+class _Miss(t.NamedTuple):
+    judgement: Judgement
+    measurements: Measurements
+    replay: Replay
+
+    @property
+    def step(self) -> str:
+        return self.judgement.get("step") or ""
+
+    def named(self, names: Iterable[str]) -> Service | None:
+        return next(filter(None, map(self.replay.ledger.by_name.get, names)), None)
+
+
+def choose(judgement: Judgement, measurements: Measurements, replay: Replay) -> Example | None:
+    chooser = _CHOOSERS.get(judgement.get("defect") or objective_id(judgement))
+    return chooser(_Miss(judgement, measurements, replay)) if chooser else None
+
+
+def _unsettled(*phases: str) -> Callable[[_Miss], Example | None]:
+    """Return a chooser of a service that did not have its containers when the step of one of these phases ended."""
+
+    def chooser(miss: _Miss) -> Example | None:
+        replay = miss.replay
+        for since, until in filter(None, map(replay.span_of, filter(None, (miss.step, *phases)))):
+            services = [service for service in replay.ledger.services.values() if service.delete_sent > until]
+            services = [service for service in services if service.kind and not service.kind.failing]
+            unsettled = [service for service in services if not _is_settled(service, until, miss)]
+            if unsettled:
+                # A global service has no fixed size, so another is the simpler example.
+                simplest = min(unsettled, key=lambda service: "replicas" not in service.create.fields)
+                return Example(simplest, since=since, until=until, counted=True)
+        return None
+
+    return chooser
+
+
+def _is_settled(service: Service, moment: float, miss: _Miss) -> bool:
+    replay = miss.replay
+    image = (
+        service.writes_of("image")[-1].fields["image"] if objective_id(miss.judgement) == "update-finished" else None
+    )
+    faults = rows_at(miss.measurements, "faults.faults")
+    dead_nodes = {fault["target"] for fault in faults if fault.get("end") is None}
+    dead_nodes |= {node for node, status in replay.nodes_at(moment).items() if status != "ready"}
+    running = [
+        record
+        for record in replay.records_at(service, moment)
+        if record.is_running and record.id not in replay.history.killed and record.node not in dead_nodes
+    ]
+    is_updated = all(image in (None, record.state.image) for record in running)
+    return is_updated and len(running) == replay.wanted_at(service, moment)
+
+
+def _first_changed(miss: _Miss) -> Example | None:
+    """Choose the service in which a container first ended or appeared without a reason."""
+    history, changes = miss.replay.history, []
+    for service in history.services.values():
+        if service.failing:
+            continue
+        moments = [container.ended for container in history.unexcused_stops(service) if container.ended]
+        if extra := extra_containers(history, service).total():
+            arrivals = [item.came for item in service.containers if not history.may_change(service, item.came)]
+            moments += sorted(arrivals)[-extra:]
+        if moments:
+            changes.append((service.is_global, min(moments), max(moments), service.id))
+    if not changes:
+        return None
+    _is_global, first, last, service_id = min(changes)
+    chosen = miss.replay.ledger.by_id[service_id]
+    until = min(last + AFTERMATH, chosen.delete_sent - 0.001)
+    return Example(chosen, since=first - AFTERMATH, until=until, counted=True)
+
+
+def _harmed(miss: _Miss) -> Example | None:
+    effects = side_effects.of_steps(miss.measurements)
+    service = miss.named(
+        text_at(row, "service") for row in rows_at(effects.get(miss.step) or effects.get(""), "examples")
+    )
+    steps = [event for event in miss.replay.of_kind(COMPARED) if miss.step in ("", event["step"])]
+    return Example(service, since=steps[0]["since"], until=steps[0]["t"], counted=True) if service and steps else None
+
+
+def _updated(miss: _Miss) -> Example | None:
+    replay = miss.replay
+    span = replay.span_of(miss.step or "rolling_update")
+    services = [service for service in replay.ledger.services.values() if len(service.writes_of("image")) > 1]
+    if not (span and services):
+        return None
+    return Example(max(services, key=lambda service: replay.wanted_at(service, span[0])), "", *span)
+
+
+def _wrongly_returned(miss: _Miss) -> Example | None:
+    for event in miss.replay.of_kind(WRONG_REPLY):
+        if service := miss.named([event["name"]]):
+            return Example(service, since=service.writes[-1].sent, until=event["at"])
+    return None
+
+
+def _refused(miss: _Miss) -> Example | None:
+    errors = {
+        text for row in rows_at(miss.measurements, "rpcs.rows") if row["refused"] for text in tree_at(row, "errors")
+    }
+    errors |= set(tree_at(miss.measurements, "create.causes"))
+    for service in miss.replay.ledger.by_name.values():
+        for write in service.writes:
+            if write.outcome != ACKNOWLEDGED and write.error in errors:
+                return Example(service, until=write.last_heard)
+    return None
+
+
+def _lost(miss: _Miss) -> Example | None:
+    examples = tree_at(miss.measurements, "invariants.examples")
+    service = miss.named([*texts_at(examples, "lost"), *texts_at(examples, "undeleted")])
+    return Example(service) if service else None
+
+
+def _lost_in_a_fault(miss: _Miss) -> Example | None:
+    for anomaly, names in tree_at(miss.measurements, "audit_writes.examples").items():
+        if service := miss.named(texts_at({"names": names}, "names")):
+            removals = [write.sent for write in service.writes[1:] if write.step and not write.manager]
+            return Example(service, until=min(removals, default=math.inf) - 0.001, found=anomaly != "lost")
+    return None
+
+
+def _differing(miss: _Miss) -> Example | None:
+    service = miss.named(text_at(row, "service") for row in rows_at(miss.measurements, "agreement.differences"))
+    return Example(service, until=service.delete_sent - 0.001) if service else None
+
+
+def _of_container(path: str) -> Callable[[_Miss], Example | None]:
+    def chooser(miss: _Miss) -> Example | None:
+        container = miss.replay.history.containers.get(text_at(miss.measurements, path))
+        if container is None:
+            return None
+        service = miss.replay.ledger.by_id[container.service.id]
+        return Example(service, since=container.ended or -math.inf, until=service.delete_sent - 0.001)
+
+    return chooser
+
+
+def _left_behind(miss: _Miss) -> Example | None:
+    services = (service for service in miss.replay.ledger.services.values() if service.deleted < math.inf)
+    service = next((service for service in services if miss.replay.records_at(service, math.inf)), None)
+    return Example(service, since=service.delete_sent) if service else None
+
+
+def _of_node(*paths: str) -> Callable[[_Miss], Example | None]:
+    def chooser(miss: _Miss) -> Example | None:
+        names = [name for path in paths for name in texts_at(miss.measurements, path)]
+        return Example(node=names[0]) if names else None
+
+    return chooser
+
+
+_CHOOSERS: dict[str, Callable[[_Miss], Example | None]] = {
+    "containers-running": lambda miss: _unsettled("await")(miss) or _first_changed(miss),
+    "load-held": _first_changed,
+    "scale-converged": _unsettled("scale"),
+    "update-finished": _unsettled("rolling_update"),
+    "containers-replaced": _unsettled("kill_containers"),
+    "containers-noticed": lambda miss: _unsettled("kill_containers")(miss) or _of_container("containers.example")(miss),
+    "replicas-missing": _unsettled("recovery"),
+    "worker-undetected": lambda miss: _unsettled("recovery")(miss) or _of_node("loss.targets")(miss),
+    "containers-stable": _first_changed,
+    "containers-died": _first_changed,
+    "containers-stopped": _of_container("retired.container"),
+    "side-effects": _harmed,
+    "update-available": _updated,
+    "update-one-by-one": _updated,
+    "wrong-replies": _wrongly_returned,
+    "calls-refused": _refused,
+    "failed-creations": _refused,
+    "writes-applied": _lost,
+    "lost-writes": _lost_in_a_fault,
+    "managers-agree": _differing,
+    "no-leftover": _left_behind,
+    "workers-kept": _of_node("workers.lost_names"),
+    "worker-detection": _of_node("loss.targets"),
+    "replicas-restored": _of_node("loss.targets"),
+    "rolling-update": _updated,
+    "manager-outage": _first_changed,
+}

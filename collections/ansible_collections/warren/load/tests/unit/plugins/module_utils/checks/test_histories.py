@@ -1,0 +1,100 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The phases write a journal against a Warren with a mistake, and the history of a miss must show that mistake."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.phases import await_containers
+from ansible_collections.warren.load.plugins.module_utils.phases.await_pace import Unplaced
+from ansible_collections.warren.load.plugins.plugin_utils.report.history_text import MAX_BRIEF, story
+from ansible_collections.warren.load.plugins.plugin_utils.results import histories
+from ansible_collections.warren.load.plugins.plugin_utils.results.replay import Replay
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.checks import test_side_effects as steps
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.checks.test_side_effects import (
+    IMAGE,
+    STEPS,
+    Warren,
+)
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
+
+run_steps = steps.run_steps
+
+
+def history_of(objective, folder, measurements, step=""):
+    miss = {"id": objective, "objective": objective, "step": step}
+    events = list(journal.read(folder / "journal.jsonl"))
+    for kind, moment in ((journal.BEGINS, events[0]["t"]), (journal.ENDED, events[-1]["t"])):
+        events.append({"event": kind, "t": moment, "phase": "await"})
+    replay = Replay(events)
+    return story(histories.build([miss], measurements, replay, {})[objective])
+
+
+def texts(lines):
+    return [text for _time, text in lines]
+
+
+def test_a_missing_replica_shows_the_write_the_records_and_the_count(run_steps, tmp_path):
+    class OneShort(Warren):
+        def schedule(self, _looks):
+            for service in self.services.values():
+                if len(self.active(service)) < service.replicas - 1:
+                    self.add_container(service).image = service.image
+
+    run_steps(OneShort(), {"await_2": (await_containers, await_containers.Options(RUN_ID))})
+    lines = texts(history_of("containers-running", tmp_path, {}).whole)
+    assert lines[0] == "we sent CreateService (replicas 2): acknowledged"
+    assert lines[1].startswith("Warren created container")
+    assert lines[-1].startswith("the service needs 2 containers; Warren lists 1 running on worker-")
+
+
+def test_a_side_effect_shows_a_service_that_was_not_written(run_steps, tmp_path):
+    effects = run_steps(Warren(steps.delete_stops_by_prefix))["cleanup"]["side_effects"]["delete"]
+    lines = texts(
+        history_of("side-effects", tmp_path, {"steps": {"delete": {"side_effects": effects}}}, "delete").brief
+    )
+    assert not any("DeleteService" in line for line in lines)
+    assert any(line.endswith("as complete, with the desired state shutdown") for line in lines)
+    assert len(lines) <= MAX_BRIEF + 2
+
+
+def test_a_wrong_reply_shows_the_writes_before_it_and_both_values(run_steps, tmp_path):
+    def scale_resets_image(_warren, method, _before, service):
+        if method == "UpdateService":
+            service.image = IMAGE
+
+    with call_times.recording():
+        run_steps(Warren(scale_resets_image), STEPS | {"up_again": STEPS["up"]})
+    lines = texts(history_of("wrong-replies", tmp_path, {}).whole)
+    assert f"we sent UpdateServiceImage (image {IMAGE}-next): acknowledged" in lines
+    assert lines[-1] == f"GetService returned image '{IMAGE}' instead of '{IMAGE}-next'"
+
+
+def test_an_objective_without_an_example_has_no_history(run_steps, tmp_path):
+    run_steps(Warren())
+    replay = Replay(list(journal.read(tmp_path / "journal.jsonl")))
+    misses = [{"id": name, "objective": name} for name in ("manager-memory", "wrong-replies", "containers-stable")]
+    assert histories.build(misses, {}, replay, {}) == {}
+
+
+@pytest.mark.parametrize(
+    ("poll", "seconds"),
+    [
+        (lambda unplaced: unplaced.take(["a"], 1, has_ready_worker=True), 70),
+        (lambda unplaced: unplaced.take(["a", "b"], 1, has_ready_worker=True), 30),
+        (lambda unplaced: unplaced.take(["a"], 1, has_ready_worker=False), 0),
+        (lambda unplaced: unplaced.poll_failed(), 0),
+    ],
+    ids=["no new record", "a new record", "no ready worker", "no answer"],
+)
+def test_time_without_a_record_counts_only_while_warren_could_have_made_one(virtual_clock, poll, seconds):
+    unplaced = Unplaced()
+    unplaced.take(["a"], 1, has_ready_worker=True)
+    virtual_clock.sleep(40)
+    poll(unplaced)
+    virtual_clock.sleep(30)
+    assert unplaced.seconds == seconds
