@@ -87,6 +87,9 @@ _GIVEN_UP = Bound(
     ev.replacements_after_outage,
 )
 
+# These RPCs read the store as Warren's scheduler and heartbeats do.
+_READS_OF_THE_SCHEDULER = ("GetNode", "ListNodes", "GetContainer", "ListContainers", "ListServices")
+
 CAUSES = (
     # The test bed. The generator's disk has the journal, against which replies and writes are checked.
     Cause(FULL_DISK, ("crash", "workers-kept"), same_node=True),
@@ -125,8 +128,9 @@ CAUSES = (
     Cause(
         "missed replies",
         ("refusals", "workers", "containers", PHASE),
-        (ev.never_settled, ev.replies_were_wrong_from("GetNode", "ListNodes", "GetContainer", "ListContainers")),
+        (ev.never_settled, ev.replies_were_wrong_from(*_READS_OF_THE_SCHEDULER)),
     ),
+    Cause("missed replies", (PHASE,), (ev.replies_were_wrong_from("ListServices"),)),  # steps choose from that list
     Cause("missed refusals", ("workers", *_NEED_WORKERS, "containers", PHASE), (ev.workers_were_refused,)),
     Cause("missed calls", ("reads",)),
     Cause("missed calls", _NEED_THE_API, (ev.calls_went_unanswered,)),

@@ -270,12 +270,15 @@ def _why_skipped(check: Check, part: PartResult) -> str | None:
     """Return why a step that the check needs was skipped, or None."""
     phases = part.run.document["run"]["phases"] if part.run else []
     failed_steps = [phase["name"] for phase in phases if phase["status"] == "failed"]
-    for phase in phases:
+    if failed_steps and not any(phase["status"] == "ok" and phase.get("duration") for phase in phases):
+        return f"{failed_steps[0]} failed"
+    for index, phase in enumerate(phases):
         is_needed = phase["name"] in check.steps or (part.name not in (LOAD, SERVICES) and check is not OTHERS)
         if is_needed and "skipped_for" in phase:
             return f"skipped after the step {phase['skipped_for']} gave up on its containers"
-        if phase["name"] in check.steps and phase["status"] != "ok" and failed_steps and not phase.get("duration"):
-            return f"the step {failed_steps[0]} failed, and ended the part"
+        failed_so_far = [earlier["name"] for earlier in phases[: index + 1] if earlier["status"] == "failed"]
+        if phase["name"] in check.steps and phase["status"] != "ok" and failed_so_far and not phase.get("duration"):
+            return f"the step {failed_so_far[-1]} failed, and ended the part"
     return None
 
 
